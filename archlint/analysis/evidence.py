@@ -50,7 +50,7 @@ class Evidence:
     """The last dates on which something worked and failed.
 
     `by` is the route of the field with the later date. `fingerprint` identifies the claims that were tested; it is
-    empty for a date that was stated by hand.
+    empty for a date that was set by hand.
     """
 
     proven: datetime.date | None = None
@@ -70,9 +70,9 @@ class Evidence:
 
 
 def of_control(control: Any, by: str) -> Evidence:
-    """Return the evidence from the dates that a control states itself; `by` is the route of the control.
+    """Return the evidence from the dates that a control declares itself; `by` is the route of the control.
 
-    `none` and short forms state no dates.
+    `none` and short forms declare no dates.
     """
     if control is None or control == NONE:
         return Evidence()
@@ -224,7 +224,7 @@ def holder_of(system: System, path: Path) -> Element:
 
 
 def is_unchecked(store: Component, kind: str) -> bool:
-    """Return whether `verification` states this kind of test as `none`, or only for other stores."""
+    """Return whether `verification` declares this kind of test as `none`, or only for other stores."""
     return stated(store.system.manifest.verification, kind) is not None and verification_of(store, kind) in (None, NONE)
 
 

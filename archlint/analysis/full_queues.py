@@ -71,7 +71,7 @@ def _needed_by_all(readers: tuple[Consume, ...], analyses: Analyses) -> Set[Comp
 
 
 def _hits(overflow: _Overflow, analyses: Analyses) -> tuple[Hit, ...]:
-    """Return the flows whose messages the topic refuses or loses."""
+    """Return the flows whose messages the topic rejects or loses."""
     failures = analyses.single_failures
     hits = failures.hits(overflow.topic)
     if hits or overflow.gap is QUEUE_REFUSES:
@@ -112,7 +112,7 @@ def _suffers_a_loss(consume: Consume, topic: Topic, analyses: Analyses) -> bool:
 
 
 def _times_until_lost(topic: Topic, analyses: Analyses) -> Iterator[tuple[float, Gap]]:
-    """Yield the seconds after which each stated limit deletes the messages that nothing consumes."""
+    """Yield the seconds after which each declared limit deletes the messages that nothing consumes."""
     queue_capacity = queue_of(topic, analyses.load)
     if isinstance(queue_capacity, Known) and not refuses_when_full(topic, analyses.measures):
         yield queue_capacity.value.seconds, QUEUE_DROPS

@@ -86,7 +86,7 @@ def early_ends(consume: Consume, analyses: Analyses) -> Iterator[Deadline]:
 
 
 def _start_of_last_attempt(consume: Consume, given_up: Deadline) -> float | None:
-    """Return the seconds from the first try to the last, which is the longest outage that a message survives."""
+    """Return the seconds from the first attempt to the last, which is the longest outage that a message survives."""
     if given_up.after is None or not given_up.amount:
         return given_up.after
     delays = (given_up.amount - 1) * (consume.spec.retry_delay or 0.0)

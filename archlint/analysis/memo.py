@@ -1,7 +1,7 @@
 """Caches what follows from an element alone, because hundreds of checks ask for it.
 
 Nothing is kept outside of `remembering`: settings still fill specs before the checks, `headroom` changes loads between
-its questions, and a plug-in may change the model.
+its questions, and a plugin may change the model.
 """
 
 from __future__ import annotations
@@ -70,7 +70,7 @@ def once(function: Callable[P, T]) -> Callable[P, T]:
 
 
 def first_system_of(system: System) -> System:
-    """Return the system under which the facts of a whole workspace are cached."""
+    """Return the workspace's first system, which is the cache key for workspace-wide results."""
     return next(iter(system.workspace.values()), system)
 
 

@@ -1,4 +1,4 @@
-"""Finds the mode of a technology in its settings, if the field `mode` does not state it."""
+"""Finds the mode of a technology in its settings, if the field `mode` doesn't set it."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def mode_in(settings: Mapping[str, object]) -> str | None:
 
 
 def word_in(settings: Mapping[str, object], *names: str) -> str:
-    """Return the value of the first of these settings that is stated, in lower case; empty if none is."""
+    """Return the value of the first of these settings that is set, in lower case; empty if none is."""
     values = {_normalised_key(name): str(value) for name, value in settings.items()}
     for key in map(_normalised_key, names):
         if key in values:

@@ -1,6 +1,6 @@
-"""Finds what runs on Kubernetes, and which of the controls that keep it running there are stated.
+"""Finds what runs on Kubernetes, and which of its availability settings are declared.
 
-A control that is not stated differs from one that is stated to be absent (`none`).
+A control that isn't set differs from one that is declared to be absent (`none`).
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ PLATFORMS = frozenset({"aks", "eks", "gke", "k3s", "kubernetes", "openshift"})
 """Technologies that schedule pods."""
 
 OTHER_PLATFORMS = ("ecs", "cloud-run")
-"""Platforms whose containers request processors too, but where no default of Kubernetes applies."""
+"""Platforms whose containers request CPUs too, but where no default of Kubernetes applies."""
 
 EVERY_HOST = "every-host"
 """The `spread` of a component that runs once on each host, as a DaemonSet does."""
@@ -34,14 +34,14 @@ HOSTS = frozenset({"host", "hypervisor", "machine", "node", "rack"})
 
 @dataclass(frozen=True, slots=True)
 class Absent:
-    """A missing control. `said` means that the manifest states it as `none`."""
+    """A missing control. `said` means that the manifest declares it as `none`."""
 
     field: str
     said: bool
 
 
 def is_platform(component: Component) -> bool:
-    """Return whether other components are stated to run on this one."""
+    """Return whether other components are declared to run on this one."""
     return any(edge.kind == "runs_on" for edge in component.incoming)
 
 
@@ -99,7 +99,7 @@ def unspread(component: Component) -> Absent | Unknown | None:
 
 
 def _states_separate_places(component: Component) -> bool:
-    """Return whether the component states several zones, or several hosts or racks."""
+    """Return whether the component declares several zones, or several hosts or racks."""
     zones = stated(component.spec, "zones")
     domains = stated(component.spec, "domains")
     place_lists = [zones] if isinstance(zones, list | dict) else []

@@ -37,7 +37,7 @@ class DespiteCopies:
 
 
 def despite_copies(component: Component, analyses: Analyses) -> Iterator[DespiteCopies]:
-    """Yield each stated reason why the component's other instances do not replace a lost one."""
+    """Yield each declared reason why the component's other instances do not replace a lost one."""
     for shortfall, at, field in _shortfalls(component, analyses):
         count = least_instances(component)
         has_finding = Instance(component) in analyses.single_failures.losses.own.get(component, ())
@@ -97,7 +97,7 @@ def _never_avoids_an_instance(network: Component) -> bool:
 
 
 def _matters(component: Component, analyses: Analyses) -> bool:
-    """Return whether an objective or a critical tier depends on the component, or on a consumer of its topics."""
+    """Return whether an SLO or a critical tier depends on the component, or on a consumer of its topics."""
     topics = component.topics.values() if isinstance(component, Broker) else ()
     consumers = [consume.consumer for topic in topics for consume in topic.consumers]
     if any(map(analyses.objectives.completion, consumers)):

@@ -1,4 +1,4 @@
-"""Finds which team owns each component, as far as the manifest states it."""
+"""Finds which team owns each component, as far as the manifest declares it."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ class Ownership:
         return owner if component_owners <= {owner} else None
 
     def team(self, component: Component) -> str | None:
-        """Return the team that owns the component, or None if the manifest does not state it."""
+        """Return the team that owns the component, or None if the manifest doesn't set it."""
         if (getattr(component.spec, "owner", None) or "").lower() in NOBODY:
             return None
         owner = _stated_owner(component)
@@ -81,7 +81,7 @@ class Ownership:
     def writers(self, store: Component) -> frozenset[str | None]:
         """Return the teams whose components write to the store. Its tables are theirs, whoever runs the server.
 
-        If no call states that it writes, the calls that may write count.
+        If no call declares that it writes, the calls that may write count.
         """
         if store not in self._writers:
             calls = calls_of_teams(original_of(store))
@@ -108,7 +108,7 @@ class Ownership:
 
 
 def _stated_owner(component: Component) -> str | None:
-    """Return the owner that the component states, or None if it states none or a word such as "nobody"."""
+    """Return the owner that the component declares, or None if it declares none or a word such as "nobody"."""
     owner = getattr(component.spec, "owner", None)
     return None if owner is None or owner.lower() in NOBODY else owner
 
@@ -149,7 +149,7 @@ def original_of(store: Component) -> Component:
 
 
 def users_of(service: Component) -> list[Component]:
-    """Return who calls the service, depends on it or runs a transaction on it; for a proxy, its callers instead."""
+    """Return the components that call or depend on the service. A proxy is replaced by its own callers."""
     users = [edge.source for edge in service.incoming if edge.kind in ("depends_on", "transaction")]
     for caller in (call.caller for call in service.incoming_calls):
         calls_to_proxy = caller.incoming_calls if is_proxy(caller) else []
@@ -170,6 +170,6 @@ def calls_of_teams(store: Component) -> list[Call]:
 
 
 def only_reads(call: Call) -> bool:
-    """Return whether the call only reads: as it states, or because a replica answers it."""
+    """Return whether the call only reads, because it says so or because its target is a read replica."""
     store = behind_pooler(call.target) if call.access is None else None
     return call.reads or (store is not None and original_of(store) is not store)

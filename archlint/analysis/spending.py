@@ -28,7 +28,7 @@ SHARED_BY_MANY = 0.1
 """The smallest share of a joint outage that is charged to a redundant part, if rounding leaves it none."""
 
 SHORT, LONG = "instance", "zone"
-"""The kinds of failure whose usual recovery times bound an outage whose length is not stated."""
+"""The kinds of failure whose usual recovery times bound an outage whose length isn't set."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -246,7 +246,7 @@ def mean_cost(kinds: list[Failing]) -> float:
 def spenders(solved: FlowAvailability, paid: Sequence[Paid]) -> Iterator[Spender]:
     """Yield each part with its downtime, its share, and the availability that it needs to meet the target.
 
-    A component that states both its own and a measured availability is split into itself and its dependencies.
+    A component that declares both its own and a measured availability is split into itself and its dependencies.
     """
     total = math.fsum(loss.downtime for loss in paid)
     availability = solved.at("usual").low
@@ -276,9 +276,9 @@ def spenders(solved: FlowAvailability, paid: Sequence[Paid]) -> Iterator[Spender
 
 
 def _needed_availability(payer: Payer, flow_availability: float, gain: float, objective: float) -> float | None:
-    """Return the availability that a part needs for the flow to meet its objective, or None if none is enough.
+    """Return the availability that a part needs for the flow to meet its SLO, or None if none is enough.
 
-    The flow's availability is linear in the part's. Like a stated figure, the result includes the part's domains.
+    The flow's availability is linear in the part's. Like a declared value, the result includes the part's domains.
     """
     if payer.works is None or payer.works >= 1 or not gain:
         return None
@@ -288,7 +288,7 @@ def _needed_availability(payer: Payer, flow_availability: float, gain: float, ob
 
 
 def _own_share(component: Component) -> float | None:
-    """Return the share of a component's measured downtime that is its own, or None without both figures."""
+    """Return the share of a component's measured downtime that is its own, or None without both values."""
     own = getattr(component.spec, "own", None)
     measured = measured_availability(component)
     if own is None or own.availability is None or not isinstance(measured, float) or measured >= 1:
@@ -317,7 +317,7 @@ def _kind(part: FalliblePart) -> Literal["component", "leader", "domain", "chang
 
 
 def _repair_seconds(analyses: Analyses, part: FalliblePart) -> tuple[float, float]:
-    """Return the shortest and longest mean seconds of one failure of a part. They are equal if a time is stated."""
+    """Return a part's shortest and longest mean recovery time in seconds. They are equal if it is declared."""
     estimates = analyses.availability.figures
     if isinstance(part, Change):
         return (part.restore,) * 2

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def technology_of(component: Component) -> str | None:
-    """Return the technology as the manifest states it, with its version, or None. A topic has its broker's."""
+    """Return the technology as the manifest declares it, with its version, or None. A topic has its broker's."""
     return getattr(component.host.spec, "technology", None)
 
 
@@ -103,10 +103,10 @@ def platforms_of(component: Component) -> list[Component]:
 
 @once
 def running(component: Component) -> Running | None:
-    """Return the technology and mode that the component runs, under any name; None if it states none.
+    """Return the technology and mode that the component runs, under any name; None if it declares none.
 
-    All code that depends on a technology asks here, so that aliases and managed variants are judged like the technology
-    itself.
+    All code that depends on a technology asks here, so that aliases and managed variants are checked like the
+    technology itself.
     """
     name = getattr(component.host.spec, "technology", None)
     if name is None:
@@ -145,7 +145,7 @@ def catalogue_of(component: Component) -> Catalogue:
 
 
 def mode_of(component: Component) -> str | None:
-    """Return the mode, whether the field `mode`, a setting or the name of the technology (`sqs-fifo`) states it.
+    """Return the mode, whether the field `mode`, a setting or the name of the technology (`sqs-fifo`) declares it.
 
     Checks ask here and never read the field, so that all spellings of a mode get the same findings.
     """
@@ -192,7 +192,7 @@ def runs_itself(component: Component) -> bool:
 def does(component: Component, behaviour: BehaviourName) -> bool | None:
     """Return whether the component's technology has this behaviour; False without a technology.
 
-    Returns None if a version, mode or tier that is not stated decides.
+    Returns None if a version, mode or tier that isn't set decides.
     """
     if behaviour in _OF_A_PLATFORM and any(_does_itself(host, behaviour) for host in platforms_of(component)):
         return True
@@ -211,7 +211,7 @@ def _does_itself(component: Component, behaviour: BehaviourName) -> bool | None:
 
 
 def behind_pooler(target: Component | None) -> Component | None:
-    """Return the only store behind a pooler that is stated as a service; any other target unchanged."""
+    """Return the only store behind a pooler that is declared as a service; any other target unchanged."""
     if not isinstance(target, Service) or not does(target, "pools-connections"):
         return target
     stores = {call.target for call in target.calls}
@@ -253,7 +253,7 @@ def receivers(component: Component) -> tuple[Component, ...]:
 
 
 def with_capacity(store: Component, field: str = "capacity") -> Component:
-    """Return the store if it states the capacity field, and otherwise the server that it runs on, if any."""
+    """Return the store if it declares the capacity field, and otherwise the server that it runs on, if any."""
     return served_at(store) if stated(store.spec, field) is None else store
 
 
@@ -264,7 +264,7 @@ def reached_by(call: Call) -> list[Component]:
 
 @once
 def tier_of(component: Component) -> str | None:
-    """Return the plan, size or edition that the component states, in the catalogue's spelling; or None."""
+    """Return the plan, size or edition that the component declares, in the catalogue's spelling; or None."""
     spec = component.host.spec
     if not (getattr(spec, "settings", None) or getattr(spec, "mode", None)):
         return None
@@ -311,7 +311,7 @@ def limits_in_plan(component: Component, measure: str) -> list[Limit]:
 
 
 def known_tier_in(component: Component, technology: Technology) -> str | None:
-    """Return the component's plan if the catalogue has it. An unknown plan keeps what holds for all plans."""
+    """Return the component's plan, or None if the catalogue doesn't know it."""
     tier = tier_in(component, technology)
     return tier if tier is not None and technology.knows_tier(tier) else None
 
@@ -335,7 +335,7 @@ def is_postgresql(component: Component) -> bool:
 
 
 def release_of(component: Component) -> tuple[int, ...] | None:
-    """Return the numbers of the stated version, such as (16,) for `postgresql@16`; None if there is none."""
+    """Return the numbers of the declared version, such as (16,) for `postgresql@16`; None if there is none."""
     version = (technology_of(component) or "").partition("@")[2]
     numbers = version.lstrip("vV").split(".")
     if version and all(number.isdigit() for number in numbers):
@@ -351,13 +351,13 @@ def _built_in_catalogue() -> Catalogue:
 
 
 def slug_of(component: Component) -> str:
-    """Return the slug of the component's technology, whatever name is stated; empty if it states none."""
+    """Return the slug of the component's technology, whatever name is set; empty if it declares none."""
     running_as = running(component)
     return "" if running_as is None else running_as.slug
 
 
 def behaves(component: Component, behaviour: BehaviourName) -> bool:
-    """Return whether the component's technology is known to have this behaviour, whatever the manifest states."""
+    """Return whether the component's technology is known to have this behaviour, whatever the manifest declares."""
     may_be_known = technology_of(component) is not None or behaviour in _OF_A_PLATFORM
     return may_be_known and does(component.host, behaviour) is True
 
@@ -428,7 +428,7 @@ def dead_letters_at(topic: Component) -> DeadLetters | None:
 
 
 def is_proxy(component: Component) -> bool:
-    """Return whether the component's technology passes on the requests of others."""
+    """Return whether the component's technology forwards requests, as a proxy or load balancer does."""
     technology = known_technology(component)
     return technology is not None and "network" in technology.kinds
 

@@ -40,7 +40,7 @@ if TYPE_CHECKING:
     from archlint.analysis.operations.outage_timeline import Timeline
 
 Fate: TypeAlias = Literal["dead letters", "dropped", "refused", "dropped or refused", "given up"]
-"""`refused`: the topic takes no new messages. `given up`: nothing states whether there is a dead-letter queue."""
+"""`refused`: the topic takes no new messages. `given up`: nothing declares whether there is a dead-letter queue."""
 
 _NEGLIGIBLE = 1e-9
 
@@ -238,7 +238,7 @@ def end_of_deliveries(analyses: Analyses, consume: Consume, topic: Topic) -> Dea
     lease = lease_of(consume) or usual(consume, "lease", analyses.measures)
     if worker_default(consume.consumer, "commit") is not None or behaves(topic, "delivers-again-at-once"):
         lease = None  # the failure is reported, and the library or the broker sends the message again
-    # Without a lease, the consumer reports the failure, and only a stated delay lies between the deliveries.
+    # Without a lease, the consumer reports the failure, and only a declared delay lies between the deliveries.
     is_timed = lease is not None or consume.spec.retry_delay is not None or count == 1
     seconds = time_of_deliveries(consume, int(count), lease or 0.0) if is_timed else None
     return Deadline(seconds, fate, "deliveries", count)
@@ -321,7 +321,7 @@ def _end_of_memory(analyses: Analyses, consume: Consume, topic: Topic, memory: f
 
 
 def _fate_when_full(analyses: Analyses, topic: Topic, removed: Fate) -> Fate:
-    """Return what a full queue does. RabbitMQ removes its oldest messages, unless `overflow` refuses new ones."""
+    """Return what a full queue does. RabbitMQ removes its oldest messages, unless `overflow` rejects new ones."""
     if refuses_when_full(topic, analyses.measures):
         return "refused"
     return removed if runs(topic, "rabbitmq") else "dropped or refused"

@@ -103,7 +103,7 @@ def _referenced_component(system: System, reference: str) -> Component | None:
 
 
 def _applies_changes(tool: Component) -> bool:
-    """Return whether stated changes use the tool: it is a control plane, or a class of change mentions it."""
+    """Return whether declared changes use the tool: it is a control plane, or a class of change mentions it."""
     changes = tool.system.manifest.changes
     if changes and stated(tool.spec, "plane") == "control":
         return True
@@ -112,7 +112,7 @@ def _applies_changes(tool: Component) -> bool:
 
 
 def _starts_own_work(service: Service) -> bool:
-    """Return whether the service works without requests: it consumes, states a load, or sends on a timer."""
+    """Return whether the service works without requests: it consumes, declares a load, or sends on a timer."""
     # A broker that the service depends on may have queues that the manifest does not list.
     reads_a_broker = any(isinstance(target, Broker) for edge in service.outgoing for target in edge.targets)
     if reads_a_broker or service.consumes or stated(service.spec, "load.peak") is not None:
@@ -137,7 +137,7 @@ def _follows_store_changes(service: Service) -> bool:
 
 
 def _publishes_alone(caller: Caller) -> bool:
-    """Return whether an uncalled caller publishes at a stated rate or to consumers, as a scheduler does."""
+    """Return whether an uncalled caller publishes at a declared rate or to consumers, as a scheduler does."""
     topics = (target for edge in caller.outgoing if edge.item in caller.publishes for target in edge.targets)
     has_consumer = any(isinstance(topic, Topic) and topic.consumers for topic in topics)
     return has_consumer or any(publish.spec.rate is not None for publish in caller.publishes)

@@ -1,4 +1,4 @@
-"""Computes how long cached answers cover the outage of each part below one flow."""
+"""Computes how long cached responses cover the outage of each part below one flow."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ class CacheAges(Generic[N]):
     def __init__(self, start: N, below: Callable[[N], Iterable[tuple[N, float]]], most: float) -> None:
         """Collect the ages below `start`, and round them until the work is at most `most`.
 
-        `below` gives the nodes that a node needs, each with the `max_age` of the cached answer between them, or 0.
+        `below` gives the nodes that a node needs, each with the `max_age` of the cached response between them, or 0.
         """
         self._ages = _longest_age_per_path(start, below)
         ages = sorted(set[float]().union(*self._ages.values()) - {0.0})

@@ -50,12 +50,12 @@ class Change:
 
 
 def classes_of(system: System) -> dict[str, ChangeSpec]:
-    """Return the classes of change in the manifest, without those that are stated to happen 0 times."""
+    """Return the classes of change in the manifest, without those that are declared to happen 0 times."""
     return {name: spec for name, spec in system.manifest.changes.items() if stated(spec, "per") != 0}
 
 
 def change(system: System, name: str, entry: Component) -> Known[Change] | Unknown:
-    """Return the figures of one class of changes for the users of the entry; Unknown if a quantity is not stated."""
+    """Return one class of changes as it affects the entry's users, or Unknown if a quantity isn't set."""
     spec = system.manifest.changes[name]
     time = time_to_restore(system, spec) if spec.rollback in ("manual", NONE) else spec.restore
     values = (spec.per, spec.failure_rate, time)
@@ -92,7 +92,7 @@ def exposed_share(system: System, spec: ChangeSpec, entry: Component) -> Share:
 
 
 def reaches_all_at_once(system: System, name: str, taker: Component) -> Known[bool] | Unknown:
-    """Return whether a bad change reaches all users before it is detected; Unknown if its first step is not stated.
+    """Return whether a bad change reaches all users before it is detected; Unknown if its first step isn't set.
 
     `taker` is a component that gets the change. The steps go through its cells, zones and instances.
     """
@@ -120,7 +120,7 @@ def goes_in_turn(spec: ChangeSpec) -> bool:
 
 
 def is_of_database(name: str, spec: ChangeSpec) -> bool:
-    """Return whether a class of changes is a schema change, by its name or because it states a `strategy`."""
+    """Return whether a class of changes is a schema change, by its name or because it declares a `strategy`."""
     words = set(name.lower().replace("_", "-").split("-")) - {"db", "sql", "change", "changes"}
     return spec.strategy is not None or (bool(words) and words <= DATABASE)
 
@@ -128,7 +128,7 @@ def is_of_database(name: str, spec: ChangeSpec) -> bool:
 def time_to_restore(system: System, spec: ChangeSpec) -> float | None:
     """Return the seconds from a bad change to its repair, or None if unknown.
 
-    This is the stated `restore`, or else the sum of the times to detect, to acknowledge and to mitigate.
+    This is the declared `restore`, or else the sum of the times to detect, to acknowledge and to mitigate.
     """
     if spec.restore is not None:
         return float(spec.restore)
@@ -141,13 +141,13 @@ def time_to_restore(system: System, spec: ChangeSpec) -> float | None:
 
 
 def detection_time(system: System) -> float | None:
-    """Return the seconds from a failure to its alert, or None if that is not stated."""
+    """Return the seconds from a failure to its alert, or None if that isn't set."""
     detection = stated(system.manifest.operations, "monitoring.detection")
     return None if detection is None or detection == NONE else float(detection)
 
 
 def _share_of_one_step(system: System, spec: ChangeSpec, entry: Component) -> float:
-    """Return the share of users that one step of the change affects; 1 if the scope is not stated."""
+    """Return the share of users that one step of the change affects; 1 if the scope isn't set."""
     parts = 1
     if spec.scope in ("instance", "host"):
         count = fewest(entry)

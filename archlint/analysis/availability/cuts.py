@@ -1,10 +1,10 @@
-"""Finds single losses that stop a flow with an objective: its cut sets of order one.
+"""Finds single losses that stop a flow with an SLO: its cut sets of order one.
 
 What can be lost is an instance of a component, or a failure domain. A component needs its instances (if losing one
 stops it), the domains whose loss alone stops it, and one alternative of each hard edge. A failover target is an
 alternative too.
-In a draft, where no flow of a system has an objective, every service that nothing calls is an entry. These are entries
-too, if no other entry needs them: a critical component, the entry of a flow without an objective, and a store that may
+In a draft, where no flow of a system has an SLO, every service that nothing calls is an entry. These are entries
+too, if no other entry needs them: a critical component, the entry of a flow without an SLO, and a store that may
 be needed.
 A domain is reported for each system in which it stops something, so systems that only run in the same zone do not
 change each other's findings.
@@ -54,7 +54,7 @@ ONE_BY_ONE = 50_000
 SMALL = 100
 """An entry is followed alone if its extent has size <= SMALL, or size x entries <= ONE_BY_ONE.
 
-Other entries with the same objective are followed together, and only the one with the widest path is named. So large
+Other entries with the same SLO are followed together, and only the one with the widest path is named. So large
 workspaces take linear time.
 """
 
@@ -77,10 +77,10 @@ class SinglePoint:
     `cause` is "replicas" if too many of their instances are in the domain; "alternatives" if they are fallbacks for
     each other and are lost together; "rescuer" if their failover target is lost too.
     `place` is the component to change first. `failure` is None if no failure rate is known.
-    `others` are domains of the same kind. Only the one with the leader matters, and nothing states which that is.
+    `others` are domains of the same kind. Only the one with the leader matters, and nothing declares which that is.
     `bystanders` are lost with a host too, but no flow is known to need them.
-    `critical`: something other than the objective of a flow shows that the loss matters.
-    `planned`: a lost component states an `rto` for this kind of domain.
+    `critical`: something other than the SLO of a flow shows that the loss matters.
+    `planned`: a lost component declares an `rto` for this kind of domain.
     `best_effort`: only requests of that tier need what is lost.
     """
 
@@ -173,7 +173,7 @@ class SinglePoint:
     @property
     def _costs_little(self) -> bool:
         """Return whether no flow loses much of its error budget."""
-        # A lax objective does not excuse the only node of a store that many requests need.
+        # A lax SLO does not excuse the only node of a store that many requests need.
         if self._is_of_store and any(hit.share >= FEW for hit in self.hits):
             return False
         return all(self.spent_of(hit) < NEGLIGIBLE * (1 if hit.share < FEW else hit.share) for hit in self.hits)
@@ -212,7 +212,7 @@ class _Solution:
 
 
 class SingleFailures:
-    """The single losses that stop each flow with an objective: its cut sets of order one."""
+    """The single losses that stop each flow with an SLO: its cut sets of order one."""
 
     def __init__(self, systems: Mapping[str, System], promises: SloScope, knowledge: Catalogue) -> None:
         self._knowledge = knowledge
@@ -492,7 +492,7 @@ class SingleFailures:
         return points | dict(self._costlier_than_explained(points))
 
     def _may_hold_leader(self, component: Component, domain: Domain) -> bool:
-        """Return whether the domain matters only because the leader may be in it, as no `primary` is stated."""
+        """Return whether the domain matters only because the leader may be in it, as no `primary` is set."""
         redundancy = self.losses.redundancy(component)
         share = self.losses.shares(component).get(domain)
         if not isinstance(redundancy, Known) or not redundancy.value.needs_promotion or share is None or share.whole:
@@ -676,7 +676,7 @@ def is_followed_with_others(size: int, entries: int) -> bool:
 
 
 def _entries(systems: Mapping[str, System], slo_scope: SloScope) -> tuple[tuple[Entry, Component], ...]:
-    """Return each entry with its first component: flows with an objective, or in a draft all that nothing calls."""
+    """Return each entry with its first component: flows with an SLO, or in a draft all that nothing calls."""
     entries: dict[Entry, Component] = {flow: flow.entry for flow in slo_scope.of_availability if flow.entry is not None}
     systems_with_objective = {flow.system for flow in slo_scope.of_availability}
     for system in systems.values():
@@ -709,7 +709,7 @@ def _used_by(entries: list[Entry], graph: RequestGraph) -> set[Component]:
 
 
 def _entries_without_objective(system: System, slo_scope: SloScope) -> Iterator[Component]:
-    """Yield the components that would be entries if the system stated no objective."""
+    """Yield the components that would be entries if the system declared no SLO."""
     if not any(map(slo_scope.objective, system.flows.values())):  # no flow has an SLO, only individual services
         yield from entries_of_draft(system)
     for flow in system.flows.values():
@@ -723,7 +723,7 @@ def _entrances(component: Component, flow: Flow | None) -> list[tuple[Component,
 
 
 def _exceeds_as_stated(point: SinglePoint) -> bool:
-    """Return whether the loss exceeds an error budget by stated figures, and not by defaults."""
+    """Return whether the loss exceeds an error budget by declared values, and not by defaults."""
     is_stated = point.failure is not None and (point.failure.summed or point.failure.has_stated_recovery)
     return is_stated and point.is_over_budget
 

@@ -54,7 +54,7 @@ class Share:
 
     `of` is the number of zones (or values in a domain's list) that hold instances, and `places` is how many of them are
     in the domain. The domain holds `instances` of the `total`; both are None if the size of the component is not
-    stated.
+    declared.
     """
 
     places: int
@@ -80,12 +80,12 @@ class Topologies:
         return self._domains_by_place.get(system, {}).get(place) or _domains_from_zone_name(place)
 
     def availability(self, domain: Domain) -> float | None:
-        """Return the stated availability of a zone or region, or None."""
+        """Return the declared availability of a zone or region, or None."""
         return self._availabilities.get(domain)
 
     @cached_property
     def _availabilities(self) -> dict[Domain, float]:
-        """Return the stated availability of each zone and region. If several systems state one, the first counts."""
+        """Return each zone's and region's declared availability. If several systems set one, the first counts."""
         availabilities: dict[Domain, float] = {}
         for system in self._domains_by_place:
             for domain, availability in _stated_availabilities(system).items():
@@ -94,7 +94,7 @@ class Topologies:
         return availabilities
 
     def shares(self, component: Component, instances: int | None) -> Mapping[Domain, Share]:
-        """Return the component's share in each of its stated domains, and in the domains that contain its zones.
+        """Return the component's share in each of its declared domains, and in the domains that contain its zones.
 
         A single instance that may run in several zones counts for none of them, only for a domain that contains them
         all. Components in the same places share one mapping.
@@ -149,7 +149,7 @@ def _domains_from_zone_name(zone: str) -> tuple[Domain, ...]:
 
 
 def _placement_key(component: Component) -> Hashable:
-    """Return a key of all places that a component states. It is equal for the same places in the same order."""
+    """Return a key of all places that a component declares. It is equal for the same places in the same order."""
     spec = component.spec
     zones, domains, provider = (getattr(spec, name, None) for name in ("zones", "domains", "provider"))
     members = tuple(_members_by_zone(component).items()) if getattr(spec, "replication", None) else ()
@@ -164,7 +164,7 @@ def _hashable(value: Any) -> Hashable:
 
 
 def zone_counts(component: Component, instances: int | None) -> dict[str, int | None]:
-    """Return the number of instances in each zone that holds some; a number is None if it is not stated."""
+    """Return the number of instances in each zone that holds some; a number is None if it isn't set."""
     zones = stated(component.spec, "zones")
     members_by_zone = _members_by_zone(component)
     member_zones = (
@@ -207,13 +207,13 @@ def _members_by_zone(component: Component) -> dict[str, int | None]:
 
 
 def places_known(component: Component) -> bool:
-    """Return whether the manifest states the zones of the component."""
+    """Return whether the manifest declares the zones of the component."""
     zones = stated(component.spec, "zones")
     return bool(zones and zones != NONE) or bool(_members_by_zone(component))
 
 
 def primary_stands_in(component: Component, domain: Domain, topologies: Topologies) -> bool:
-    """Return whether the node that accepts writes may be in the domain; True if its zone is not stated."""
+    """Return whether the node that accepts writes may be in the domain; True if its zone isn't set."""
     primary = stated(component.spec, "primary") if isinstance(component, Datastore) else None
     if primary is None or domain.kind not in ("zone", "region"):
         return True
@@ -258,7 +258,7 @@ def _domains_of_places(system: System) -> dict[str, tuple[Domain, ...]]:
 
 
 def _stated_domains(values: Any) -> list[Domain]:
-    """Return the domains that a zone or region states under `domains`."""
+    """Return the domains that a zone or region declares under `domains`."""
     # A place is in only one domain of a kind, so a list of names is ignored.
     return [Domain(kind, name) for kind, name in (values or {}).items() if isinstance(name, str)]
 

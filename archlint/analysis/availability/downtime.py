@@ -1,6 +1,6 @@
 """Computes the downtime of a failure (failures a year x recovery), and compares it with a flow's error budget.
 
-Stated figures count first. The defaults for each kind of element come with their sources from the knowledge base.
+Declared values count first. The defaults for each kind of element come with their sources from the knowledge base.
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ class Failure:
 
 @dataclass(frozen=True, slots=True)
 class Budget:
-    """The error budget of an objective, in seconds of downtime. `in_window` is None if no window is stated."""
+    """The error budget of an SLO, in seconds of downtime. `in_window` is None if no window is set."""
 
     availability: float
     in_year: float
@@ -58,7 +58,7 @@ class Budget:
 
     @classmethod
     def of(cls, objective: Any) -> Budget | None:
-        """Return the error budget of an `slo`, or None if it states no availability."""
+        """Return the error budget of an `slo`, or None if it declares no availability."""
         availability = None if objective is None else objective.availability
         if availability is None:
             return None
@@ -70,9 +70,9 @@ class Budget:
 
     @classmethod
     def of_flow(cls, flow: Flow) -> Budget | None:
-        """Return the error budget of a flow, or None if the flow has no availability objective.
+        """Return the error budget of a flow, or None if the flow has no availability SLO.
 
-        An objective without a window gets the window of the system's objective.
+        An SLO without a window gets the window of the system's SLO.
         """
         budget = cls.of(SloScope.objective(flow))
         window = stated(flow.system.spec, "slo.window")
@@ -170,7 +170,7 @@ class Failures:
 
 
 def _by_own_availability(component: Component, usual_recovery: float) -> Failure | None:
-    """Return the failures that add up to the component's `own` availability, or None if it states none."""
+    """Return the failures that add up to the component's `own` availability, or None if it declares none."""
     availability = own_availability(component)
     if availability is None:
         return None
@@ -188,7 +188,7 @@ def _by_own_availability(component: Component, usual_recovery: float) -> Failure
 
 
 def unmeasured_recovery(component: Component, usual: float) -> float | None:
-    """Return a stated recovery time that exceeds the `usual` seconds and the measured downtime of a year, or None."""
+    """Return a declared recovery time that exceeds the `usual` seconds and the measured downtime of a year, or None."""
     availability = stated(component.spec, "measured.availability")
     if not isinstance(availability, float):
         return None
@@ -200,7 +200,7 @@ def unmeasured_recovery(component: Component, usual: float) -> float | None:
 
 
 def with_stated_recovery(failure: Failure, lost: Iterable[Component], kind: str) -> Failure:
-    """Return the failure with the longest recovery time that a lost component states, if that is longer."""
+    """Return the failure with the longest recovery time that a lost component declares, if that is longer."""
     if failure.summed or failure.has_stated_rate:
         return failure
     for component in lost:

@@ -84,7 +84,7 @@ Node: TypeAlias = Component | StoreLeader | Flow | Instance | Domain | Undecided
 
 @dataclass(frozen=True, slots=True)
 class StaleCacheFallback:
-    """A cached answer that covers the first `max_age` seconds of an outage; after that one of `others` must work."""
+    """A cached response that covers the first `max_age` seconds of an outage; after that one of `others` must work."""
 
     max_age: float
     others: tuple[Component, ...]
@@ -93,7 +93,7 @@ class StaleCacheFallback:
 def bridge_of(edge: Dependency, *, fully: bool = False) -> StaleCacheFallback | None:
     """Return how long a cache or cached fallback replaces the edge's target, and what is needed after that.
 
-    Returns None if nothing expires, or another fallback always answers. With `fully`, only full answers count.
+    Returns None if nothing expires, or another fallback always answers. With `fully`, only full responses count.
     """
     if edge.hard and edge.kind != "backed_by":
         return None
@@ -152,7 +152,7 @@ class Losses:
 
     @cached_property
     def bridges(self) -> dict[Dependency, StaleCacheFallback]:
-        """Return the edges whose target a cached answer replaces for a limited time, each with that fallback."""
+        """Return the edges whose target a cached response replaces for a limited time, each with that fallback."""
         edges = (edge for component in self.components for edge in component.outgoing)
         return {edge: bridge for edge in edges if (bridge := bridge_of(edge)) is not None}
 
@@ -184,7 +184,7 @@ class Losses:
         return tuple(component for system in self.systems.values() for component in system.components.values())
 
     def shares(self, component: Component) -> Mapping[Domain, Share]:
-        """Return every stated domain of the component, with the share of the component that is in it."""
+        """Return every declared domain of the component, with the share of the component that is in it."""
         host = component.host
         if host not in self._shares:
             count = least_instances(host)
@@ -359,7 +359,7 @@ class Losses:
                 yield Group(providers)
 
     def providers(self, edge: Dependency, *, fully: bool = False) -> tuple[Component | StoreLeader, ...]:
-        """Return the components that can serve the edge. With `fully`, only those that give a full answer.
+        """Return the components that can serve the edge. With `fully`, only those that give a full response.
 
         For a store whose replicas serve reads, a write gets the leader instead of the store.
         """

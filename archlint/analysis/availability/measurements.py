@@ -1,7 +1,7 @@
 """Interprets `measured.availability` and `own`.
 
 Where no request failed, a measurement is a range up to 100%. Its lower end only says how many requests were counted: it
-can show that an objective is met, and never that one is broken.
+can show that an SLO is met, and never that one is broken.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ def measured_availability(component: Component) -> float | None:
 
 
 def own_availability(component: Component) -> float | None:
-    """Return the availability that `own` states for all copies together, without dependencies; else None."""
+    """Return the availability that `own` declares for all copies together, without dependencies; else None."""
     own_spec = getattr(component.spec, "own", None)
     if own_spec is None:
         return None
@@ -43,13 +43,13 @@ def availability_bound(component: Component) -> float | None:
 
 
 def has_too_few_requests(component: Component) -> bool:
-    """Return whether no request failed, but so few were counted that an objective may still be missed."""
+    """Return whether no request failed, but so few were counted that an SLO may still be missed."""
     bound = availability_bound(component)
     return bound is not None and bound < strictest_objective(component.system)
 
 
 @once
 def strictest_objective(system: System) -> float:
-    """Return the highest availability objective of the system, its flows and its components; 0 without any."""
+    """Return the highest availability SLO of the system, its flows and its components; 0 without any."""
     holders = (system, *system.flows.values(), *system.components.values())
     return max(float(present(stated(holder.spec, "slo.availability")) or 0) for holder in holders)

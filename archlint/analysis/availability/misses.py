@@ -1,4 +1,4 @@
-"""Decides whether a flow misses its availability objective. `check` and `slo` both give this verdict."""
+"""Decides whether a flow misses its availability SLO. `check` and `slo` both give this verdict."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from archlint.analysis.availability.flow_availability import FlowAvailability
 from archlint.analysis.formulas.thresholds import exceeds
 
 SURELY_MISSED = 1.5
-"""A multiple of the error budget. Below it, published SLAs alone do not show that a flow misses its objective.
+"""A multiple of the error budget. Below it, published SLAs alone do not show that a flow misses its SLO.
 
 An SLA says what a provider pays for, not what it delivers: on most days it delivers more.
 """
@@ -22,7 +22,7 @@ Their sources differ by a factor of 3.
 FAR_MISSED = 5.0
 """A multiple of the error budget. Below it, a miss that depends on published SLAs is only information.
 
-Files of other tools, which state no measurement, get a question.
+Imported files have no measurements, so they get a question instead.
 """
 
 Estimate: TypeAlias = Literal["published SLAs", "default failure rates"]
@@ -41,7 +41,7 @@ def bounded_range(solved: FlowAvailability) -> tuple[float, float]:
 
 
 def is_met(expected: tuple[float, float], objective: float) -> bool | None:
-    """Return whether a range of availability meets the objective, or None if the objective lies inside it."""
+    """Return whether a range of availability meets the SLO, or None if the SLO lies inside it."""
     lowest, highest = expected
     error_budget = 1 - objective
     if not exceeds(1 - lowest, error_budget):
@@ -55,7 +55,7 @@ def is_certain_miss(flow: FlowAvailability, budget: Budget, owners: BudgetOwners
 
 
 def estimate_behind_miss(flow: FlowAvailability, budget: Budget, owners: BudgetOwners) -> Estimate | None:
-    """Return the estimates that alone put the flow below its objective, or None if the miss stands without them."""
+    """Return the estimates that alone put the flow below its SLO, or None if the miss stands without them."""
     if owners.single_failures_explain(flow.flow):
         return None
     if depends_on_published_slas(flow, budget, owners, SURELY_MISSED):
@@ -68,7 +68,7 @@ def estimate_behind_miss(flow: FlowAvailability, budget: Budget, owners: BudgetO
 
 
 def depends_on_published_slas(flow: FlowAvailability, budget: Budget, owners: BudgetOwners, multiple: float) -> bool:
-    """Return whether the flow would meet its objective if managed services did better than their SLAs.
+    """Return whether the flow would meet its SLO if managed services did better than their SLAs.
 
     Return False if the flow loses `multiple` times its error budget or more.
     """

@@ -48,7 +48,7 @@ class Core:
 
 @dataclass(frozen=True, slots=True)
 class CachedWithin:
-    """The event that something worked within the last `max_age` seconds, so that a cached answer exists."""
+    """The event that something worked within the last `max_age` seconds, so that a cached response exists."""
 
     of: Component | StoreLeader | Core
     max_age: float
@@ -64,7 +64,7 @@ SPANS = 3
 
 
 class Needs:
-    """The requirements below one flow, built as they are visited. With `fully`: those of its full answers."""
+    """The requirements below one flow, built as they are visited. With `fully`: those of its full responses."""
 
     def __init__(
         self,
@@ -132,7 +132,7 @@ class Needs:
         return [Group(tuple(map(self._with_rounded_age, group.alternatives))) for group in self.as_stated(node)]
 
     def as_stated(self, node: Node) -> Sequence[Group[Node]]:
-        """Return the groups of alternatives that a node needs to work, with each `max_age` as stated."""
+        """Return the groups of alternatives that a node needs to work, with each `max_age` as declared."""
         if node not in self._groups:
             self._groups[node] = self._build_groups(node)
         return self._groups[node]
@@ -179,7 +179,7 @@ class Needs:
 
     @cached_property
     def _cache_ages(self) -> CacheAges[Node] | None:
-        """Return the `max_age`s of the caches above each node, or None if the flow uses no cached answer."""
+        """Return the `max_age`s of the caches above each node, or None if the flow uses no cached response."""
         if not any(isinstance(node, CachedWithin) for node in self._below_the_flow):
             return None
         from archlint.analysis.availability.cache_ages import CacheAges
@@ -187,7 +187,7 @@ class Needs:
         return CacheAges[Node](self._flow, self._needs_with_ages, SPANS * self._most_followed)
 
     def _needs_with_ages(self, node: Node) -> Iterator[tuple[Node, float]]:
-        """Yield each node that this node needs, with the `max_age` of the cached answer between them, or 0."""
+        """Yield each node that this node needs, with the `max_age` of the cached response between them, or 0."""
         if not isinstance(node, COMPOSED):
             return
         for group in self.as_stated(node):
@@ -196,7 +196,7 @@ class Needs:
 
     @cached_property
     def _below_the_flow(self) -> set[Node]:
-        """Return the composed nodes that the flow needs, except those behind cached answers."""
+        """Return the composed nodes that the flow needs, except those behind cached responses."""
         queue: list[Node] = [self._flow]
         seen = set(queue)
         for node in queue:
@@ -295,7 +295,7 @@ class Needs:
         return all_of((Own(first), *self._parts.whole_domains(component), *further))
 
     def _domain_groups_of_external(self, component: Component) -> list[Group[Node]]:
-        """Return a group for each domain that an external's `own` figure leaves out, such as its region."""
+        """Return a group for each domain that an external's `own` value leaves out, such as its region."""
         shares = self._losses.shares(component)
         return all_of(domain for domain in self._parts.apart_from_own(component) if shares[domain].whole)
 
@@ -360,7 +360,7 @@ class Needs:
         if call is None or (target := call.target) is None:
             return ()
         estimate = self._estimates.stated(target)
-        # A measured share of failed requests may be outages or single failures, unless a time to repair is stated.
+        # A measured share of failed requests may be outages or single failures, unless a time to repair is set.
         if estimate is None or estimate.basis != "measured" or estimate.usual == 1 or repair_of(target) is not None:
             return ()
         chance = repaired_share(call, 1 - estimate.usual)

@@ -133,7 +133,7 @@ class Copies:
 
     `copy` is the availability of one copy. `common` is 1 minus the share of failures that affect all copies together.
     `takeover` is the availability that is left by the time until a new leader or a standby serves, or until a dead
-    instance gets no more requests. `together` is their `own` figure; with it, a single copy fails only with its
+    instance gets no more requests. `together` is their `own` value; with it, a single copy fails only with its
     domains.
     """
 
@@ -218,7 +218,7 @@ class Parts:
         usual = self._estimates.domain(domain)
         if usual is None or domain.kind != "provider":
             return usual
-        # A provider fails no more often than an external whose `own` figure includes it.
+        # A provider fails no more often than an external whose `own` value includes it.
         own_estimates = filter(None, map(self._estimates.alone, self._externals_by_provider.get(domain, ())))
         best = max((estimate.usual for estimate in own_estimates), default=0.0)
         return usual if best <= usual.usual else Figure(best, best, max(best, usual.high), "default")
@@ -257,7 +257,7 @@ class Parts:
         return self._estimates.instance_recovery(part.of) or self._estimates.usual_repair("instance")
 
     def _chance_outage_is_brief(self, brief: Brief) -> Figure:
-        """Return the probability that an outage ends within the span, so that a cached answer covers it."""
+        """Return the probability that an outage ends within the span, so that a cached response covers it."""
         part = brief.part
         span = brief.until - brief.since
         repair = self.repair(part)
@@ -324,7 +324,7 @@ class Parts:
         return self._unique_copies.setdefault(copies, copies)  # equal ones are solved once
 
     def _copies_with_own_estimate(self, component: Component) -> Copies | None:
-        """Return the model of copies that have an `own` figure and run in domains with a stated availability.
+        """Return the model of copies that have an `own` value and run in domains with a declared availability.
 
         Such copies are lost when too many of these domains are. Returns None for any other component.
         """
@@ -416,16 +416,16 @@ class Parts:
         return by_component
 
     def apart_from_own(self, component: Component) -> tuple[Domain, ...]:
-        """Return the domains with a stated availability, which the component's `own` figure does not include.
+        """Return the domains with a declared availability, which the component's `own` value does not include.
 
-        An `own` figure includes only domains with a default availability. Empty without an `own` figure.
+        An `own` value includes only domains with a default availability. Empty without an `own` value.
         """
         shares = self._losses.shares(component) if self._estimates.alone(component) is not None else ()
         places = (domain for domain in shares if domain.kind != "provider" or not isinstance(component, External))
         return tuple(domain for domain in places if self._losses.topologies.availability(domain) is not None)
 
     def includes_failover(self, component: Component) -> bool:
-        """Return whether the component has a failover target, and a measured or contractual figure for both."""
+        """Return whether the component has a failover target, and a measured or contractual availability for both."""
         return self._estimates.stated(component) is not None and bool(failover_targets(component))
 
     @once
@@ -449,7 +449,7 @@ class Parts:
         return *self.whole_domains(component), *self.apart_from_own(component), *self.beyond_contract(component)
 
     def _estimate_without_domains(self, component: Component, overall: Figure) -> Figure:
-        """Return the overall figure of the component without the failures of the domains that it includes."""
+        """Return the overall availability of the component without the failures of the domains that it includes."""
         return overall.without(self._joint_availability(self.whole_domains(component)))
 
     def _joint_availability(self, domains: tuple[Domain, ...]) -> Figure:

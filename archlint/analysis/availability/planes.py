@@ -47,7 +47,7 @@ class Crossing:
     """A request of the data path that calls a component of the control plane.
 
     `bridge` is what answers instead: "nothing"; a "copy", for `max_age` seconds; or "unknown", because `field` is not
-    stated. `flow` is a flow whose requests make the call, or None. `promised`: an objective needs the call.
+    declared. `flow` is a flow whose requests make the call, or None. `promised`: an SLO needs the call.
     `restricted`: only some operations make the call, and they call nothing else.
     """
 
@@ -95,7 +95,7 @@ class DataPath:
     def _data_path_components(self) -> dict[Component, Flow | None]:
         """Return the components outside the control plane that requests need, each with a flow that needs it.
 
-        Flows with an objective are preferred.
+        Flows with an SLO are preferred.
         """
         reached = _needed_by_requests(self._entries, self._flows_by_name)
         return {component: flow for component, flow in reached if not is_control(component)}
@@ -122,7 +122,7 @@ class DataPath:
     def _find_flows_by_name(self, system: System) -> dict[str, Flow]:
         """Return the flows that may reach the system, by their name and by the name of their operation.
 
-        A flow with an objective wins a name, then a flow of the system itself.
+        If names collide, a flow with an SLO is preferred, then one of the system's own.
         """
         flows_by_name: dict[str, Flow] = {}
         entering = (flow for caller in with_callers(system.components.values()) for flow in caller.entered_by)
@@ -258,7 +258,7 @@ def _is_locked_by_requests(edge: Dependency) -> bool:
 
 
 def _is_waited_for(edge: Dependency) -> bool:
-    """Return whether the source needs the answer of the edge's target."""
+    """Return whether the edge's source waits for the target's response."""
     item = edge.item
     if isinstance(item, Call | DependsOn):
         return item.is_required
@@ -321,9 +321,9 @@ def _leads_to_control(edge: Dependency) -> bool:
 
 
 def recovery_of(component: Component) -> tuple[float, str] | None:
-    """Return the seconds until a control plane has recovered and the source of that figure, or None.
+    """Return the seconds until a control plane has recovered and the source of that value, or None.
 
-    The figure is the first that is stated of: time to repair, automatic failover, RTO, and manual recovery.
+    It uses the first of these that is set: time to repair, automatic failover, RTO, and manual recovery.
     """
     repair = stated(component.spec, "own.repair")
     if repair is not None:

@@ -56,12 +56,12 @@ LOOKED_AT = 8
 MOST_TARGETS = 256
 """The most repairing components that are followed in one group of components that reach each other."""
 _RTO_DOMAIN_KINDS = ("host", "rack", "zone", "region", "provider", "account")
-"""Kinds of domain for whose loss a store may state an RTO."""
+"""Kinds of domain for whose loss a store may declare an RTO."""
 
 
 @dataclass(frozen=True, slots=True)
 class Why:
-    """The reason why a component needs another: the kind of need, and the item and field that state it.
+    """The reason why a component needs another: the kind of need, and the item and field that declare it.
 
     `partly` means that only some of its requests have the need.
     """
@@ -287,7 +287,7 @@ def _calls_guest_for_own_work(host: Component, guest: Component) -> bool:
 
 
 def _has_rto(component: Component, kind: str) -> bool:
-    """Return whether the component states an RTO for this kind of domain; a bare value covers host and zone."""
+    """Return whether the component declares an RTO for this kind of domain; a bare value covers host and zone."""
     rto = stated(component.spec, "rto")
     if isinstance(rto, float | int):
         return kind in ("host", "zone")
@@ -341,7 +341,7 @@ def _is_in_process_cache(cache: Component, service: Component) -> bool:
 
 
 def _kind_of_need(edge: Dependency) -> Kind | None:
-    """Return the kind of need that an edge states, or None if its phase states none."""
+    """Return the kind of need that an edge represents, or None if its phase implies none."""
     if edge.kind == "runs_on":
         return "host"
     if edge.kind == "failover_to":
@@ -378,7 +378,7 @@ def _is_call_to_manage_target(edge: Dependency) -> bool:
     if not isinstance(edge.item, Call) or edge.phase == "startup":
         return False
     # A control plane does not need the components that it sends changes to. Only a call for control to a control plane
-    # states a need of the caller.
+    # declares a need of the caller.
     if edge.phase == "control":
         is_to_control_plane = all(_plane(target) == "control" for target in edge.targets)
         return not is_to_control_plane or _plane(edge.source) == "control"

@@ -169,7 +169,7 @@ def _has_single_broker_node(topic: Topic) -> bool:
 
 
 def is_own(component: Component) -> bool:
-    """Return whether the component consists of instances that this system runs, so that LAW120 can judge it."""
+    """Return whether the component consists of instances that this system runs, so that LAW120 can check it."""
     if isinstance(component, Network):
         return component.spec.kind not in ("sidecar", "backbone", "resolver") or component.spec.nodes is not None
     return isinstance(component, _KINDS_WITH_INSTANCES) and server_of(component) is None

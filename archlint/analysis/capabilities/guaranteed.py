@@ -1,4 +1,4 @@
-"""Finds which capabilities a component's technology guarantees, with the stated or default settings."""
+"""Finds which capabilities a component's technology guarantees, with the declared or default settings."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _READ_CAPABILITIES = frozenset({"ReadYourWrites", "MonotonicReads", "CausalOrder
 class Missing(NamedTuple):
     """A capability that a component does not give, and the setting that would give it.
 
-    `at` is the element that has the setting `key`. `said` is the stated value, or None if the default `value` holds.
+    `at` is the element that has the setting `key`. `said` is the declared value, or None if the default `value` holds.
     `fix` is the value that gives the capability, or None if there is none. `remedy` names all changes that are needed,
     and `changes` has the settings that it gives the `component`.
 
@@ -77,8 +77,8 @@ class Answer(NamedTuple):
     """Whether a technology gives a capability: the reason in `given`, or the causes in `lost`.
 
     If both are empty, the answer is unknown, and the settings in `undecided` would decide. In `lost`, causes that are
-    stated or can never be fixed come before defaults. `despite` has the harmful traits of the component that a setting
-    makes up for.
+    declared or can never be fixed come before defaults. `despite` has the harmful traits of the component that a
+    setting makes up for.
     """
 
     given: str = ""
@@ -173,7 +173,7 @@ def answer_of(
 class _Settings:
     """The settings in force for the clients of a component.
 
-    If a client does not state a key, the component's value counts, then that of the component's broker.
+    If a client doesn't set a key, the component's value counts, then that of the component's broker.
     """
 
     def __init__(
@@ -186,12 +186,12 @@ class _Settings:
         self._servers = (component, component.broker) if isinstance(component, Topic) else (component,)
 
     def _stated_by(self, owners: Iterable[Element], key: str) -> list[tuple[Element, Setting]]:
-        """Return each of the owners that states the setting, with the setting."""
+        """Return each of the owners that declares the setting, with the setting."""
         find_setting = self._analyses.measures.setting
         return [(owner, setting) for owner in owners if (setting := find_setting(owner, key, of=self._component))]
 
     def _settings_in_force(self, key: str) -> list[tuple[Element, Setting]]:
-        """Return the stated settings for `key` with their owners: the clients', and the server's as a fallback."""
+        """Return the declared settings for `key` with their owners: the clients', and the server's as a fallback."""
         by_clients = self._stated_by(self._callers, key)
         if by_clients and not self._clients_without(key):
             return by_clients

@@ -44,7 +44,7 @@ class Journey:
         return ((call, store) for call, store in self._data_calls() if call.reads)
 
     def possible_reads(self) -> list[tuple[Call, Component]]:
-        """Return the certain reads with their stores or, if there are none, the calls that state no access.
+        """Return the certain reads with their stores or, if there are none, the calls that declare no access.
 
         These are the calls that a requirement on reads applies to.
         """
@@ -62,7 +62,7 @@ class Journey:
         """Return the writes that a requirement on writes applies to, each with its store.
 
         Optional writes and writes to a read model are left out, unless the journey has no other write and no publish.
-        If no call states that it writes, the calls that state no access count as writes.
+        If no call declares that it writes, the calls that declare no access count as writes.
         """
         writes = list(self.writes())
         if not writes:
@@ -121,7 +121,7 @@ def journey(entrance: Entrance) -> Journey:
 
 
 def _is_part_of_journey(step: Step) -> bool:
-    """Return whether the step is a stated call or message, the store of a cache, or a step of a transaction."""
+    """Return whether the step is a declared call or message, the store of a cache, or a step of a transaction."""
     if step.kind == "link":
         return step.item is not None
     source = step.source.component

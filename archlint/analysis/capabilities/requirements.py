@@ -51,7 +51,7 @@ class Misnamed:
 
 @dataclass(frozen=True, slots=True)
 class Entrance:
-    """A component where requests enter, and their flow. `flow` is None in a system that states no flow."""
+    """A component where requests enter, and their flow. `flow` is None in a system that declares no flow."""
 
     component: Component
     flow: Flow | None

@@ -27,7 +27,7 @@ _LATE_INVALIDATIONS = frozenset({"ttl", NONE})
 class OldRead(NamedTuple):
     """A read that can return stale data: the component `answers` can be `age` seconds behind `source`.
 
-    `age` is None if it is not stated, and infinite if nothing bounds it. The cause is `field` of the element `at`.
+    `age` is None if it isn't set, and infinite if nothing bounds it. The cause is `field` of the element `at`.
     `inherited` is the age that an entry already has when it is cached.
     """
 
@@ -67,7 +67,7 @@ def old_reads(
 
 
 def reads_replicas(call: Call, store: Component) -> bool:
-    """Return whether the call, or else the store, states that replicas answer the call's reads."""
+    """Return whether the call, or else the store, declares that replicas answer the call's reads."""
     has_one_copy = 1 in (stated(store.spec, "nodes"), replication_of(store).most_copies)
     return (call.spec.reads_from or stated(store.spec, "reads_from")) in ("replicas", "any") and not has_one_copy
 
@@ -166,7 +166,7 @@ def _stale_replica_read(call: Call, store: Datastore, capability: Capability, an
 
 
 def _lag(store: Component) -> float | None:
-    """Return the p99 replication lag in seconds: the store's, or else the largest that a member states."""
+    """Return the p99 replication lag in seconds: the store's, or else the largest that a member declares."""
     lag = stated(store.spec, "replication.lag_p99")
     if isinstance(lag, int | float):
         return float(lag)
@@ -197,7 +197,7 @@ def _lag_of_reachable_copies(call: Call, store: Component) -> float | None:
 def quorums_meet(store: Datastore, analyses: HasMeasures) -> bool | None:
     """Return whether read and write quorums overlap, so that each read asks a copy with the last write.
 
-    None means that the size of a quorum is not stated, or that the store elects a leader.
+    None means that the size of a quorum isn't set, or that the store elects a leader.
     """
     copies = copies_of(store)
     if does(store, "elects-by-majority"):  # there the leader answers

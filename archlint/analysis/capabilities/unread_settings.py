@@ -1,4 +1,4 @@
-"""Finds stated settings that seem to decide a capability, but whose effect the catalogue does not know."""
+"""Finds declared settings that seem to decide a capability, but whose effect the catalogue does not know."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Computes the share of requests that still get an answer after a loss.
+"""Computes the share of requests that still get a response after a loss.
 
 The result is exact: shared parts and shares of requests count once.
 """
@@ -35,7 +35,7 @@ class Alone:
 
 @dataclass(frozen=True, slots=True)
 class Refusal:
-    """A node that works for the share of requests that the component does not refuse."""
+    """A node that works for the share of requests that the component does not reject."""
 
     of: Component
 
@@ -96,9 +96,9 @@ APART = 3_000
 
 
 class FailureRates:
-    """The shares of requests that fail while some domains are lost and some components refuse requests.
+    """The shares of requests that fail while some domains are lost and some components reject requests.
 
-    `refused` has the refused share by component, and 1 if the component is down. With `fully`, an answer that a
+    `refused` has the rejected share by component, and 1 if the component is down. With `fully`, a response that a
     fallback reduces counts as a failure. `late` has the share of answers that come too late, by entry, by call, or by
     flow and call. `effort` is the budget of the run. `starved` has the full pools, by call and provider. `pending` are
     the components whose failover has not happened yet.
@@ -130,7 +130,7 @@ class FailureRates:
         self._failing: dict[Asked, float] = {}
 
     def failing(self, asked: Asked) -> float:
-        """Return the share of the requests to a flow or a component that get no answer."""
+        """Return the share of the requests to a flow or a component that get no response."""
         if asked not in self._failing:
             share = self._solve_failing_share(asked)
             if not isinstance(asked, AnyOf) and asked in self._late:
@@ -261,7 +261,7 @@ class FailureRates:
         return not self._lost.isdisjoint(self._losses.shares(component))
 
     def _solve_failing_share(self, subject: Asked) -> float:
-        """Return the share of requests to `subject` that fail, without the late answers of `subject` itself."""
+        """Return the share of requests to `subject` that fail, without the late responses of `subject` itself."""
         starts: tuple[Component | None, ...]
         if isinstance(subject, AnyOf):
             starts = subject.members
@@ -388,7 +388,7 @@ class FailureRates:
                 yield Group((InTime(timed), *providers[1:], *idle))
 
     def _own_failure_groups(self, component: Component, without: tuple[Component, ...]) -> Iterator[Group[Node]]:
-        """Yield the groups for the component's own failures: refused requests, and lost domains."""
+        """Yield the groups for the component's own failures: rejected requests, and lost domains."""
         if self._rejected.get(component):
             yield Group((Refusal(component),))
         yield from self._lost_domain_groups(component, without)
@@ -424,7 +424,7 @@ def _failing_share(root: Root) -> float:
 
 
 def component_of(node: Node) -> Component | None:
-    """Return the component that a node stands for, or None for a failure such as a refusal."""
+    """Return the component that a node stands for, or None for a failure such as a rejection."""
     if isinstance(node, _NodeForFlow):
         node = node.node
     if isinstance(node, Flow):

@@ -1,4 +1,4 @@
-"""Finds when the cached answers expire that shield requests from a lost element. Times are seconds of outage."""
+"""Finds when the cached responses expire that shield requests from a lost element. Times are seconds of outage."""
 
 from __future__ import annotations
 
@@ -40,11 +40,11 @@ class CachedAnswers:
         self._reach = Closures[_Node](self._edges_for_all_flows, self._element_bits, free=0.0, along=min)
 
     def ages(self, entry: Entry) -> list[float]:
-        """Return the `max_age` of each cached answer that the entry's requests may get, the smallest first."""
+        """Return the `max_age` of each cached response that the entry's requests may get, the smallest first."""
         return sorted(self._ages.named(self._used.of(*self._search_arguments(entry)))) if self._losses.bridges else []
 
     def asked(self, entry: Entry, earliest: float) -> dict[Element, float]:
-        """Return for each element the time after which no cached answer shields the entry from its loss.
+        """Return for each element the time after which no cached response shields the entry from its loss.
 
         No time is below `earliest`.
         """
@@ -64,7 +64,7 @@ class CachedAnswers:
         return self._edges(node, None, entered=False) if is_same else None
 
     def _edges(self, node: _Node, flow: Flow | None, *, entered: bool) -> Edges[_Node]:
-        """Yield the node's edges as (weight, target). The weight is minus `max_age` after a cached answer, else 0."""
+        """Yield the node's edges as (weight, target). The weight is minus `max_age` after a cached response, else 0."""
         if isinstance(node, StaleCacheFallback):
             yield from ((-node.max_age, target) for target in node.others)
             return

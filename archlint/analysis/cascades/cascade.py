@@ -1,7 +1,7 @@
 """Follows a loss round by round, until no further component fails.
 
 In each round the load moves to the components that still answer (shifted_load.py). A component that gets more than it
-can serve refuses the excess or fails, and then stays down. The same holds for the pools and slots of each service
+can serve rejects the excess or fails, and then stays down. The same holds for the pools and workers of each service
 (contention.py): waiting calls and moved load fill them, together with the usual work of all flows.
 """
 
@@ -44,10 +44,10 @@ _PROBE_LOAD = Amount(RunningSum(3.0), RunningSum(1.0), RunningSum(1.0))
 
 @dataclass(frozen=True, slots=True)
 class OutOfSlots:
-    """A service or network whose slots are held by requests that wait for these calls.
+    """A service or network whose workers are held by requests that wait for these calls.
 
-    `waiting` is the number of such requests, and infinite without a timeout. `other` is the slots that the rest of the
-    work needs. `pools` are the pools in which requests wait for a connection.
+    `waiting` is the number of such requests, and infinite without a timeout. `other` is the workers that the rest of
+    the work needs. `pools` are the pools in which requests wait for a connection.
     """
 
     component: Component
@@ -59,7 +59,7 @@ class OutOfSlots:
 
     @property
     def refused(self) -> float:
-        """Return the share of requests that fail because the slots are full."""
+        """Return the share of requests that fail because the workers are full."""
         # A service that rejects the excess still serves some requests. In a queue, all requests get too old.
         rejects = sheds_load(self.component) or stated(self.component.spec, "queue") == NONE
         return 1.0 - self.slots / (self.waiting + self.other) if rejects else 1.0
@@ -67,11 +67,11 @@ class OutOfSlots:
 
 @dataclass(slots=True)
 class Cascade:
-    """The state after a loss: the share that each component refuses (1: down), who failed next, and the answers.
+    """The state after a loss: the share that each component rejects (1: down), who failed next, and the answers.
 
-    `added` has the requests a second that components get on top of their usual load. With `unstated`, calls that state
-    no timeout have none. `full_pools` has, by call, the pool, pooler or store that refuses most. `full_servers` has
-    only the poolers and stores.
+    `added` has the requests per second that components get on top of their usual load. With `unstated`, calls that
+    state no timeout have none. `full_pools` has, by call, the pool, pooler or store that rejects most. `full_servers`
+    has only the poolers and stores.
     """
 
     loss: Loss
@@ -158,7 +158,7 @@ def _after_shedding(model: OutageModel, state: Cascade) -> tuple[Contention, lis
 
 
 def _keep_fullest(fullest: dict[Call, FullPool], pools: Iterable[FullPool]) -> bool:
-    """Store each pool that refuses more than the one in `fullest` for its call, and return whether any did."""
+    """Store each pool that rejects more than the one in `fullest` for its call, and return whether any did."""
     changed = False
     for pool in pools:
         if pool.call not in fullest or pool.refused > fullest[pool.call].refused + SETTLED:
@@ -176,7 +176,7 @@ def answers_after(
     late: Late | None = None,
     pools: Mapping[Call, FullPool] | None = None,
 ) -> FailureRates:
-    """Return the failure rates after the loss, given the shares that components and pools refuse now."""
+    """Return the failure rates after the loss, given the shares that components and pools reject now."""
     return FailureRates(
         figures.losses.after(loss.age) if loss.age else figures.losses,
         figures.parts,
@@ -255,7 +255,7 @@ def _has_grown(now: Amount, before: Amount | None) -> bool:
 
 
 def _out_of_workers(occupancies: Iterable[tuple[Component, Occupancy]]) -> Iterator[OutOfSlots]:
-    """Yield the components whose slots are all in use."""
+    """Yield the components whose workers are all in use."""
     for service, occupancy in occupancies:
         if occupancy.is_full and occupancy.slots is not None:
             yield OutOfSlots(
@@ -277,12 +277,12 @@ def _find_ejections(model: OutageModel, state: Cascade) -> Iterator[Ejected]:
 
 
 def has_capacity(component: Component) -> bool:
-    """Return whether the component states how many requests it can serve."""
+    """Return whether the component declares how many requests it can serve."""
     return use_of(component, _PROBE_LOAD, frozenset(), None) is not None
 
 
 def has_capacities(figures: OutageModel) -> bool:
-    """Return whether any component states a capacity, slots or a pool, and so can be overloaded."""
+    """Return whether any component declares a capacity, workers or a pool, and so can be overloaded."""
     return any(
         has_capacity(component)
         or (isinstance(component, Service) and has_slots_or_pools(component))
@@ -329,7 +329,7 @@ def unknown_loads(figures: OutageModel, end: Cascade) -> list[Component]:
 def if_hanging(figures: OutageModel, end: Cascade) -> Cascade:
     """Return the outcome if the lost parts hang, or `end` itself if that changes nothing.
 
-    If the loss is already a slow one, return the outcome if calls that state no timeout have none.
+    If the loss is already a slow one, return the outcome if calls that declare no timeout have none.
     """
     if end.loss.slow:
         return cascade(figures, end.loss, unstated=True) if delays_in(figures, end).unknown else end

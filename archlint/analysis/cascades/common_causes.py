@@ -92,8 +92,8 @@ def _extra_downtime_of_copies(
 ) -> Iterator[tuple[str | None, float]]:
     """Yield the extra downtime share of the component's instances (None), and of each kind of domain it spans.
 
-    Domains are keyed by kind, because one cause hits the zones of all components. The stated `causes` are already part
-    of the availability.
+    Domains are keyed by kind, because one cause hits the zones of all components. The declared `causes` are already
+    part of the availability.
     """
     replicas = model.parts.own(component)
     downtime = time_lost(model, component)

@@ -1,4 +1,4 @@
-"""Computes the demand on each service in one round of a cascade, and the slots and connections that it needs."""
+"""Computes the demand on each service in one round of a cascade, and the workers and connections that it needs."""
 
 from __future__ import annotations
 
@@ -88,7 +88,7 @@ class Contention:
 
     @cached_property
     def added(self) -> dict[Component, float]:
-        """Return the requests a second that each component gets on top of its usual load; negative for fewer."""
+        """Return the requests per second that each component gets on top of its usual load; negative for fewer."""
         healthy = self._load.solution
         changes = {}
         for component, arriving in self.now.arriving.items():
@@ -100,7 +100,7 @@ class Contention:
         return changes
 
     def occupancies(self, hanging: Hanging) -> dict[Service, Occupancy]:
-        """Return the use of slots and pools of each service that the loss may affect."""
+        """Return the use of workers and pools of each service that the loss may affect."""
         by_service: dict[Service, Occupancy] = {}
         # Repeat, because a full pool changes how long the callers above it wait.
         for _ in range(POOLS_IN_A_ROW if self._demands else 0):
@@ -153,9 +153,9 @@ class Contention:
         return requests_making(call, rate) * min(mean(delays.of_admitted(call)), request_limit_on(call))
 
     def networks(self, hanging: Hanging, *, limited: bool = True) -> dict[Component, Occupancy]:
-        """Return the waiting requests in each network that states how many it can hold.
+        """Return the waiting requests in each network that declares how many it can hold.
 
-        With `limited=False`, return those of the networks that state no limit.
+        With `limited=False`, return those of the networks that declare no limit.
         """
         passed = (
             candidate for candidate in networks_before(self._answers.callers) if not self._answers.is_down(candidate)
@@ -204,7 +204,7 @@ class Contention:
 
     @cached_property
     def _demands(self) -> dict[Service, Demand]:
-        """Return the demand on each working service with slots or pools that the loss may affect."""
+        """Return the demand on each working service with workers or pools that the loss may affect."""
         concerned = dict.fromkeys((*self._answers.callers, *self.added))
         services = (
             component for component in concerned if isinstance(component, Service) and has_slots_or_pools(component)
@@ -226,11 +226,11 @@ class Contention:
         return self.added.get(caller, 0.0) > 0 or loses_instances(self._model, self._loss, caller)
 
     def _request_rate(self, caller: Component) -> float:
-        """Return the caller's requests a second after the loss."""
+        """Return the caller's requests per second after the loss."""
         return max(0.0, self._load.at_least(caller) + self.added.get(caller, 0.0))
 
     def _call_rates(self, caller: Caller) -> tuple[dict[Call, float], dict[Route, float]]:
-        """Return the rate of each of the caller's calls, and the rate of tries by call and target.
+        """Return the rate of each of the caller's calls, and the rate of attempts by call and target.
 
         These are `rates` and `answered` of the caller's `Demand`.
         """
@@ -247,7 +247,7 @@ class Contention:
         return rates, answered
 
     def _awaited_publish_rates(self, service: Service, requests: float) -> Iterator[tuple[Call, float]]:
-        """Yield each publish that requests wait for, as a call, with the requests a second that make it."""
+        """Yield each publish that requests wait for, as a call, with the requests per second that make it."""
         for edge in service.outgoing:
             publish = edge.item
             if not isinstance(publish, Publish):
@@ -257,7 +257,7 @@ class Contention:
                 yield call, self._send_rate(publish, requests) / messages_per_request
 
     def _send_rate(self, call: Call | Publish, requests: float) -> float:
-        """Return the rate of a call or publish before its owner refuses any requests, or 0 if it is unknown."""
+        """Return the rate of a call or publish before its owner rejects any requests, or 0 if it is unknown."""
         rate = self._traffic.constant_rate(call)
         if rate is None:
             return requests * (self._traffic.factor(call) or 0.0)
@@ -301,12 +301,12 @@ class Contention:
         return Delays(self._answers, model.losses.graph, model.capacity, model.retries, None, hanging=hanging)
 
     def _pooled_background_calls(self) -> Iterator[Call]:
-        """Yield the calls that hold no slot of their caller, but do hold connections of their pool."""
+        """Yield the calls that hold no worker of their caller, but do hold connections of their pool."""
         calls = (call for demand in self._demands.values() for call in demand.rates if call.spec.pool is not None)
         return (call for call in calls if not holds_a_slot(call) and can_trip(call, self._model.capacity) is False)
 
     def _calls_filling_bulkheads(self) -> Iterator[Call]:
-        """Yield the calls that fill their bulkhead. Most of their requests are refused, but the others hold slots."""
+        """Yield the calls that fill their bulkhead. It rejects most requests, but the rest hold workers."""
         calls = (call for service in self._demands for call in service.calls if holds_a_slot(call))
         return (call for call in calls if fills_its_bulkhead(call, self._model.capacity))
 

@@ -42,7 +42,7 @@ class Hanging:
     """What makes calls wait.
 
     With `down`, the components that are down hang. `shares` has the share of hung instances of other components.
-    `pools` has the full pool that each call waits for. With `unstated`, a call that states no timeout has none;
+    `pools` has the full pool that each call waits for. With `unstated`, a call that declares no timeout has none;
     without, its wait is 0. `servers` has, by call, the pooler or store that has too few connections.
     """
 
@@ -62,8 +62,8 @@ class Delays:
     """The waits of the requests of one flow, or of any flow. By default, all that is down in `answers` hangs.
 
     `of_call` has the wait of each waiting call, per request that makes the call and has a connection. `unknown` has the
-    calls that state no time limit. If `shared` gives the waits of any flow, these two and `of_component` have only what
-    differs from flow to flow.
+    calls that declare no time limit. If `shared` gives the waits of any flow, these two and `of_component` have only
+    what differs from flow to flow.
     """
 
     def __init__(
@@ -154,14 +154,14 @@ class Delays:
             return wait
         (hung_wait,) = self._wait_of_hung_call(call)
         attempt_timeout = try_limit(call)
-        if isinstance(attempt_timeout, Known) and hung_share < 1:  # the next try may be answered
+        if isinstance(attempt_timeout, Known) and hung_share < 1:  # the next attempt may be answered
             hung_wait = min(hung_wait, attempt_timeout.value * rounds(call) / (1 - hung_share))
         return _merge_waits(
             [(hung_wait, hung_share), *((seconds, share * (1 - hung_share)) for seconds, share in wait.items())]
         )
 
     def _hung_share(self, call: Call, target: Component) -> float:
-        """Return the share of tries that the target never answers: at hung instances or, for a cache, as misses."""
+        """Return the share of attempts that the target never answers: at hung instances or, for a cache, as misses."""
         store = target.backed_by if isinstance(target, Cache) else None
         if store is not None and self._hanging.down and self._is_hung(store) and _waits_for_misses(call):
             return self._miss_share(target)
@@ -202,7 +202,7 @@ class Delays:
         """Return the wait of a call whose target hangs: its time limit, plus that of each fallback that hangs too."""
         limit = time_waited(call, self._retries)
         if not isinstance(limit, Known):
-            limit = try_limit(call)  # at least one try
+            limit = try_limit(call)  # at least one attempt
         if not isinstance(limit, Known):
             self.unknown.append(call)
             limit_of_proxy = min(default_wait(call)[0], path_limit(call))

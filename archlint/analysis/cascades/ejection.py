@@ -24,7 +24,7 @@ NOTICEABLE = 0.01
 class Ejected:
     """A component whose balancer ejects all its instances for the share `refused` of the time.
 
-    `late` is the requests a second that take longer than the balancer waits.
+    `late` is the requests per second that take longer than the balancer waits.
     """
 
     component: Component
@@ -60,7 +60,7 @@ def ejected(component: Component, count: int, delays: Delays, load: Load) -> Ite
 def _late_request_rate(
     arrival: Flow | Call, component: Component, limit: float, delays_of: Callable[[Flow | None], Delays], load: Load
 ) -> float:
-    """Return the requests a second of a flow or call that wait at the component for longer than `limit`."""
+    """Return the requests per second of a flow or call that wait at the component for longer than `limit`."""
     if (
         isinstance(arrival, Call)
         and passes_on(arrival)

@@ -63,7 +63,7 @@ class Timely:
         return self._answers[fully]
 
     def _add_entry(self, entry: Entry, deepest: Mapping[Component, Expired | None]) -> None:
-        """Record the entry's waits, its late answers, and where its answers expire first."""
+        """Record the entry's waits, its late responses, and where its answers expire first."""
         start, flow = start_of(entry)
         answers = self._end.answers
         delays = self.delays.for_flow(flow)

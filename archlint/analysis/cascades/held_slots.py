@@ -1,4 +1,4 @@
-"""Finds the controls that keep a slow dependency from holding the slots of its caller."""
+"""Finds the controls that keep a slow dependency from holding the workers of its caller."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ def is_held_apart(call: Call, capacity: Capacity, retries: Retries) -> bool:
 
 
 def is_bounded(call: Call, capacity: Capacity) -> bool:
-    """Return whether a bulkhead, an adaptive limit or a breaker refuses most calls to a slow target at once."""
+    """Return whether a bulkhead, an adaptive limit or a breaker rejects most calls to a slow target at once."""
     return limits_calls(call) or can_trip(call, capacity) is not False
 
 
 def fills_its_bulkhead(call: Call, capacity: Capacity) -> bool:
-    """Return whether only a stated limit on calls in flight bounds the requests that wait for a slow target."""
+    """Return whether only a declared limit on calls in flight bounds the requests that wait for a slow target."""
     return limit_in_flight(call) < math.inf and limits_calls(call) and can_trip(call, capacity) is False
 
 

@@ -83,7 +83,7 @@ def use_of(component: Component, load: Amount, lost: Set[Domain], topologies: To
 
 
 def use_at_peak(component: Component, load: Load) -> Use | None:
-    """Return the component's peak load and capacity while all is well, or None if either is unknown.
+    """Return the component's peak load and capacity in normal operation, or None if either is unknown.
 
     Also return None for a pure consumer, because its messages can wait.
     """
@@ -94,5 +94,5 @@ def use_at_peak(component: Component, load: Load) -> Use | None:
 
 
 def serves_under_overload(component: Component) -> bool:
-    """Return whether the overloaded component answers what it can and refuses the rest, instead of failing."""
+    """Return whether the overloaded component answers what it can and rejects the rest, instead of failing."""
     return isinstance(component, External | Network) or refuses_excess(component)

@@ -1,6 +1,6 @@
 """Computes the share of time in which components and failure domains are down, alone and together.
 
-What two losses have in common is seldom stated, so their time is a range: from independent failures to the largest
+What two losses have in common is seldom declared, so their time is a range: from independent failures to the largest
 share of common causes in IEC 61508-6.
 """
 
@@ -124,7 +124,7 @@ class LostTimes:
         return math.prod(1.0 - down.low for down in downtimes if down is not None)
 
     def share_for_reads(self, store: Component) -> float:
-        """Return the part of the store's downtime in which its replicas can't serve reads either."""
+        """Return the share of the store's downtime in which its replicas can't serve reads either."""
         down = self.together((store,))
         if down is None or not down.high:
             return 1.0
@@ -163,7 +163,7 @@ def all_lost(times: Sequence[float], common_cause: float) -> float:
 
 
 def stated_common_cause(figures: OutageModel, elements: Sequence[Element]) -> float | None:
-    """Return the largest `common_cause` of the components, or None unless all of them state one.
+    """Return the largest `common_cause` of the components, or None unless all of them declare one.
 
     For domains, the components that are spread over all these domains count.
     """

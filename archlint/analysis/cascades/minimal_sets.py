@@ -1,7 +1,7 @@
 """Finds the minimal sets of one or two losses that stop a flow, and the share of time that they last.
 
 The single losses are those of `SingleFailures`: both follow the same requirements. A topic fails with its broker. A
-manifest does not state which requests make a call with a `share`, so the share that fails is a range.
+manifest doesn't say which requests make a call with a `share`, so the share that fails is a range.
 """
 
 from __future__ import annotations
@@ -67,8 +67,8 @@ class Stops:
     """The effect of a loss on an entry: at most `share` of its requests fail.
 
     `by` is the component that fails next, if moved load is the cause. `least` is the share that fails in any case, if
-    that is smaller. `uncovered` is the part of the loss's time in which no cached answer is left, or None if the length
-    of an outage is not stated. With `until_failover`, it is the part before a failover has ended. With
+    that is smaller. `uncovered` is the part of the loss's time in which no cached response is left, or None if the
+    length of an outage isn't set. With `until_failover`, it is the part before a failover has ended. With
     `reads_replicas`, it leaves out the time in which only the store's leader is missing.
     """
 
@@ -147,7 +147,7 @@ def failure_sets(figures: OutageModel, entries: Sequence[Flow | Component]) -> F
 
 
 def _for_reader(stop: Stops, part: float) -> Stops:
-    """Return the effect on an entry that only reads replicas, and so feels this `part` of a store's downtime."""
+    """Return the effect on an entry that only reads replicas, and so only sees this `part` of the downtime."""
     return replace(stop, uncovered=stop.uncovered and stop.uncovered * part, reads_replicas=True)
 
 
@@ -185,7 +185,7 @@ def _places_of_manual_failover(model: OutageModel, component: Component) -> Iter
 def _add_further_stops(
     stops_by_set: dict[_LossSet, list[Stops]], elements: _LossSet, stops: Iterable[Stops], part: float | None
 ) -> None:
-    """Add the stops for this `part` of the time of a loss, except for entries that the loss stops anyway."""
+    """Record these effects for the share `part` of a loss's duration, except on entries that it already affects."""
     known = {stop.entry for stop in stops_by_set.get(elements, ())}
     for stop in stops:
         if stop.entry in known:
@@ -243,11 +243,11 @@ class MinimalSets:
         return self._single_losses(self._at_once, entry)
 
     def singles_later(self, entry: Entry) -> dict[Element, float]:
-        """Return the `singles` after all cached answers have expired, or nothing if the entry uses no such answers."""
+        """Return `singles` after all cached responses have expired, or nothing if the entry uses none."""
         return self._single_losses(self._stopping_after(math.inf), entry) if self._cached.ages(entry) else {}
 
     def singles_after_expiry(self, entry: Entry) -> dict[Element, AfterExpiry]:
-        """Return `singles_later`, each with the time at which the cached answers in front of it have expired."""
+        """Return `singles_later`, each with the time at which the cached responses in front of it have expired."""
         later = self.singles_later(entry)
         if not later:
             return {}
@@ -256,7 +256,7 @@ class MinimalSets:
         return {element: AfterExpiry(share, exposed_at.get(element, earliest)) for element, share in later.items()}
 
     def of(self, entry: Entry) -> _EntrySets:
-        """Return the single losses and pairs that stop the entry, at once or when cached answers expire.
+        """Return the single losses and pairs that stop the entry, at once or when cached responses expire.
 
         A large system is not solved for each `max_age`: a loss counts from the time at which requests first reach it.
         """
@@ -282,7 +282,7 @@ class MinimalSets:
         exposed_at: Mapping[Element, float],
         age: float,
     ) -> Mapping[_LossSet, _Impact]:
-        """Return the early sets, plus those that stop more requests once cached answers have expired.
+        """Return the early sets, plus those that stop more requests once cached responses have expired.
 
         `exposed_at` has the time at which requests reach each element. All other elements are reached at `age`.
         """
@@ -452,7 +452,7 @@ def _add_cascades(
 ) -> bool:
     """Add the single losses that stop a flow by the load that they move. Return whether all losses were tried.
 
-    With `times`, the requests that fail once cached answers have expired count too.
+    With `times`, the requests that fail once cached responses have expired count too.
     """
     tried, rest = _split_by_budget(model, fates, work)
     for element in tried:
@@ -478,7 +478,7 @@ def _add_cascades(
 def _after_expiry(
     model: OutageModel, end: Cascade, element: Element, stops: Iterable[Stops], times: LostTimes
 ) -> Iterator[Stops]:
-    """Yield the stops that grow when the cached answers in front of an overloaded component expire."""
+    """Yield the effects that get worse when the cached responses in front of an overloaded component expire."""
     age = max((age for _, age in cached_for(model, end) if age < math.inf), default=0.0)
     partial_stops = [stop for stop in stops if stop.share < 1]
     if not age or not partial_stops:
@@ -492,7 +492,7 @@ def _after_expiry(
 
 
 def _overload_behind(model: OutageModel, end: Cascade, paths: FailingPaths, entry: Entry) -> Component:
-    """Return the overloaded component that stops the entry. Retries only follow a failure, so they aren't its cause."""
+    """Return the overloaded component that takes down the entry, preferring one not overloaded by retries."""
     first, *others = end.failed
     if not others:
         return first

@@ -1,7 +1,7 @@
-"""Solves the slots and pools of one service together, by Little's law for all that its requests do.
+"""Solves the workers and pools of one service together, by Little's law for all that its requests do.
 
-A request holds a slot for its own work, while a call waits, and while it waits for a connection. A pool passes
-connections / time held calls a second. If more come, they queue until each waits for its `acquire_timeout`. `impact`
+A request holds a worker for its own work, while a call waits, and while it waits for a connection. A pool passes
+connections / time held calls per second. If more come, they queue until each waits for its `acquire_timeout`. `impact`
 and the checks of slow dependencies and cold caches all use this module.
 """
 
@@ -35,9 +35,10 @@ Route: TypeAlias = tuple[Call, Component]
 class Demand:
     """The work that `count` instances of a service get. Rates are per second, for all instances together.
 
-    `rates` has the first tries of each call. `answered` has the tries that are answered in the usual time. `waits` has
-    the mean seconds that a request which makes the call waits beyond that time. `strained` means that each instance
-    gets more requests than usual. `only` limits it to some of the service's calls, if the others change nothing.
+    `rates` has the first attempts of each call. `answered` has the attempts that are answered in the usual time.
+    `waits` has the mean seconds that a request which makes the call waits beyond that time. `strained` means that each
+    instance gets more requests than usual. `only` limits it to some of the service's calls, if the others change
+    nothing.
     """
 
     service: Service
@@ -62,16 +63,16 @@ class Demand:
         return cls(service, count, load.at_least(service), rates, _rates_by_route(rates))
 
     def adding(self, route: Route, rate: float) -> Demand:
-        """Return this demand with `rate` more calls a second on the route."""
+        """Return this demand with `rate` more calls per second on the route."""
         return replace(self, answered={**self.answered, route: self.answered.get(route, 0.0) + rate})
 
 
 @dataclass(frozen=True, slots=True)
 class FullPool:
-    """The too small pool of `call`: `rate` calls a second need `demand` connections, and all instances have `size`.
+    """The too small pool of `call`: `rate` calls per second need `demand` connections, and all instances have `size`.
 
-    `wait` is the seconds that each call waits for a connection, and infinite if no limit is stated. `refused` is the
-    share that gets no connection, or none in time. With a `server` (a pooler or a store), the figures are for its
+    `wait` is the seconds that each call waits for a connection, and infinite if no limit is set. `refused` is the
+    share that gets no connection, or none in time. With a `server` (a pooler or a store), the values are for its
     connections and all its clients.
     """
 
@@ -86,15 +87,15 @@ class FullPool:
 
     @property
     def is_assumed(self) -> bool:
-        """Return whether the endless wait for a connection is only assumed, because no timeout is stated."""
+        """Return whether the endless wait for a connection is only assumed, because no timeout is set."""
         return self.server is None and stated(self.call.spec, "pool.acquire_timeout") is None
 
 
 @dataclass(frozen=True, slots=True)
 class Occupancy:
-    """The slots of all instances: `held` by calls that take longer than usual, and used by the `other` work.
+    """The workers of all instances: `held` by calls that take longer than usual, and used by the `other` work.
 
-    `slots` is None if the number of slots is not stated.
+    `slots` is None if the number of workers isn't set.
     """
 
     slots: float | None
@@ -104,22 +105,22 @@ class Occupancy:
 
     @property
     def waiting(self) -> float:
-        """Return the number of slots that requests hold while they wait for slow calls."""
+        """Return the number of workers that requests hold while they wait for slow calls."""
         return in_sequence(self.held)
 
     @property
     def needed(self) -> float:
-        """Return the number of slots that slow calls and the other work need together."""
+        """Return the number of workers that slow calls and the other work need together."""
         return self.waiting + self.other
 
     @property
     def is_full(self) -> bool:
-        """Return whether slow calls hold slots, and more slots are needed than exist."""
+        """Return whether slow calls hold workers, and more workers are needed than exist."""
         return bool(self.slots and self.held) and exceeds(self.needed, self.slots or 0.0)
 
 
 def occupancy(demand: Demand) -> Occupancy:
-    """Return the slots that the demand needs, and the pools that are too small for the demand."""
+    """Return the workers that the demand needs, and the pools that are too small for the demand."""
     healthy = _attempts_in_flight(_rates_by_route(demand.rates))
     busy = _attempts_in_flight(demand.answered)
     waiting = {call: _waiting_requests(call, seconds, demand) for call, seconds in demand.waits.items()}
@@ -150,7 +151,7 @@ def occupancy(demand: Demand) -> Occupancy:
 
 
 def occupancy_if_hanging(healthy: Demand, waits: Mapping[Call, float]) -> Occupancy:
-    """Return the occupancy if the calls in `waits` get no answer, and all other calls are as in a healthy demand.
+    """Return the occupancy if the calls in `waits` get no response, and all other calls are as in a healthy demand.
 
     Only the calls that these can hold up are solved, so a service with many calls can ask this for each of them.
     """
@@ -187,7 +188,7 @@ def _pools_of(service: Service) -> _Pools:
 
 @once
 def slot_time(service: Service) -> float:
-    """Return the mean seconds for which a healthy request holds a slot, or 0 if nothing states that."""
+    """Return the mean seconds for which a healthy request holds a worker, or 0 if nothing declares that."""
     stated_time = stated(service.spec, slot_time_field(service))
     return float(stated_time or time_by_operations(service) or _time_by_flows(service))
 
@@ -231,7 +232,7 @@ def made_while_kept(call: Call) -> list[Call]:
 
 
 def hold_time(route: Route) -> float:
-    """Return the mean seconds for which a healthy try holds a connection, or 0 if nothing states that."""
+    """Return the mean seconds for which a healthy attempt holds a connection, or 0 if nothing declares that."""
     call = carrier(route)
     hold = None if call is None else present(stated(call.spec, "pool.hold"))
     if hold is not None:
@@ -246,7 +247,7 @@ def _rates_by_route(rates: Mapping[Call, float]) -> dict[Route, float]:
 
 
 def _attempts_in_flight(rates: Mapping[Route, float]) -> dict[Call, float]:
-    """Return the mean number of tries in flight, by the call whose connections they use."""
+    """Return the mean number of attempts in flight, by the call whose connections they use."""
     in_flight: defaultdict[Call, float] = defaultdict(float)
     for route, rate in rates.items():
         in_flight[carrier(route) or route[0]] += rate * hold_time(route)

@@ -17,7 +17,7 @@ from archlint.system.elements import Cache, Call, Component
 
 @dataclass(frozen=True, slots=True)
 class Overloaded:
-    """A component that gets more load than it can serve. `before` is its load while all is well.
+    """A component that gets more load than it can serve. `before` is its load in normal operation.
 
     `use` is what overloaded it. `later` is the overload in the last round, if other failures have changed its load.
     """

@@ -1,8 +1,8 @@
 """Computes the connections of a pooler or a store after a loss. The calls of all its clients share them.
 
 A call holds a connection for its usual time, or until its timeout if the store hangs. No caller holds more than its own
-pool, bulkhead and slots allow. If there are too few connections, all calls wait at a pooler, and keep their slots
-meanwhile. A store refuses the calls that need a new connection.
+pool, bulkhead and workers allow. If there are too few connections, all calls wait at a pooler, and keep their workers
+meanwhile. A store rejects the calls that need a new connection.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ class ConnectionUse:
 
 @dataclass(frozen=True, slots=True)
 class _ConnectionLimit:
-    """The connections of one node for these calls. A call waits `wait` seconds for one; 0 refuses only new ones.
+    """The connections of one node for these calls. A call waits `wait` seconds for one; 0 rejects only new ones.
 
     With `counts_idle`, an open connection counts whether it is busy or not.
     """
@@ -80,7 +80,7 @@ def servers_used(components: Collection[Component]) -> list[Component]:
 
 
 def calls_sharing(server: Component) -> list[Call]:
-    """Return the calls that take connections of a pooler, or of a store that states how many it accepts."""
+    """Return the calls that take connections of a pooler, or of a store that declares how many it accepts."""
     return list(dict.fromkeys(call for limit in _connection_limits(server) for call in limit.calls))
 
 

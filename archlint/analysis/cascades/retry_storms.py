@@ -35,7 +35,7 @@ Verdict = Literal["trapped", "by chance", "many tries"]
 class Hit:
     """A retry storm at one of its targets.
 
-    `verdict` is None if it does no harm. `missing` are the fields that could show harm.
+    `verdict` is None if it is harmless. `missing` are the fields that could show harm.
     """
 
     target: Component
@@ -46,7 +46,7 @@ class Hit:
 
     @property
     def exposure(self) -> float:
-        """Return demand / capacity if the target does not recover, and otherwise the storm's tries / MUCH."""
+        """Return demand / capacity if the target does not recover, and otherwise the storm's attempts / MUCH."""
         if self.overload is not None and not self.overload.recovers:
             return quotient(self.overload.demand, self.overload.capacity)
         return self.storm.tries / MUCH
@@ -119,7 +119,7 @@ def _capacity_and_wait_of_service(service: Service) -> tuple[Derived[float], Der
 def queue_wait(service: Service, rate: Derived[float], capacity: Derived[float]) -> Derived[float]:
     """Return the longest that a request waits in the service's queue, in seconds.
 
-    The wait is 0 if excess load is refused at once, or if the newest request is served first.
+    The wait is 0 if excess load is rejected at once, or if the newest request is served first.
     """
     limit = rate_limit(service)
     if sheds_load(service) or stated(service.spec, "queue.order") == "lifo":
@@ -127,7 +127,7 @@ def queue_wait(service: Service, rate: Derived[float], capacity: Derived[float])
     if limit is not None and isinstance(capacity, Known) and limit <= capacity.value:
         return Known(0.0)
     wait = longest_wait(service, rate.value if isinstance(rate, Known) else 1.0)
-    if wait is None and (depth := stated(service.spec, "queue.depth")) is not None:  # its only stated bound
+    if wait is None and (depth := stated(service.spec, "queue.depth")) is not None:  # its only declared bound
         return combine(lambda per_replica: depth / per_replica if per_replica else math.inf, rate)
     if wait is None:
         return Unknown("queue.depth", "queue.timeout")

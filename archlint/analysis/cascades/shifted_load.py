@@ -1,6 +1,6 @@
 """Computes where load goes after a loss: to fallbacks, to other alternatives, past a cache, into retries.
 
-Figures are differences from the healthy state: a stated load stays, plus what the loss adds to it.
+Values are differences from the healthy state: a declared load stays, plus what the loss adds to it.
 """
 
 from __future__ import annotations
@@ -139,7 +139,7 @@ class ShiftedTraffic(TrafficMap):
         return peak and peak * (1 + self._balancer_retries(flow))
 
     def _balancer_retries(self, flow: Flow) -> float:
-        """Return the mean number of further tries that a balancer makes for each request of the flow."""
+        """Return the mean number of further attempts that a balancer makes for each request of the flow."""
         balancer = balancer_of(flow)
         if balancer is None or balancer.attempts == 1 or flow.entry not in self._answers.touched:
             return 0.0
@@ -148,7 +148,7 @@ class ShiftedTraffic(TrafficMap):
         return retries and retries * self._answers.failing(flow)
 
     def asked(self, call: Call) -> Iterator[tuple[Component, float]]:
-        """Yield the components that a call reaches, each with its mean number of tries: targets, then fallbacks."""
+        """Yield the components that a call reaches, each with its mean number of attempts: targets, then fallbacks."""
         answers = self._answers
         working = [server for target in call.targets for server in self._server_for(target)]
         for target in working or self._behind_optional_cache(call):

@@ -37,7 +37,7 @@ MOST_FOR_PAIRS = 250
 class SharedFate:
     """Merges elements that are always lost together: a topic and its broker, a domain and its only component.
 
-    A zone with a stated availability keeps its name, because the manifest tells its failures apart.
+    A zone with a declared availability keeps its name, because the manifest tells its failures apart.
     """
 
     def __init__(self, figures: OutageModel) -> None:

@@ -1,4 +1,4 @@
-"""Finds states that last only a while after a loss: failovers, replicas that must start, cached answers."""
+"""Finds the temporary states after a loss: failovers, replicas that are starting, and cached responses."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from archlint.system.elements import Caller, Component, Dependency, Service, sta
 def failing_over(figures: OutageModel, end: Cascade) -> Iterator[Component]:
     """Yield the components that lose their primary and have a copy left.
 
-    A primary without a stated place may be anywhere.
+    A primary without a declared place may be anywhere.
     """
     losses = figures.losses
     loss = end.loss
@@ -47,7 +47,7 @@ def failing_over(figures: OutageModel, end: Cascade) -> Iterator[Component]:
 
 
 def cached_for(figures: OutageModel, end: Cascade) -> Iterator[tuple[Dependency, float]]:
-    """Yield the edges for which only cached answers are left, with the seconds that these last (`max_age`)."""
+    """Yield the edges for which only cached responses are left, with the seconds that these last (`max_age`)."""
     for edge, bridge in figures.losses.bridges.items():
         if not end.answers.is_down(edge.source) and end.answers.none_of(bridge.others):
             yield edge, bridge.max_age

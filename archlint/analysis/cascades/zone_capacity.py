@@ -49,7 +49,7 @@ class ZoneLoss:
 
     @property
     def field(self) -> str:
-        """Return the field to change: `replicas`, its `min` or `max`, or `zones` if no replicas are stated."""
+        """Return the field to change: `replicas`, its `min` or `max`, or `zones` if no replicas are set."""
         replicas = stated(self.service.spec, "replicas")
         if replicas is None:
             return "zones"
@@ -76,7 +76,7 @@ class ZoneLoss:
 
     @property
     def growth_time(self) -> float | None:
-        """Return the seconds until autoscaling has replaced the lost replicas, or None if not stated."""
+        """Return the seconds until autoscaling has replaced the lost replicas, or None if not set."""
         return growth_time(self.service)
 
     def queue_holds(self, seconds: float) -> bool:
@@ -90,7 +90,7 @@ class ZoneLoss:
 
 
 def growth_time(service: Service) -> float | None:
-    """Return the seconds until autoscaling has added replicas; None unless reaction and start-up are stated."""
+    """Return the seconds until autoscaling has added replicas; None unless reaction and start-up are set."""
     reaction = stated(service.spec, "autoscaling.reaction")
     startup = stated(service.spec, "autoscaling.startup")
     startup = stated(service.spec, "startup") if startup is None else startup

@@ -12,7 +12,7 @@ from archlint.system.elements import Component
 class Charge:
     """A cost in USD a month. It ranges from `least` to `most` if the number of instances varies.
 
-    `source` names the price list, or is empty. `assumes` is what the amount rests on, and no file states.
+    `source` names the price list, or is empty. `assumes` lists the assumptions behind the amount.
     `pays` is the kind of usage that is billed, as the price list names it; it is empty for other charges.
     """
 
@@ -26,7 +26,7 @@ class Charge:
 
 @dataclass(frozen=True, slots=True)
 class Dependent:
-    """A charge for usage that the manifest does not state: `usd` for one `unit`, and the `fields` to state."""
+    """A charge for usage that the manifest doesn't set: `usd` for one `unit`, and the `fields` to set."""
 
     what: str
     usd: float
@@ -36,7 +36,7 @@ class Dependent:
 
 @dataclass(frozen=True, slots=True)
 class Unpriced:
-    """A component, or a part of it, without a price: `field` is what to state.
+    """A component, or a part of it, without a price: `field` is what to set.
 
     With `is_part`, `why` names an extra, and the component itself may have a price.
     """

@@ -1,4 +1,4 @@
-"""Computes the cost of one component: its stated bill, or else its machines, data, usage and options."""
+"""Computes the cost of one component: its declared bill, or else its machines, data, usage and options."""
 
 from __future__ import annotations
 
@@ -95,7 +95,7 @@ def _excludes_machines(price: Price) -> bool:
 
 
 def _states_machines(component: Component, prices: PriceList) -> bool:
-    """Return whether the component states a cost, a machine type, or machines in `billing`."""
+    """Return whether the component declares a cost, a machine type, or machines in `billing`."""
     if stated(component.spec, "cost") is not None or named_machine(component) is not None:
         return True
     if not stated(component.spec, "billing.total"):
@@ -105,7 +105,7 @@ def _states_machines(component: Component, prices: PriceList) -> bool:
 
 def _charges_apart_from_host(component: Component, host: Component, tariff: Tariff, load: Load) -> Iterator[CostTerm]:
     """Yield the storage and extras of a component whose machines are paid with its host."""
-    # Volumes are rented apart from a cluster's machines. A stated bill of the host is assumed to include them.
+    # Volumes are rented apart from a cluster's machines. A declared bill of the host is assumed to include them.
     if stated(host.spec, "cost") is None:
         host_tariff = tariff_of(host, tariff.prices)
         tariff = replace(tariff, provider=host_tariff.provider, technology=None, machine=None)
@@ -132,7 +132,7 @@ def _all_charges(component: Component, tariff: Tariff, load: Load) -> Iterator[C
 def _extra_charges(component: Component, tariff: Tariff, load: Load, is_listed: bool = False) -> Iterator[CostTerm]:
     """Yield the charges for options, backups and `billing` items, and the options without a price.
 
-    `is_listed` means that `billing` counts the component's capacity, so no setting has to state it.
+    `is_listed` means that `billing` counts the component's capacity, so no setting is needed for it.
     """
     options = option_charges(component, tariff, load)
     yield from (part for part in options if not is_listed or isinstance(part, Charge) or part.is_part)

@@ -48,7 +48,7 @@ class Estimate:
 def estimated_use(component: Component, analyses: Derived, lost_nodes: int = 0) -> Estimate | None:
     """Estimate how busy the component is, from published throughput benchmarks for its technology.
 
-    Return None without a load, a number of nodes, their processors, or a published benchmark, or if no node is left.
+    Return None without a load, a number of nodes, their CPUs, or a published benchmark, or if no node is left.
     A declared `capacity` is never estimated.
     """
     if not states_only_machines(component):
@@ -110,7 +110,7 @@ def _is_quorum_queue(topic: Component, mode: str | None) -> bool:
 
 
 def _cluster_size(component: Component, analyses: Derived) -> Cluster | None:
-    """Return the component's processors, nodes, shards and copies, or None if nodes or processors are unknown."""
+    """Return the component's CPUs, nodes, shards and copies, or None if nodes or CPUs are unknown."""
     nodes = greatest(component)
     if not isinstance(nodes, Known) or not nodes.value:
         return None
@@ -135,7 +135,7 @@ def _names_a_machine(component: Component) -> bool:
 
 
 def _processors_of_machine(component: Component, analyses: Derived) -> float | None:
-    """Return the processors of the machine type that the component's settings name, at least 1; None if unknown."""
+    """Return the CPUs of the machine type that the component's settings name, at least 1; None if unknown."""
     from archlint.analysis.costs.machines import size_of
     from archlint.analysis.costs.tariff import tariff_of
 

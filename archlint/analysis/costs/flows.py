@@ -81,7 +81,7 @@ class _SingleFlowTraffic(AssumedTraffic):
 
     def _flows_of(self, item: Call | Publish) -> Sequence[Flow] | None:
         """Return the flows whose rates decide the rate of the call or publish."""
-        # The stated share of an operation says how much load it causes, not for which flow.
+        # The declared share of an operation says how much load it causes, not for which flow.
         if restriction_of(item) and causes_of(item).operations and self._only_flows_enter(item.owner):
             return causes_of(item).entering_flows
         return super()._flows_of(item)
@@ -90,7 +90,7 @@ class _SingleFlowTraffic(AssumedTraffic):
 class _LoadByFlow:
     """The load that each flow adds to the components that it reaches. Other components are not computed.
 
-    Stated loads do not count here, because they do not say which flow causes them.
+    Declared loads do not count here, because they do not say which flow causes them.
     """
 
     def __init__(self, load: AssumedLoad) -> None:
@@ -106,7 +106,7 @@ class _LoadByFlow:
             self._without_flows[target] = Traffic([(rate, access) for rate, access in traffic.constant if rate], busy)
 
     def by(self, flow: Flow) -> Iterator[tuple[Component, str, float]]:
-        """Yield the requests a second that the flow adds, by component and part: total, reads or writes."""
+        """Yield the requests per second that the flow adds, by component and part: total, reads or writes."""
         added = self._map.added_by(flow, self._traffic)
         # Solve only the components that the flow reaches, and subtract the load that they have without any flow.
         reached = postorder(added, lambda source: (target for target, _ in self._outflows.get(source, ())))
@@ -134,7 +134,7 @@ class _LoadByFlow:
 
 
 def rate_of(flow: Flow) -> float | None:
-    """Return the flow's requests a second for dividing costs: the mean, or else the peak."""
+    """Return the flow's requests per second for dividing costs: the mean, or else the peak."""
     rate = flow.spec.mean if flow.spec.mean is not None else flow.spec.peak
     return None if rate is None else float(rate)
 
@@ -173,7 +173,7 @@ class FlowShares:
 
     def _shares_from_senders(self, component: Component) -> Mapping[Flow, float]:
         """Return the flows' shares at the nearest senders that have any, for a component with no load from flows."""
-        # A stated rate of messages names no flow, so the messages belong to the flows of their sender.
+        # A declared rate of messages names no flow, so the messages belong to the flows of their sender.
         weights: dict[Flow, float] = {}
         to_visit = [component]
         seen = {component}
@@ -200,7 +200,7 @@ class FlowShares:
 
 
 def _handle_all(component: Component, arriving: Amount) -> Amount:
-    """Return the arriving load unchanged: the component refuses nothing."""
+    """Return the arriving load unchanged: the component rejects nothing."""
     return arriving
 
 

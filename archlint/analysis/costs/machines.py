@@ -25,14 +25,14 @@ SPOT = frozenset({"spot", "preemptible", "fargatespot"})
 """Words for machines whose price moves from day to day, and is far below the list."""
 
 _CUSTOM_MACHINE = r"db-custom-(\d{1,3})-(\d{1,7})"
-"""A machine of Cloud SQL: processors and MiB."""
+"""A machine of Cloud SQL: CPUs and MiB."""
 _BURSTABLE = re.compile(r"(db\.)?t(2|3a?|4g)\.")
-"""Machines of AWS with CPU credits. The small sizes keep two processors."""
+"""Machines of AWS with CPU credits. The small sizes keep two CPUs."""
 _LICENSED_SOFTWARE = frozenset({"oracle", "sqlserver", "windows"})
 
 
 def machine_price(component: Component, tariff: Tariff) -> Price | Unpriced:
-    """Return the price of one instance, or an Unpriced that names the field to state."""
+    """Return the price of one instance, or an Unpriced that names the field to set."""
     if not SPOT.isdisjoint(tariff.words):
         return Unpriced("spot prices vary", "cost")
     if machine := tariff.machine or next(map(tariff.here, tariff.of("node")), None):
@@ -45,7 +45,7 @@ def machine_price(component: Component, tariff: Tariff) -> Price | Unpriced:
 
 
 def instance_charges(component: Component, tariff: Tariff, load: Load) -> Iterator[Charge | Unpriced]:
-    """Yield the charges for all instances of the component, or an Unpriced for what is not stated."""
+    """Yield the charges for all instances of the component, or an Unpriced for what isn't set."""
     machine = machine_price(component, tariff)
     if isinstance(machine, Unpriced):
         yield machine
@@ -105,9 +105,9 @@ def credit_charges(component: Component, tariff: Tariff) -> Iterator[Dependent]:
 
 
 def size_of(component: Component) -> tuple[float, float] | None:
-    """Return the processors and bytes of memory reserved for an instance, or None if neither is known.
+    """Return the CPUs and bytes of memory reserved for an instance, or None if neither is known.
 
-    If only one is stated, the other is 0.
+    If only one is set, the other is 0.
     """
     name = named_machine(component)
     if name is not None:
@@ -155,7 +155,7 @@ def _general_purpose_machines(prices: PriceList, provider: str | None) -> list[P
 
 
 def _share_of_machine(cpu: float, memory: float, machine: Price) -> float:
-    """Return the larger of the shares of the machine's processors and memory that an instance takes."""
+    """Return the larger of the shares of the machine's CPUs and memory that an instance takes."""
     if not machine.vcpu or not machine.memory:
         return math.inf
     return max(cpu / machine.vcpu, memory / machine.memory)

@@ -66,7 +66,7 @@ def option_charges(component: Component, tariff: Tariff, load: Load) -> Iterator
 
 
 def unpriced_options(component: Component, tariff: Tariff) -> Iterator[Unpriced]:
-    """Yield the stated settings and modes that are known to affect prices, but have no price in the tariff."""
+    """Yield the declared settings and modes that are known to affect prices, but have no price in the tariff."""
     settings = stated(component.spec, "settings") or {}
     price_settings = {
         key: value for key, value in settings.items() if word_of(key) in VARIANTS or word_of(key) in QUANTITIES

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from archlint.knowledge.planning.price import Price
 
 LOCAL_SLACK = 1.1
-"""A local disk of 5,000 GB is also stated as 5TiB."""
+"""The tolerance for a local disk's size, because a manifest may describe 5,000 GB as 5TiB."""
 
 
 def storage_charges(component: Component, tariff: Tariff) -> Iterator[Charge | Dependent | Unpriced]:

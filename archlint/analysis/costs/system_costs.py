@@ -86,7 +86,7 @@ class SystemCost:
 
     @property
     def missing(self) -> tuple[str, ...]:
-        """Return the paths of the fields that are not stated and could only add to the cost."""
+        """Return the paths of the fields that aren't set and could only add to the cost."""
         missing_fields = {}
         for cost in self.components:
             route = key_route(*cost.component.path)

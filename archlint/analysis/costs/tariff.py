@@ -1,4 +1,4 @@
-"""Selects the prices for one component, by its provider, its region and the variant that it states."""
+"""Selects the prices for one component, by its provider, its region and the variant that it declares."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ class Tariff:
         return technology_prices
 
     def of(self, *pays: str) -> list[Price]:
-        """Return the prices that apply and pay for one of `pays`. A stated variant's price precedes a general one."""
+        """Return the prices that apply and pay for one of `pays`. A declared variant's price precedes a general one."""
         applicable = (price for price in self.listed if price.pays in pays and price.applies(self.words))
         return [price.under(self.words) for price in sorted(applicable, key=lambda price: not price.when)]
 

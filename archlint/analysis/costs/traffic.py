@@ -1,4 +1,4 @@
-"""Computes the mean bytes a second that pass a store, a broker or a network."""
+"""Computes the mean bytes per second that pass a store, a broker or a network."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from archlint.system.elements import Broker, Cache, Client, Component, Datastore
 
 
 def moved_through(component: Component, load: Load) -> Known[float] | Unknown:
-    """Return the mean bytes a second that are written to a store or broker, or that pass a network.
+    """Return the mean bytes per second that are written to a store or broker, or that pass a network.
 
     For a network, both requests and answers count.
     """
@@ -21,7 +21,7 @@ def moved_through(component: Component, load: Load) -> Known[float] | Unknown:
 
 
 def delivered(component: Component, load: Load) -> Known[float] | Unknown:
-    """Return the mean bytes a second that are read from a store or broker. Each consumer reads all messages."""
+    """Return the mean bytes per second that are read from a store or broker. Each consumer reads all messages."""
     if isinstance(component, Broker):
         return _published_bytes_per_second(component, load, to_consumers=True)
     mean = load.mean_part(component, "reads")
@@ -32,7 +32,7 @@ def delivered(component: Component, load: Load) -> Known[float] | Unknown:
 
 
 def least_size(store: Component, access: str) -> float | None:
-    """Return the smallest size in bytes that a call to the store states for this access, or None."""
+    """Return the smallest size in bytes that a call to the store declares for this access, or None."""
     calls = store.incoming_calls
     field = "payload" if access == "write" else "response"
     sizes = (stated(call.spec, field) for call in calls if call.access == access)
@@ -48,7 +48,7 @@ def _written_bytes_per_second(store: Component, load: Load) -> Known[float] | Un
 
 
 def _published_bytes_per_second(broker: Broker, load: Load, to_consumers: bool = False) -> Known[float] | Unknown:
-    """Return the mean bytes a second that enter the broker or, with `to_consumers`, that leave the broker."""
+    """Return the mean bytes per second that enter the broker or, with `to_consumers`, that leave the broker."""
     total = 0.0
     for topic in broker.topics.values():
         mean = load.mean_of_topic(topic)

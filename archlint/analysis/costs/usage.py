@@ -34,7 +34,7 @@ Counts = Callable[[Component, Load, "Price"], Amount]
 
 
 def usage_prices(tariff: Tariff) -> list[Price]:
-    """Return the tariff's prices for usage. A stated variant's price replaces general prices for that usage."""
+    """Return the tariff's prices for usage. A declared variant's price replaces general prices for that usage."""
     prices = tariff.of(*_METERS)
     replaced = {price.pays for price in prices if price.when}
     return [price for price in prices if price.when or price.pays not in replaced]
@@ -119,7 +119,7 @@ def _monthly_messages(component: Component, load: Load, price: Price) -> Amount:
     for topic in topics:
         rate = load.mean_of_topic(topic)
         if isinstance(rate, Unknown):
-            if is_dead_letter(topic) and not topic.publishers:  # it gets no messages while all is well
+            if is_dead_letter(topic) and not topic.publishers:  # it gets no messages in normal operation
                 continue
             return rate
         size = min((publish.spec.size or 0.0 for publish in topic.publishers), default=topic.spec.message_size)
@@ -206,7 +206,7 @@ def _flat_fee_count(component: Component, load: Load, price: Price) -> Amount:
 
 
 def _per_month(rate: Amount, times: float = 1.0) -> Amount:
-    """Convert a rate a second to an amount a month, in which each event counts `times` times."""
+    """Convert a rate per second to an amount a month, in which each event counts `times` times."""
     return rate if isinstance(rate, Unknown) else Known(rate.value * times * MONTH, "derived")
 
 

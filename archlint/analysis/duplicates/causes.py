@@ -21,12 +21,12 @@ class Retry:
 
 @dataclass(frozen=True, slots=True)
 class Hedge:
-    """The call is sent again when the first try is slow."""
+    """The call is sent again when the first attempt is slow."""
 
 
 @dataclass(frozen=True, slots=True)
 class Restart:
-    """A failed run of the job starts from the beginning. `default` names the setting, if it is not stated.
+    """A failed run of the job starts from the beginning. `default` names the setting, if it isn't set.
 
     If a job library does that, `off` is the setting that ends it.
     """
@@ -50,7 +50,7 @@ class Fallback:
 
 @dataclass(frozen=True, slots=True)
 class RepeatedWork:
-    """The caller gets a message of this `consume` again. `default` says why, unless the manifest states it.
+    """The caller gets a message of this `consume` again. `default` says why, unless the manifest declares it.
 
     `is_default` is as for a `Redelivery`.
     """
@@ -110,9 +110,9 @@ class SecondStart:
 
 @dataclass(frozen=True, slots=True)
 class Redelivery:
-    """The consumer gets a message again. `default` says why, unless the manifest states it.
+    """The consumer gets a message again. `default` says why, unless the manifest declares it.
 
-    `refuted` says why the stated `delivery` cannot be true. `is_default` is true if the reason is a default that can
+    `refuted` says why the declared `delivery` cannot be true. `is_default` is true if the reason is a default that can
     be changed, and false if the broker always works that way.
     """
 
@@ -125,7 +125,7 @@ class Redelivery:
 class SecondCopy:
     """The broker repeats no delivery, and the consumer still gets a message twice, as the `shortfall` says.
 
-    `default` says why, unless the manifest states it.
+    `default` says why, unless the manifest declares it.
     """
 
     shortfall: Shortfall

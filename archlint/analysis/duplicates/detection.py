@@ -62,19 +62,19 @@ class Coverage(Enum):
     """What the manifest says of the protection against a duplicate."""
 
     ABSENT = auto()
-    """It states `none`."""
+    """It sets `none`."""
     NOT_STATED = auto()
     INSUFFICIENT = auto()
-    """What is stated does not cover this cause or this target."""
+    """What is declared does not cover this cause or this target."""
     DOWNSTREAM = auto()
     """The target is a broker, and all its consumers skip the duplicate."""
 
 
 @dataclass(frozen=True, slots=True)
 class RepeatedCall:
-    """A call that can write twice. With `is_question`, nothing stated shows a risk yet.
+    """A call that can write twice. With `is_question`, nothing declared shows a risk yet.
 
-    `shortfall` says why a stated protection does not count.
+    `shortfall` says why a declared protection does not count.
     """
 
     at: Call
@@ -90,10 +90,10 @@ class RepeatedMessage:
     """A message that can be handled twice.
 
     `writes` then count twice. Of these, `needs_key` are those that a saved ID cannot protect. `needs_dedupe` says
-    that other work is repeated too. `is_promised`: an objective needs the consumer.
+    that other work is repeated too. `is_promised`: an SLO needs the consumer.
 
-    `delivery_shortfall` says why the message comes again despite a stated protection, and `shortfall` why its work then
-    counts twice.
+    `delivery_shortfall` says why the message comes again despite a declared protection, and `shortfall` why its work
+    then counts twice.
     """
 
     at: Consume
@@ -115,7 +115,7 @@ Duplicate = RepeatedCall | RepeatedMessage
 def duplicates_of_call(call: Call, analyses: Analyses) -> list[RepeatedCall]:
     """Return one duplicate for each cause that repeats the call, and against which nothing protects it.
 
-    Without any, raises Unknown if a field that is not stated decides, NotApplicable if the call is never repeated.
+    Without any, raises Unknown if a field that isn't set decides, NotApplicable if the call is never repeated.
     """
     second_start = second_start_of(call, analyses)
     second_starts = [second_start] if second_start and _is_key_known(call) else []
@@ -204,7 +204,7 @@ def _unreported_redelivery(call: Call, analyses: Analyses) -> RepeatedWork | Non
 
 
 def _is_known_write(call: Call) -> bool:
-    """Return whether the call states that it writes, or its target is known to write for it."""
+    """Return whether the call declares that it writes, or its target is known to write for it."""
     if call.writes or call.spec.idempotency not in (None, "natural") or call.spec.duplicates == "harmful":
         return True
     return causes_only_unsafe_writes(call) or causes_write_at_vendor(call) or bool(unsafe_write_behind(call))
@@ -246,7 +246,7 @@ def _coverage_of_call(call: Call) -> Coverage:
 def duplicates_of_consume(consume: Consume, analyses: Analyses) -> Iterator[Duplicate]:
     """Yield what happens twice when the consumer handles a message again.
 
-    Raises NotApplicable if no message is delivered twice, Unknown if that is not stated.
+    Raises NotApplicable if no message is delivered twice, Unknown if that isn't set.
     """
     payments = _payments_of_jobs(consume)
     yield from (_repeated_payment(payment, consume) for payment in payments)
@@ -330,7 +330,7 @@ def _contradicts_repeatable_work(write: Call, uncovered: list[Call]) -> bool:
 
 
 def _writes_not_covered_by_dedupe(consume: Consume, writes: list[Call]) -> list[Call]:
-    """Return the writes that matter, and that a crash before the ID of the message is saved would repeat."""
+    """Return the serious writes that would be repeated after a crash before the message ID is saved."""
     # Notifications are left out: few email providers take an idempotency key, so saved IDs are the best option.
     serious = [write for write in writes if not harm_of_writes(consume, [write]).is_slight]
     return beyond_saved_ids([write for write in serious if not keys_downstream(write)])
@@ -379,7 +379,7 @@ def _repeated_payment(call: Call, consume: Consume) -> RepeatedCall:
 
 
 def _states_other_harm_of_jobs(consume: Consume) -> bool:
-    """Return whether the manifest states a write or a harm for these jobs, other than payments."""
+    """Return whether the manifest declares a write or a harm for these jobs, other than payments."""
     if consume.spec.dedupe or is_stated_harmful(consume):
         return True
     # An imported worker shares its whole application's configuration, so a call alone proves nothing.

@@ -1,4 +1,4 @@
-"""How bad it is when a write does happen twice: as stated (`duplicates`), or as usual for what receives it."""
+"""How bad it is when a write does happen twice: as declared (`duplicates`), or as usual for what receives it."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ class Harm(IntEnum):
     """What a duplicate does, from the mildest to the worst."""
 
     HARMLESS = 0
-    """The manifest states it."""
+    """The manifest declares it."""
     DISPOSABLE_DATA = 1
     """An index entry, a metric, an entry that expires, or best-effort data is written twice."""
     NOTICE = 2
@@ -30,7 +30,7 @@ class Harm(IntEnum):
     """A notification is sent twice by or to something that is critical or has a guarantee."""
     UNKNOWN = 4
     HARMFUL = 5
-    """The manifest states it, or money is moved."""
+    """The manifest declares it, or money is moved."""
 
     @property
     def is_slight(self) -> bool:
@@ -41,7 +41,7 @@ _STATED = {"harmful": Harm.HARMFUL, "harmless": Harm.HARMLESS}
 
 
 def harm_of_call(call: Call) -> Harm:
-    """Return the harm that the call states, else the worst at its targets and fallbacks, and behind them."""
+    """Return the harm of a duplicate of the call, including the writes that its targets make in turn."""
     harm = harm_at_targets(call)
     if harm is not Harm.HARMFUL and _HARMFUL_WRITES.first_behind(call):
         return Harm.HARMFUL
@@ -98,19 +98,19 @@ _HARMFUL_UNSAFE_WRITES = UNSAFE_WRITES._replace(
 
 
 def harm_of_message(consume: Consume) -> Harm:
-    """Return the harm that the consumer states, else the worst of the writes that a message causes."""
+    """Return the harm that the consumer declares, else the worst of the writes that a message causes."""
     declared = stated_harm(consume)
     return _STATED[declared] if declared else _harm_of_work(consume)
 
 
 def harm_of_writes(consume: Consume, writes: Iterable[Call]) -> Harm:
-    """Return the harm that the consumer states, else the worst of these writes."""
+    """Return the harm that the consumer declares, else the worst of these writes."""
     declared = stated_harm(consume)
     return _STATED[declared] if declared else _worst(map(harm_of_call, writes))
 
 
 def harmful_write_behind(edge: Call | Consume) -> Call | None:
-    """Return an unprotected write that is stated to be harmful, although what causes it is stated to be harmless."""
+    """Return an unprotected write that is declared harmful although its cause is declared harmless, or None."""
     declared = stated_duplicates(edge) if isinstance(edge, Call) else _declared_by_consumer(edge)
     if declared != "harmless":
         return None
@@ -136,7 +136,7 @@ def _harm_of_work(consume: Consume) -> Harm:
 
 
 def _harm_at(target: Component, call: Call) -> Harm:
-    """Return the harm that a duplicate of the call does at one target: as stated, or as usual for its kind."""
+    """Return the harm that a duplicate of the call does at one target: as declared, or as usual for its kind."""
     if declared := stated(target.spec, "duplicates"):
         return _STATED[declared]
     technology = known_technology(target)
@@ -155,7 +155,7 @@ def _harm_at(target: Component, call: Call) -> Harm:
 
 
 def _is_disposable(target: Component, call: Call) -> bool:
-    """Return whether stated facts show that the written data matters little."""
+    """Return whether declared facts show that the written data matters little."""
     # An explicit `idempotency: none` suggests a known risk, so it overrides what the kind of store implies.
     is_unstated = call.spec.idempotency is None
     if is_unstated and _is_short_lived_cache(target):

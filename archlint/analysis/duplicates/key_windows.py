@@ -43,7 +43,7 @@ Keyed = Call | Consume | Publish
 
 @dataclass(frozen=True, slots=True)
 class KeyWindow:
-    """A key is kept for so many `seconds`: by the `limit` of a provider, or as the manifest states.
+    """A key is kept for so many `seconds`: by the `limit` of a provider, or as the manifest declares.
 
     `default` names the default that the time is, if it is neither.
     """
@@ -73,7 +73,7 @@ def ttl_field(item: Keyed) -> str:
 
 
 def key_window(item: Keyed) -> KeyWindow | None:
-    """Return the shorter of the stated `ttl` and the provider's window, or None if neither is known."""
+    """Return the shorter of the `ttl` and the provider's key lifetime, or None if neither is known."""
     if isinstance(item, Publish):
         return _window_of_broker(item)
     ttl = stated(idempotency_of(item) if isinstance(item, Call) else item.spec.dedupe, "ttl")
@@ -84,7 +84,7 @@ def key_window(item: Keyed) -> KeyWindow | None:
 
 
 def _window_of_broker(publish: Publish) -> KeyWindow | None:
-    """Return how long the broker keeps a deduplication ID: as stated, within a hard limit; else by its default."""
+    """Return how long the broker keeps a deduplication ID: as declared, within a hard limit; else by its default."""
     if publish.topic is None or not is_deduplicated(publish):
         return None
     technology = known_technology(publish.topic.broker)

@@ -61,7 +61,7 @@ def acknowledges_late(consume: Consume) -> bool | None:
 
 
 def delivery_of(topic: Topic, analyses: HasMeasures) -> str | None:
-    """Return the stated `delivery` of a topic; None without one, or if the technology of its broker cannot give it."""
+    """Return the topic's `delivery`, or None if it isn't set or the broker's technology can't provide it."""
     delivery: str | None = topic.spec.delivery
     if delivery == "exactly-once" and does(topic, "has-no-exactly-once"):
         return None
@@ -71,9 +71,9 @@ def delivery_of(topic: Topic, analyses: HasMeasures) -> str | None:
 
 
 def delivered_again(topic: Topic | None, analyses: HasMeasures) -> str:
-    """Return the technology by whose default the topic delivers a message again; empty where that is stated.
+    """Return the technology that makes the topic redeliver by default, or "" if `delivery` says so.
 
-    Raises NotApplicable if no message is delivered twice, Unknown if that is not stated.
+    Raises NotApplicable if no message is delivered twice, Unknown if that isn't set.
     """
     return redelivering_technology(topic, None if topic is None else delivery_of(topic, analyses))
 
@@ -114,7 +114,7 @@ def _technology_redelivers(topic: Topic) -> bool:
 def repeat_of_message(consume: Consume, analyses: HasMeasures) -> MessageCause:
     """Return why the consumer handles a message again.
 
-    Raises NotApplicable if it never does, Unknown if that is not stated.
+    Raises NotApplicable if it never does, Unknown if that isn't set.
     """
     topic = consume.topic
     if topic is None:
@@ -153,7 +153,7 @@ def redelivery_behind(call: Call, analyses: HasMeasures) -> RepeatedWork | None:
 
 
 def _field_requesting_redelivery(consume: Consume) -> str:
-    """Return the stated field by which the consumer gets a message again that it has not finished, or ""."""
+    """Return the field that makes the consumer receive an unfinished message again, as text, or ""."""
     spec = consume.spec
     if spec.max_deliveries not in (None, 1):
         return f"`max_deliveries: {spec.max_deliveries}`"
@@ -181,7 +181,7 @@ def _unstated_redelivery(consume: Consume, topic: Topic, analyses: HasMeasures) 
         return Redelivery(default, _impossible_delivery(topic), is_default=True)
     if answer.given or acknowledges_late(consume):
         return Redelivery(f"'{topic.broker.label}' redelivers a message until it is acknowledged")
-    # A draft of job queues states `delivery` where the source retries the jobs.
+    # A draft of job queues sets `delivery` where the source retries the jobs.
     if does(consume.consumer, "delivers-again") and not runs_jobs(consume):
         return Redelivery(f"the default retry policy of {_technology_name(consume.consumer)}", is_default=True)
     raise Unknown(DELIVERY)
@@ -202,7 +202,7 @@ def _writes_beyond_broker(consume: Consume) -> bool:
 
 
 def _repeat_beside_broker(consume: Consume, topic: Topic) -> Restart | SecondCopy | None:
-    """Return what brings a message again although the broker delivers each only once."""
+    """Return what duplicates a message even if the broker delivers it only once, or None."""
     if restart := _restart_of_publisher(topic):
         return restart
     # Broadcast and replaying consumers often only fill a local cache, so require a declared write or harm.

@@ -101,7 +101,7 @@ def _arrivals(flow: Flow) -> Iterable[_Arrival]:
 
 
 def _unguarded(step: Step, link: Link, request: ResentRequest) -> ResentRequest | None:
-    """Return the request as it takes the step a second time; None if it writes nothing there, or a guard stops it."""
+    """Return the repeated request after this step, or None if it writes nothing there or a guard stops it."""
     send = link.item
     if isinstance(send, Consume) or relays_repeats(link):
         return request
@@ -140,7 +140,7 @@ def _continues_behind(link: Link) -> bool:
 
 
 def _is_passed_on(call: Call) -> bool:
-    """Return whether the call states no `idempotency`, and all its targets only pass writes on."""
+    """Return whether the call declares no `idempotency`, and all its targets only pass writes on."""
     return call.spec.idempotency is None and all(map(_only_passes_writes_on, link_of(call).targets))
 
 
@@ -155,7 +155,7 @@ def _only_passes_writes_on(target: Component) -> bool:
 
 
 def _keeps_no_state(target: Component) -> bool:
-    """Return whether the target is a service or job that states neither own state nor the harm of a duplicate."""
+    """Return whether the target is a service or job that isn't `stateful` and doesn't set `duplicates`."""
     if not isinstance(target, Service | Job):
         return False
     return stated(target.spec, "duplicates") is None and not stated(target.spec, "stateful")

@@ -1,4 +1,4 @@
-"""Finds a timer that runs in each instance, and judges the locks that should leave one runner."""
+"""Finds a timer that runs in each instance, and checks the locks that should leave one runner."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def timer_in_deploys(call: Call) -> Timer | None:
 
 
 def start_spread(call: Call) -> float:
-    """Return the seconds over which the instances start the timer of this call, as far as that is stated."""
+    """Return the seconds over which the instances start the timer of this call, as far as that is set."""
     jitter = call.caller.spec.jitter if isinstance(call.caller, Job) else call.spec.jitter
     return float(present(jitter) or 0.0)
 
@@ -66,11 +66,11 @@ def start_spread(call: Call) -> float:
 def verdict_of_locks(call: Call, timer: Timer, analyses: Analyses) -> Protection | Shortfall | None:
     """Return whether only one instance runs the timer of this call; None if nothing claims that.
 
-    Raises Unknown if that depends on zones that are not stated.
+    Raises Unknown if that depends on zones that aren't set.
     """
     caller = call.caller
     singleton = stated(caller.spec, "singleton")
-    # OPS098 reports the deploys of a scheduler only if they are stated to overlap.
+    # OPS098 reports the deploys of a scheduler only if they are declared to overlap.
     trusts_singleton = singleton and (not timer.in_deploys or overlaps(caller))
     if trusts_singleton or (singleton is False and call.spec.idempotency != NONE):
         return SINGLETON
@@ -147,7 +147,7 @@ def _taken_in_turn(lock: Lock, call: Call | None) -> Shortfall | None:
         return None
     hold = lock.spec.hold
     period = call.spec.every
-    # Without a stated `none`, each holder may first look whether the work is done.
+    # Unless `idempotency` is `none`, each holder may first check whether the work is already done.
     if hold is None or period is None or hold >= period or call.spec.idempotency != NONE:
         return None
     return TAKEN_IN_TURN.shortfall(lock=lock.name, hold=format_duration(hold))

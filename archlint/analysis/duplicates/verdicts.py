@@ -1,6 +1,6 @@
 """Checks the declared protections against the cause of a duplicate.
 
-A verdict is the `Protection` that suffices, or the `Shortfall` of one that does not, or None where none is stated.
+A verdict is the `Protection` that suffices, or the `Shortfall` of one that does not, or None where none is set.
 """
 
 from __future__ import annotations
@@ -136,7 +136,7 @@ def _is_harmful_at_provider(call: Call) -> bool:
 
 
 def _lower_layer(call: Call) -> Shortfall | None:
-    """Return the shortfall of a policy that is safe itself, so that only a layer below it repeats the write."""
+    """Return a shortfall if the call's own retry policy is safe, but a lower layer still retries the write."""
     policy = present(call.spec.retries)
     if policy is None or not policy.layers:
         return None
@@ -177,7 +177,7 @@ def shortfall_of_delivery(consume: Consume, cause: MessageCause, analyses: Analy
 
 
 def shortfall_of_work(consume: Consume, writes: Sequence[Call]) -> Shortfall | None:
-    """Return why a second delivery repeats these writes despite a stated protection; None if none is stated."""
+    """Return why a second delivery repeats these writes despite a declared protection; None if none is set."""
     if shortfall := shortfall_of_dedupe(consume):
         return shortfall
     for verdict in map(verdict_of_write, writes):
@@ -193,7 +193,7 @@ def shortfall_of_work(consume: Consume, writes: Sequence[Call]) -> Shortfall | N
 
 
 def _shortfall_of_guards(consume: Consume, writes: Sequence[Call]) -> Shortfall | None:
-    """Return why a stated guard lets a message get to one of the writes, or that a guard may come before them all."""
+    """Return why a declared guard doesn't protect one of the writes, or that a likely guard isn't declared."""
     for verdict in map(verdict_of_stated_guards, writes):
         if isinstance(verdict, Shortfall):
             return verdict

@@ -23,12 +23,12 @@ MOST_SERVERS = 10**15
 
 FLUID = 1e9
 """From this offered load on, arrivals are treated as a fluid: the share above what the servers can do is
-refused or waits, and else nothing. Off by less than one over its square root, in utilisation."""
+rejected or waits, and else nothing. Off by less than one over its square root, in utilisation."""
 
 
 @lru_cache(maxsize=4096)
 def erlang_b(servers: int, offered_load: float) -> float:
-    """Return the probability that all servers are busy if nobody may wait (M/M/c/c): the refused share.
+    """Return the probability that all servers are busy if nobody may wait (M/M/c/c): the rejected share.
 
     Sums and steps the inverse, 1/B(k) = 1 + k/a x 1/B(k-1), whose terms are all positive. The steps that
     matter number about the square root of the offered load.

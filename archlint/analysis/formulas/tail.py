@@ -2,7 +2,7 @@
 
 Sources: J. Dean and L. A. Barroso, "The Tail at Scale", Communications of the ACM 56(2), 2013, for the fan-out. The
 bound of a sum is Boole's inequality: a sum exceeds the sum of some limits only where a part exceeds its own. It needs
-no independence, as convolution would; a manifest states points of a distribution, never the distribution.
+no independence, as convolution would; a manifest declares points of a distribution, never the distribution.
 
 Quantiles are fractions, times are in seconds. A "leaf" is one of several answers that a request waits for.
 """
@@ -68,16 +68,16 @@ class Quantiles:
     slowest: tuple[tuple[float, float], ...] | None = None
 
     def least(self, q: float) -> float:
-        """Return a lower bound of the q-quantile: the highest stated value at or below q, or else 0."""
+        """Return a lower bound of the q-quantile: the highest declared value at or below q, or else 0."""
         known = [value for p, value in self.points if p <= q + ROUNDING]
         return min(max(known, default=0.0), self.longest)
 
     def most(self, q: float) -> float:
-        """Return an upper bound of the q-quantile: the lowest stated value at or above q, or else `longest`."""
+        """Return an upper bound of the q-quantile: the lowest declared value at or above q, or else `longest`."""
         return min(self.stated_most(q), self.longest)
 
     def stated_most(self, q: float) -> float:
-        """Return the lowest stated value at or above the quantile q, or infinity. `longest` is ignored."""
+        """Return the lowest declared value at or above the quantile q, or infinity. `longest` is ignored."""
         points = self.points if self.slowest is None else self.slowest
         return min((value for p, value in points if p >= q - ROUNDING), default=math.inf)
 
@@ -189,9 +189,9 @@ def _slow_rounds(rounds: int, slow: float, q: float) -> int:
 
 @once
 def quantiles_of(element: Element, field: str = "latency") -> Quantiles:
-    """Return the quantiles and the mean of the latency that an element states.
+    """Return the quantiles and the mean of the latency that an element declares.
 
-    A measured p99 counts if no other p99 is stated.
+    A measured p99 counts if no other p99 is set.
     """
     latency = stated(element.spec, field)
     known = dict[float, float]()
@@ -243,7 +243,7 @@ CUT = 0.001
 def slowest_healthy(latency: Quantiles) -> float:
     """Return the seconds within which all but CUT of the answers come.
 
-    The tail beyond the stated figures is assumed to be exponential.
+    The tail beyond the declared values is assumed to be exponential.
     """
     if not latency.points:
         return latency.mean * -math.log(CUT)

@@ -12,7 +12,7 @@ TOLERANCE = 1e-9
 """A value that is over a limit by less than this share is at the limit: the excess is rounding error."""
 
 NEAR = 0.8
-"""The share of a limit from which a figure is near it. A remedy aims at this share."""
+"""The share of a limit from which a value is near it. A remedy aims at this share."""
 
 DIGITS = 3
 

@@ -9,10 +9,10 @@ from archlint.analysis.formulas.thresholds import exceeds, fewest
 from archlint.records import dataclass
 
 BUSY = 0.7
-"""Above this utilisation waits grow fast: M/M/1 waits 2.3 service times. Used if no objective limits waits."""
+"""Above this utilisation waits grow fast: M/M/1 waits 2.3 service times. Used if no SLO limits waits."""
 
 HEADROOM = 0.75
-"""If more than this share of slots is in use, bursts find no free slot."""
+"""If more than this share of workers is in use, bursts find no free worker."""
 
 TAIL = 0.99
 
@@ -34,7 +34,7 @@ class Station:
     """Instances that share a load evenly, each with a queue of its own.
 
     `rate_of_one` is the highest rate of an instance. `servers` and `service_time` (seconds) describe the queue of one
-    instance. `slack` is the longest wait in seconds that the p99 objective allows. These three are None if unknown.
+    instance. `slack` is the longest wait in seconds that the p99 SLO allows. These three are None if unknown.
     """
 
     load: float
@@ -50,7 +50,7 @@ class Station:
 
     @property
     def knows_waits(self) -> bool:
-        """Return whether enough is known to compare waits with an objective."""
+        """Return whether enough is known to compare waits with an SLO."""
         return self.servers is not None and bool(self.service_time) and self.slack is not None
 
     def wait(self, instances: int) -> float | None:
@@ -60,7 +60,7 @@ class Station:
         return spread_wait(MMc(self.load / instances, self.service_time, self.servers), instances, self.method, TAIL)
 
     def is_strained(self, instances: int) -> bool:
-        """Return whether waits break the objective or, if that cannot be known, whether utilisation is high."""
+        """Return whether waits break the SLO or, if that cannot be known, whether utilisation is high."""
         if instances < 1 or self.utilisation(instances) >= 1:
             return True
         wait = None if self.slack is None else self.wait(instances)

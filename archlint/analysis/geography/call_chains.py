@@ -52,7 +52,7 @@ class CallChains:
 
     @cached_property
     def _least_times(self) -> dict[object, float]:
-        """Return the certain seconds between regions, by the system, path and quantile of each latency objective."""
+        """Return the minimum cross-region seconds, by the system, path and quantile of each latency SLO."""
         times: dict[object, float] = {}
         for service in self._rank:
             if not self._geography.spans_regions(service.system):

@@ -48,7 +48,7 @@ Shares: TypeAlias = Mapping[str, float]
 
 
 def transfer_cost(rate: float, size: float, price: float) -> float:
-    """Return the USD a month for `rate` transfers a second of `size` bytes each, at `price` per GB."""
+    """Return the USD a month for `rate` transfers per second of `size` bytes each, at `price` per GB."""
     return rate * size / GB * price * MONTH
 
 
@@ -161,7 +161,7 @@ class Geography:
         return None if place is None else self._region_by_place.get(place)
 
     def rtt(self, one: str, other: str) -> float | None:
-        """Return the round trip between two regions in seconds: 0 within one region, None if no link states it."""
+        """Return the round trip between two regions in seconds: 0 within one region, None if no link declares it."""
         ends = frozenset((one, other))
         link = self._links.get(ends) or self._links_by_region.get(ends)
         if one == other:
@@ -176,7 +176,7 @@ class Geography:
         }
 
     def price(self, one: str, other: str) -> float | None:
-        """Return the USD per GB between two regions or zones: 0 within one place, None if no link states it."""
+        """Return the USD per GB between two regions or zones: 0 within one place, None if no link declares it."""
         ends = frozenset((one, other))
         link = self._links.get(ends) or self._links_by_region.get(ends)
         if one == other:
@@ -185,7 +185,7 @@ class Geography:
 
     @once
     def zones(self, component: Component) -> Shares:
-        """Return the share of the component's instances in each of its stated zones."""
+        """Return the share of the component's instances in each of its declared zones."""
         names = stated(component.spec, "zones")
         host = served_at(component.host) if names is None else component
         names = stated(host.spec, "zones")
@@ -227,7 +227,7 @@ class Geography:
         return {home: 1.0} if home is not None else self.regions(target)
 
     def nearest(self, origin: str, places: Iterable[str]) -> float | None:
-        """Return the shortest round trip in seconds from `origin` to any of the regions; None if one is not stated."""
+        """Return the shortest round trip in seconds from `origin` to any of the regions; None if one isn't set."""
         times = [self.rtt(origin, place) for place in places]
         if 0.0 in times:
             return 0.0
@@ -236,9 +236,9 @@ class Geography:
         return min(time for time in times if time is not None)
 
     def objective_of(self, call: Call) -> Objective | None:
-        """Return the strictest p99 objective of the requests that make the call, or None if they have none.
+        """Return the strictest p99 SLO of the requests that make the call, or None if they have none.
 
-        If only some operations or flows make the call, only their objectives count.
+        If only some operations or flows make the call, only their SLOs count.
         """
         if not is_in_request(call):
             return None
@@ -253,7 +253,7 @@ class Geography:
 
     @cached_property
     def objectives(self) -> dict[Component, Objective]:
-        """Return each component's strictest p99 objective: its own, or that of a flow which waits for it."""
+        """Return each component's strictest p99 SLO: its own, or that of a flow which waits for it."""
         scope = SloScope(self.systems)
         p99_by_flow = {
             flow: seconds for flow in scope.flows if (seconds := given(scope.objective(flow)).latency_p99) is not None
@@ -289,12 +289,12 @@ def is_in_request(call: Call) -> bool:
 
 
 def _zone_list(names: Any) -> list[str]:
-    """Return the stated zones as a list, which is empty for None or `none`."""
+    """Return the declared zones as a list, which is empty for None or `none`."""
     return [] if names is None or names == NONE else list(names)
 
 
 def _member_shares(members: list[Any], place: str) -> Shares:
-    """Return the share of replication members in each "zone" or "region"; empty if a member states none."""
+    """Return the share of replication members in each "zone" or "region"; empty if a member declares none."""
     counts: dict[str, int] = {}
     for member in members:
         name = getattr(member, place)
@@ -339,7 +339,7 @@ def commit_time(geography: Geography, leader: str, held: Mapping[str, int], quor
     """Return the round trip in seconds from the leader to the farthest copy that a quorum needs.
 
     That is the (quorum - 1)th nearest other copy. `held` has the number of copies by region. Return None if the time of
-    a link is not stated.
+    a link isn't set.
     """
     times: list[tuple[float, int]] = []
     for region, count in held.items():

@@ -1,4 +1,4 @@
-"""Looks up providers' list prices for traffic between zones. They are used if a manifest states no price."""
+"""Looks up providers' list prices for traffic between zones. They are used if a manifest declares no price."""
 
 from __future__ import annotations
 

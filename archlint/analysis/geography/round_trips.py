@@ -1,4 +1,4 @@
-"""Computes how long a request spends on calls to other regions, for each of its latency objectives."""
+"""Computes how long a request spends on calls to other regions, for each of its latency SLOs."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ class Request:
 
 
 def trips_of(service: Service, geography: Geography) -> tuple[list[Trip], list[str]]:
-    """Return the trips of the service's calls that leave their region, and the fields missing to judge others."""
+    """Return the trips of the service's calls that leave their region, and the fields missing to check others."""
     trips = list[Trip]()
     missing = list[str]()
     for call in (*service.calls, *service.implied_waits):
@@ -85,7 +85,7 @@ def _slowest_trip(call: Call, geography: Geography) -> Trip | Unknown | None:
 def longest_round_trip(geography: Geography, call: Call) -> float:
     """Return the seconds that one call spends between regions, on top of its target's latency.
 
-    The result is infinite if a link states no time.
+    The result is infinite if a link declares no time.
     """
     # The latency of an external service is what its callers see, so it includes the network.
     is_included = isinstance(call.target, External) and call.target.spec.latency is not None
@@ -98,7 +98,7 @@ def longest_round_trip(geography: Geography, call: Call) -> float:
 
 
 def requests_of(service: Service, trips: Iterable[Trip], geography: Geography) -> Iterator[Request]:
-    """Yield a Request for each pair of a kind of request and a latency objective of the service."""
+    """Yield a Request for each pair of a kind of request and a latency SLO of the service."""
     by_call = {trip.call: trip for trip in trips}
     for limit, calls in _latency_limits(service, geography):
         for request_calls in kinds.made_together(calls):
@@ -109,7 +109,7 @@ def requests_of(service: Service, trips: Iterable[Trip], geography: Geography) -
 
 
 def promises_a_latency(service: Service) -> bool:
-    """Return whether the service, or a flow that enters it, has a latency objective."""
+    """Return whether the service, or a flow that enters it, has a latency SLO."""
     objectives = (stated(service.spec, "slo"), *map(SloScope.objective, service.entered_by))
     return any(any(limits_of(service, objective)) for objective in objectives)
 

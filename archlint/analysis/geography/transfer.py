@@ -50,10 +50,10 @@ BY_ZONE = frozenset({"fetch-from-follower", "topology-aware-routing", "zone-awar
 
 @dataclass(frozen=True, slots=True)
 class Transfer:
-    """The data that one call or message moves: `rate` transfers a second of `size` bytes each.
+    """The data that one call or message moves: `rate` transfers per second of `size` bytes each.
 
     `price` is the average in USD per GB. `field` of the element `at` decides whether the data crosses at all. `source`
-    names the price list, if the manifest states no price.
+    names the price list, if the manifest declares no price.
     """
 
     at: Element
@@ -137,7 +137,7 @@ class Transfers:
         return TrafficMap(self.systems, on_average=True)
 
     def has_zone_prices(self, system: System) -> bool:
-        """Return whether any stated or list price is known for the system's traffic between zones."""
+        """Return whether any declared or list price is known for the system's traffic between zones."""
         return self.geography.prices_zones_of(system) or any(
             self._list_price((part,)) is not None and len(self.geography.zones(part)) > 1
             for part in system.components.values()
@@ -170,7 +170,7 @@ class Transfers:
             yield from self._growth_transfers(store)
 
     def _growth_transfers(self, store: Datastore) -> Iterator[Transfer | Unknown]:
-        """Yield the replication of the store's growth to other regions, if no write states its size.
+        """Yield the replication of the store's growth to other regions, if no write declares its size.
 
         The copies get at least the data that is added.
         """
@@ -390,7 +390,7 @@ class Transfers:
         return same_region if scope == "zone" else not same_region
 
     def mean_of_call(self, call: Call) -> Known[float] | Unknown:
-        """Return the mean calls a second over 30 days."""
+        """Return the mean calls per second over 30 days."""
         periodic = periodic_rate(call)
         if periodic is not None:
             return periodic
@@ -404,11 +404,11 @@ class Transfers:
         return Unknown("share") if factor is None else _scaled_rate(self.mean_of(call.caller), factor)
 
     def mean_of(self, caller: Component) -> Known[float] | Unknown:
-        """Return the component's mean requests a second over 30 days."""
+        """Return the component's mean requests per second over 30 days."""
         return self.load.mean_of(caller)
 
     def mean_of_publish(self, publish: Publish) -> Known[float] | Unknown:
-        """Return the mean messages a second over 30 days."""
+        """Return the mean messages per second over 30 days."""
         if publish.spec.mean is not None:
             return Known(float(publish.spec.mean))
         if publish.spec.rate is None and (flow_rate := self._mean_traffic.constant_rate(publish)) is not None:

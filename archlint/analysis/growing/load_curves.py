@@ -46,7 +46,7 @@ class LoadCurves:
                 self._solve_component(members[0])
 
     def handled(self, component: Component) -> Curves:
-        """Return the load that the component handles: as it states, and otherwise what arrives and is admitted.
+        """Return the load that the component handles: as it declares, and otherwise what arrives and is admitted.
 
         Only a component that declares all of its load is requested before it has been solved.
         """
@@ -55,7 +55,7 @@ class LoadCurves:
         return self._handled[component]
 
     def _compute_handled(self, component: Component, arriving: Curves) -> Curves:
-        """Return the load that the component handles, from its stated load and the load that arrives."""
+        """Return the load that the component handles, from its declared load and the load that arrives."""
         # With no arriving load, the rule only has a source if the component declares its own load.
         if not self._rule(component, NOTHING).sources:
             return replace(arriving, total=arriving.total.capped(admitted(component)))

@@ -1,4 +1,4 @@
-"""Finds limits that cannot be checked because one figure is not stated, and the value that would fill each.
+"""Finds limits that cannot be checked because one value isn't set, and the value that would fill each.
 
 Questions and `headroom` both show these ceilings. Publishes without a share count with their default, as in the checks.
 """
@@ -45,7 +45,7 @@ from archlint.system.elements import Cache, Component, Consume, Datastore, Eleme
 Missing = Literal["key", "key alone", "largest", "share", "time", "rate", "size", "writes"]
 """What the threshold is: the share of the hottest key; without a load, what one key may have; the bytes of the
 largest key; the share of requests that publish; the seconds of one message or request; the rate of one consumer; the
-bytes of one message or item; the writes a second among calls without `access`."""
+bytes of one message or item; the writes per second among calls without `access`."""
 
 _UNIT_MEASURES = {
     "write_units": ("write", "payload", KIB),
@@ -57,7 +57,7 @@ _UNIT_MEASURES = {
 
 @dataclass(frozen=True, slots=True)
 class OpenCeiling:
-    """A limit that `component` reaches if the unstated `field` of the element `at` is beyond `threshold`.
+    """A limit that `component` reaches if the unset `field` of the element `at` is beyond `threshold`.
 
     `load` is the component's load in `unit`, and `what` names that load. `limit` is what the component can take: in
     that unit, or as a number handled at once. `part` names what one key fills.
@@ -154,7 +154,7 @@ class OpenCeilings:
             )
 
     def _publish_share_ceiling(self, topic: Topic) -> Iterator[OpenCeiling]:
-        """Yield the share of requests that may publish before the topic is full, if that share is not stated."""
+        """Yield the share of requests that may publish before the topic is full, if that share isn't set."""
         rate = self._load.at_least(topic)
         stated_rate = self._stated.load.at_least(topic)
         if rate <= stated_rate:
@@ -182,7 +182,7 @@ class OpenCeilings:
         return [group.limit for group in groups if group is not None]
 
     def _message_rate_limits(self, topic: Topic, rate: float) -> Iterator[float]:
-        """Yield the messages a second at which each limit of the topic is reached.
+        """Yield the messages per second at which each limit of the topic is reached.
 
         The limits of the broker count for all its topics together.
         """
@@ -236,7 +236,7 @@ class OpenCeilings:
         )
 
     def _message_size_ceiling(self, topic: Topic) -> Iterator[OpenCeiling]:
-        """Yield the message size that would fill the busiest partition, if no size is stated."""
+        """Yield the message size that would fill the busiest partition, if no size is set."""
         count = partitions_of(topic)
         if (
             not count
@@ -261,12 +261,12 @@ class OpenCeilings:
             )
 
     def _item_size_ceiling(self, store: Datastore) -> Iterator[OpenCeiling]:
-        """Yield the smallest unstated item size that would use up the store's read or write units."""
+        """Yield the smallest unset item size that would use up the store's read or write units."""
         comparison = self._measures.compare(store)
         if comparison is None:
             return
         ceilings = []
-        # Items of an unstated size were counted as one unit each.
+        # Items of an unset size were counted as one unit each.
         for compared in comparison.compared:
             if compared.bound.limit.measure not in _UNIT_MEASURES:
                 continue
@@ -280,7 +280,7 @@ class OpenCeilings:
                 continue
             rate = self._load.access_at_least(store, f"{access}s")
             limit = compared.bound.usable
-            # If the key states no share, all items are assumed to be on one key.
+            # If the key declares no share, all items are assumed to be on one key.
             is_any_key = "partition_key.hottest" in compared.measured.missing
             units = rate if is_any_key else compared.measured.value
             if is_item_open and not is_any_key:
@@ -303,7 +303,7 @@ class OpenCeilings:
         yield from sorted(ceilings, key=lambda ceiling: ceiling.threshold)[:1]
 
     def _service_time_ceiling(self, service: Service) -> Iterator[OpenCeiling]:
-        """Yield the time per request that would fill all slots of the service, if no time or rate is known."""
+        """Yield the time per request that would fill all workers of the service, if no time or rate is known."""
         replicas = most_runs(service)
         if replicas is None or isinstance(estimated_rate(service), Known) or usual_time(service):
             return

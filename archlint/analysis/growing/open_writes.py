@@ -43,7 +43,7 @@ def open_writes(store: Component, measures: Measures) -> OpenWrites | None:
 
 
 def _write_limits(store: Component, rate: float, measures: Measures) -> Iterator[float]:
-    """Yield the further writes a second that fill the stated capacity, a documented limit, or the hottest key."""
+    """Yield the further writes per second that fill the declared capacity, a documented limit, or the hottest key."""
     load = measures.load
     writes = load.access_at_least(store, "writes")
     reads = load.access_at_least(store, "reads")

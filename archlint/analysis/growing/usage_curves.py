@@ -1,4 +1,4 @@
-"""Computes the use of pools, slots, memory and consumers at any load multiple, with the replicas that run then."""
+"""Computes the use of pools, workers, memory and consumers at any load multiple, with the replicas that run then."""
 
 from __future__ import annotations
 

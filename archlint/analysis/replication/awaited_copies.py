@@ -107,7 +107,7 @@ def _settings_of(component: Component) -> Settings:
 
 
 def _awaited_by_write_concerns(store: Component) -> AwaitedCopies | None:
-    """Return the most copies that the replica set's write concern, or that of one of its writers, waits for."""
+    """Return the most replicas that any write concern waits for, whether the replica set's or a writer's."""
     writers = (call.caller for call in store.incoming_calls if call.may_write)
     concerns = [settings for settings in map(_settings_of, (store, *writers)) if word_in(settings, *_WRITE_CONCERN)]
     if not concerns and stated(store.spec, "replication.mode") == "quorum":

@@ -25,7 +25,7 @@ MAJORITIES = frozenset({"QUORUM", "LOCAL_QUORUM", "EACH_QUORUM", "SERIAL", "LOCA
 
 
 class Level(NamedTuple):
-    """A consistency level: the copies that an access needs, the field that states the level, and its name."""
+    """A consistency level: the copies that an access needs, the field that declares the level, and its name."""
 
     copies: int
     field: str
@@ -33,7 +33,7 @@ class Level(NamedTuple):
 
 
 def stated_levels(store: Datastore, analyses: HasMeasures | None) -> dict[str, tuple[str, str]]:
-    """Return the name of the stated consistency level and its field, for "read" and for "write".
+    """Return the name of the declared consistency level and its field, for "read" and for "write".
 
     Without `analyses`, the drivers of its callers are not read. Raise Unknown if a setting has a name that is no level.
     """
@@ -71,9 +71,9 @@ def _common_driver_level(store: Datastore, access: str, analyses: HasMeasures) -
 
 
 def level_of(store: Datastore, access: str, words: dict[str, tuple[str, str]], factor: int) -> Level | None:
-    """Return how many of `factor` copies a "read" or a "write" asks, or None if that is not stated.
+    """Return how many of `factor` replicas a "read" or a "write" needs, or None if that isn't set.
 
-    `words` is the result of `stated_levels`. Without a level there, the store's stated quorum counts.
+    `words` is the result of `stated_levels`. Without a level there, the store's declared quorum counts.
     """
     if access in words:
         name, field = words[access]

@@ -206,7 +206,7 @@ def copies_of(component: Component) -> Known[int] | Unknown:
 
 
 def members_of(store: Component) -> int:
-    """Return the store's number of nodes or, if not stated, the fewest that its copies, voters and zones need."""
+    """Return the store's node count or, if that isn't set, the minimum for its replicas, voters and zones."""
     nodes = least_instances(store)
     if isinstance(nodes, Known) and nodes.basis == "stated":
         return nodes.value
@@ -223,7 +223,7 @@ def possible_node_count(cluster: Component, needed: int, *, min_zones: int = 1) 
 
 
 def has_one_copy(store: Component) -> bool:
-    """Return whether some of the store's data is on only one node, however many nodes there are."""
+    """Return whether some of the store's data has no replica, however many nodes there are."""
     topics = store.topics.values() if isinstance(store, Broker) else ()
     factors = [topic.spec.replication_factor for topic in topics if topic.spec.replication_factor]
     if factors and stated(store.spec, "nodes") != 1:

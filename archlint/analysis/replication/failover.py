@@ -30,14 +30,14 @@ def provider_fails_over(component: Component) -> bool:
 
 
 def fails_over_itself(component: Component) -> bool:
-    """Return whether a lost leader is replaced automatically, without a stated `failover`. Never for one node."""
+    """Return whether a lost leader is replaced automatically, without a declared `failover`. Never for one node."""
     nodes = least_instances(component)
     has_others = not isinstance(nodes, Known) or nodes.value > 1
     return has_others and (provider_fails_over(component) or behaves(component, "fails-over"))
 
 
 def is_automatic(component: Component) -> bool | None:
-    """Return whether the component's failover needs nobody, or None if that is not known.
+    """Return whether the component fails over automatically, or None if that is not known.
 
     A failover that failed its last test counts as manual.
     """
@@ -52,7 +52,7 @@ def is_automatic(component: Component) -> bool | None:
 def has_two_failovers(component: Component) -> bool:
     """Return whether nodes of one region replace each other automatically, and `failover` describes a wider switch.
 
-    That is stated as `failover.within_region`, or the technology does it.
+    That is declared as `failover.within_region`, or the technology does it.
     """
     failover = stated(component.spec, "failover")
     if failover in (None, NONE):

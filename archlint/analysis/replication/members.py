@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Voters:
-    """The number of members that vote, and the field that states it."""
+    """The number of members that vote, and the field that declares it."""
 
     count: int
     field: str
@@ -51,7 +51,7 @@ def unlisted_members(store: Component) -> int:
 
 
 def voters_of(component: Component) -> Voters | None:
-    """Return the stated voters of the component, or None if nothing states who votes.
+    """Return the declared voters of the component, or None if nothing declares who votes.
 
     A node does not vote merely because it exists.
     """
@@ -81,7 +81,7 @@ def voters_of(component: Component) -> Voters | None:
 
 
 def replication_mode(store: Component) -> str | None:
-    """Return the replication mode as stated, or as the members, lag or technology imply, or else None."""
+    """Return the replication mode as declared, or as the members, lag or technology imply, or else None."""
     mode: str | None = stated(store.spec, "replication.mode")
     if mode is not None or voters_of(store) is not None or does(store, "elects-by-majority"):
         return mode
@@ -133,7 +133,7 @@ def replicas_vote(topic: Topic) -> bool:
 
 
 def is_classic_by_default(topic: Topic) -> bool:
-    """Return whether the topic is a queue of RabbitMQ for which neither it nor its broker states a type or copies."""
+    """Return whether the topic is a queue of RabbitMQ for which neither it nor its broker declares a type or copies."""
     # Hosted editions set policies of their own.
     if slug_of(topic) != "rabbitmq" or _queue_type(topic) in ("quorum", "classic", "stream"):
         return False

@@ -12,7 +12,7 @@ STRONG = frozenset({"linearizable", "serializable", "snapshot"})
 
 
 def isolated_copies_reject(component: Component) -> bool:
-    """Return whether at most one side of a network partition accepts writes, as stated or by the technology.
+    """Return whether at most one side of a network partition accepts writes, as declared or by the technology.
 
     Only copies with a quorum continue, or the old leader is fenced, or nothing ever replaces the leader.
     """
@@ -31,6 +31,6 @@ def isolated_copies_reject(component: Component) -> bool:
 
 
 def may_accept_conflicting_writes(component: Component) -> bool:
-    """Return whether both sides of a partition are stated to accept writes: several leaders, or no fencing."""
+    """Return whether both sides of a partition are declared to accept writes: several leaders, or no fencing."""
     has_several_leaders = stated(component.spec, "replication.mode") == "multi-leader"
     return has_several_leaders or stated(component.spec, "failover.fencing") is False

@@ -1,4 +1,4 @@
-"""Computes how long a component is down after a loss, as far as the manifest states it. Times are seconds."""
+"""Computes how long a component is down after a loss, as far as the manifest declares it. Times are seconds."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ SMALL_LOSSES = ("instance", "host", "rack", "zone")
 
 @dataclass(frozen=True, slots=True)
 class RecoveryTime:
-    """The least time until a component serves again, and the field that states it. If `manual`, people must act."""
+    """The least time until a component serves again, and the field that declares it. If `manual`, people must act."""
 
     seconds: float
     by: Literal["restart", "failover", "restore", "repair", "rto"]
@@ -56,16 +56,16 @@ def node_failover_time(component: Component) -> RecoveryTime | None:
 
 
 def recovery_time(component: Component, lost: str = "instance") -> RecoveryTime | None:
-    """Return the time until a stopped component serves again if nothing takes over, or None if not stated.
+    """Return the time until a stopped component serves again if nothing takes over, or None if not set.
 
-    `lost` is "instance" or the kind of a failure domain. The longest stated time counts. A store with one copy that
-    states no time for this loss is restored from its backup.
+    `lost` is "instance" or the kind of a failure domain. The longest declared time counts. A store with one copy that
+    declares no time for this loss is restored from its backup.
     """
     return max(_stated_times(component, lost), key=lambda time: time.seconds, default=None)
 
 
 def time_without_failover(component: Component) -> Known[float]:
-    """Return the seconds until a lost node serves again if nothing takes over: as stated, else a manual repair.
+    """Return the seconds until a lost node serves again if nothing takes over: as declared, else a manual repair.
 
     An RTO is only a target, so it doesn't count.
     """
@@ -75,7 +75,7 @@ def time_without_failover(component: Component) -> Known[float]:
 
 
 def promised_time(component: Component, lost: str) -> RecoveryTime | None:
-    """Return the RTO that the component states for this kind of loss, or None."""
+    """Return the RTO that the component declares for this kind of loss, or None."""
     fields = [f"rto.{lost}"]
     if lost == "instance":
         fields.append("rto.host")  # an instance is lost with its host
@@ -89,7 +89,7 @@ def promised_time(component: Component, lost: str) -> RecoveryTime | None:
 
 
 def _stated_times(component: Component, lost: str, *, with_rto: bool = True) -> list[RecoveryTime]:
-    """Return all recovery times that the component states for this kind of loss: RTO, repair, restore, restart."""
+    """Return all recovery times that the component declares for this kind of loss: RTO, repair, restore, restart."""
     rto = promised_time(component, lost) if with_rto else None
     times = [] if rto is None else [rto]
     if lost not in ("instance", "host"):
@@ -106,7 +106,7 @@ def _stated_times(component: Component, lost: str, *, with_rto: bool = True) -> 
 
 
 def response_time(system: System) -> float | None:
-    """Return the least seconds of a manual recovery: the sum of the stated parts of RESPONSE, or None."""
+    """Return the minimum seconds of a manual recovery: the sum of the `RESPONSE` fields that are set, or None."""
     stated_times = [
         time for field in RESPONSE if (time := _stated_seconds(system.manifest.operations, field)) is not None
     ]
@@ -114,7 +114,7 @@ def response_time(system: System) -> float | None:
 
 
 def restore_time(store: Component) -> float | None:
-    """Return the longest stated restore time: of the store, of a logical store on it, or of the last test."""
+    """Return the longest declared restore time: of the store, of a logical store on it, or of the last test."""
     test = verification_of(store, "restore_test")
     times = [_stated_seconds(restored.spec, "backup.restore_time") for restored in (store, *logical_stores(store))]
     # A test of several stores only shows how long the slowest one takes.
@@ -126,7 +126,7 @@ def restore_time(store: Component) -> float | None:
 def restart_time(component: Component) -> float | None:
     """Return the seconds until an orchestrator has replaced an instance: liveness detection plus start-up.
 
-    Return None unless the manifest states all these figures.
+    Return None unless the manifest declares all these values.
     """
     probe = _liveness_probe(component)
     if probe is None or probe.interval is None or probe.failures is None:
@@ -137,7 +137,7 @@ def restart_time(component: Component) -> float | None:
 
 
 def repair_of(component: Component) -> float | None:
-    """Return the component's repair time in seconds: stated, or derived from its availability and failure rate."""
+    """Return the component's repair time in seconds: declared, or derived from its availability and failure rate."""
     own_spec = getattr(component.spec, "own", None)
     if own_spec is None:
         return None

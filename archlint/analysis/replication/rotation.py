@@ -16,7 +16,7 @@ from archlint.system.elements import NONE, Call, Component, Flow, Service, state
 
 @dataclass(frozen=True, slots=True)
 class Removal:
-    """The `seconds` until a failed instance gets no more requests, or None if they are not stated."""
+    """The `seconds` until a failed instance gets no more requests, or None if they aren't set."""
 
     seconds: float | None
 
@@ -78,9 +78,9 @@ def removal_of(component: Component, count: int, lost: int = 1, *, hangs: bool =
 
 
 def _probe_detection_times(component: Component, *, hangs: bool) -> Iterator[float | None]:
-    """Yield the seconds that each probe needs to detect a failed instance, or None if a figure is missing.
+    """Yield the seconds that each probe needs to detect a failed instance, or None if a value is missing.
 
-    A balancer's defaults fill in what its probe does not state. Balancers of providers probe by default.
+    A balancer's defaults fill in what its probe doesn't set. Balancers of providers probe by default.
     """
     for probe in probes_of(component, "readiness", "balancer", "liveness", None):
         yield _detection_time(probe, {})
@@ -128,12 +128,12 @@ def _ejection(arrival: Flow | Call, count: int, lost: int, *, hangs: bool) -> Re
 
 
 def has_no_probe(component: Component) -> bool:
-    """Return whether the component is behind a balancer and states `health_check: none`."""
+    """Return whether the component is behind a balancer and sets `health_check: none`."""
     return stated(component.spec, "health_check") == NONE and bool(balancers_of(component))
 
 
 def is_unprobed(component: Component) -> bool:
-    """Return whether the component, or a network that balances it, states `health_check: none`."""
+    """Return whether the component, or a network that balances it, sets `health_check: none`."""
     networks = (balancer for balancer in balancers_of(component) if not isinstance(balancer, Service))
     return any(stated(owner.spec, "health_check") == NONE for owner in (component, *networks))
 

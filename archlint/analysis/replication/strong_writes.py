@@ -28,7 +28,7 @@ _TimeLimit = tuple[float, str, str, float]
 class StrongWrite:
     """The network time of a write and the time that its call may take, in seconds.
 
-    `limited_by` is "timeout", or the name of the element that has a latency objective at the `quantile`. `in_a_row`
+    `limited_by` is "timeout", or the name of the element that has a latency SLO at the `quantile`. `in_a_row`
     writes must fit into that limit.
     """
 
@@ -96,7 +96,7 @@ class StrongWrites:
     def _write_from_slowest_origin(
         self, call: Call, origins: Mapping[str, float], quorum: int, limit: _TimeLimit
     ) -> StrongWrite | Unknown | None:
-        """Return the write from the slowest origin. Without a stated primary, each origin gets its best leader."""
+        """Return the write from the slowest origin. Without a declared primary, each origin gets its best leader."""
         worst: StrongWrite | None = None
         for origin in origins:
             writes = [self._write_through_leader(call, origin, leader, quorum, limit) for leader in self._leaders]
@@ -133,7 +133,7 @@ def waits_for_regions(path: Path, q: float, geography: Geography, objectives: Ob
 def _tightest_time_limit(
     call: Call, geography: Geography, objectives: Objectives | None
 ) -> Known[_TimeLimit] | Unknown:
-    """Return the tightest of the call's timeout and the latency objectives of its caller."""
+    """Return the tightest of the call's timeout and the latency SLOs of its caller."""
     limits: list[_TimeLimit] = []
     in_a_row = max(1.0, sequential_time(call.spec.per_request, call.spec.parallel, 1.0))
     if call.has_timeout:

@@ -86,12 +86,12 @@ class Dependants:
 
 
 def _edges_to_dependants(needed: Component) -> Edges[Component]:
-    """Yield a free edge to each component whose requests fail directly with `needed`."""
+    """Yield an edge of weight 1 to each component whose requests fail directly with `needed`."""
     return ((1.0, edge.source) for edge in _edges_leading_to(needed) if needed in needed_providers(edge, False, False))
 
 
 def _edges_to_providers(component: Component) -> Edges[Component]:
-    """Yield a free edge to each component that may serve an edge of this one, fallbacks included."""
+    """Yield an edge of weight 1 to each component that may serve an edge of this one, fallbacks included."""
     return ((1.0, provider) for edge in component.outgoing for provider in providers(edge, edge.fallbacks))
 
 
@@ -226,7 +226,7 @@ class RequestGraph:
         return [edge for edge in edges if is_on_path(edge, flow, entered=entered)]
 
     def awaited_on(self, edge: Dependency) -> Call | None:
-        """Return the edge's call or, for a publish that a request waits for, its implied call (always the same)."""
+        """Return the edge's call, or the implied call to the broker for a publish that requests wait for."""
         publish = edge.item
         if not isinstance(publish, Publish):
             return edge.call
@@ -354,7 +354,7 @@ def reach(sources: Iterable[tuple[Component, Flow | None]], graph: RequestGraph)
 
 
 def _healthy_targets(edge: Dependency) -> Iterable[Component]:
-    """Return the components that requests reach along the edge while all is well: a cache, not its store."""
+    """Return the components that requests reach along the edge in normal operation: a cache, not its store."""
     options = alternatives(edge)
     served_by = edge.served_by
     if options is served_by:

@@ -163,7 +163,7 @@ def _first_calls_by_causes(caller: Caller) -> dict[Hashable, Call]:
 
 
 def _cause_key(call: Call) -> Hashable:
-    """Return all that `may_cause` asks of an inner call, apart from its caller."""
+    """Return the properties of a call that `may_cause` depends on, apart from its caller."""
     return restriction_of(call), call.operation, call.writes
 
 

@@ -72,7 +72,7 @@ _ACCESS_OF_KIND = {"miss": "read", "consume": None, "route": None, "shadow": Non
 
 
 def links_from(source: Component) -> list[Link]:
-    """Return all links by which the component sends work: those that are stated, then those that are assumed."""
+    """Return all links by which the component sends work: those that are declared, then those that are assumed."""
     return [*stated_links_from(source), *assumed_links_from(source)]
 
 
@@ -140,7 +140,7 @@ def is_cached(store: Component) -> bool:
 
 
 def is_dead_letter(topic: Topic) -> bool:
-    """Return whether the topic is a dead-letter queue. Its messages are judged at the topic they came from."""
+    """Return whether the topic is a dead-letter queue. Its messages are checked at the topic they came from."""
     return any(edge.kind == "dead_letter" for edge in topic.incoming)
 
 
@@ -161,7 +161,7 @@ def assumed_links_from(source: Component) -> Iterator[Link]:
         yield from (Link("subscription", source, (queue,)) for queue in _subscribed_queues(source))
     elif isinstance(source, Datastore):
         yield from (Link("stream", source, (stream,)) for stream in _change_streams(source))
-        # Applying the writes of its primary counts as load only where a replica states a limit for it.
+        # Replicated writes only count as load on a replica that sets `capacity.writes`.
         limited = (replica for replica in source.replicas if stated(replica.spec, "capacity.writes") is not None)
         yield from (Link("replica", source, (replica,)) for replica in limited)
     else:

@@ -1,4 +1,4 @@
-"""Finds the strictest objective that flows put on each component, and the share of requests that it covers."""
+"""Finds the strictest SLO that flows put on each component, and the share of requests that it covers."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import NONE, Call, Caller, Component, Consume, Element, Flow, given, stated
 
 BEYOND_ONE_PROVIDER = 0.9999
-"""An objective that leaves 53 minutes a year, which one incident at a provider can use."""
+"""An SLO that leaves 53 minutes a year, which one incident at a provider can use."""
 LATENCY_GOALS = tuple(f"latency_{name}" for name in NAMES)
 """The latency fields of an SLO."""
 
@@ -59,17 +59,17 @@ def limits_of(element: Element, objective: object, share: float = 1.0) -> Iterat
 
 
 class Objectives:
-    """The objectives of flows, passed on to the components that they use. Each distinct value takes one walk."""
+    """The SLOs of flows, passed on to the components that they use. Each distinct value takes one walk."""
 
     def __init__(self, promises: SloScope) -> None:
         self.promises = promises
         self._strictest: dict[Component, tuple[LatencyLimit, ...]] = {}
 
     def latency_limits(self, call: Call) -> Iterator[LatencyLimit]:
-        """Yield the latency objectives of the requests that make the call: the caller's, or else its flows'.
+        """Yield the latency SLOs of the requests that make the call: the caller's, or else its flows'.
 
         If only some operations or flows make the call, only the flows that are known to make it count. Without such a
-        flow, the caller's own objective counts, with the stated share of the operation.
+        flow, the caller's own SLO counts, with the declared share of the operation.
         """
         share = min(1.0, float(call.spec.share))
         if restriction_of(call):
@@ -82,9 +82,9 @@ class Objectives:
             yield LatencyLimit(limit.at, limit.field, limit.q, limit.seconds, share)
 
     def latency_at(self, component: Component) -> tuple[LatencyLimit, ...]:
-        """Return the component's own latency objectives, or else the strictest of the flows that enter it.
+        """Return the component's own latency SLOs, or else the strictest of the flows that enter it.
 
-        Of the flows' objectives, there is one for each quantile.
+        Of the flows' SLOs, there is one for each quantile.
         """
         limits = self._strictest.get(component)
         if limits is None:
@@ -94,7 +94,7 @@ class Objectives:
         return limits
 
     def latency_on(self, component: Component) -> tuple[LatencyLimit, ...]:
-        """Return `latency_at` or, if that is empty, the objectives of callers whose every request waits for it."""
+        """Return the component's latency targets or, if it has none, those of the callers that always wait for it."""
         return self.latency_at(component) or tuple(self._inherited_limits.get(component, {}).values())
 
     @cached_property
@@ -157,7 +157,7 @@ class Objectives:
 
     @cached_property
     def _availability(self) -> dict[Component, Promise]:
-        """Return for each component the highest availability objective that depends on it."""
+        """Return for each component the highest availability SLO that depends on it."""
         targets: dict[Component, Promise] = {}
         for value, flows in _flows_by_objective(self.promises, "availability", strictest=max):
             sources = [(flow.entry, flow) for flow in flows if flow.entry is not None]
@@ -168,7 +168,7 @@ class Objectives:
 
     @cached_property
     def _completion(self) -> dict[Component, Promise]:
-        """Return for each component the shortest `completion` objective, along calls, messages and consumers."""
+        """Return for each component the shortest `completion` SLO, along calls, messages and consumers."""
         targets: dict[Component, Promise] = {}
         for value, flows in _flows_by_objective(self.promises, "completion", strictest=min):
             work = work_started_by((flow, flow.entry) for flow in flows if flow.entry is not None)
@@ -189,7 +189,7 @@ def _always_awaited(component: Component) -> Iterator[Component]:
 
 
 def _is_always_made(call: Call) -> bool:
-    """Return whether each request of the call's operation waits for the answer to the first try."""
+    """Return whether each request of the call's operation waits for the answer to the first attempt."""
     spec = call.spec
     return spec.share == 1 and spec.per_request >= 1 and call.follows_request and spec.hedge in (None, NONE)
 

@@ -52,7 +52,7 @@ class Reliance:
 
 
 def entries_of_draft(system: System) -> Iterator[Component]:
-    """Yield the components at which requests probably enter, for a system that states no flows.
+    """Yield the components at which requests probably enter, for a system that declares no flows.
 
     These are the services and networks that clients call, and the services that only jobs call, or nothing at all.
     """
@@ -120,7 +120,7 @@ def store_for_misses(cache: Component) -> Component | None:
 
 
 def full_alternatives(edge: Dependency) -> tuple[Component, ...]:
-    """Return the components that can serve the edge so that the request gets a full answer, not a reduced one."""
+    """Return the components that can serve the edge so that the request gets a full response, not a reduced one."""
     item = edge.item
     if edge.hard or not isinstance(item, Call | DependsOn) or edge.is_timer:
         return alternatives(edge)
@@ -156,7 +156,7 @@ def _is_single_plain_target(targets: tuple[Component, ...]) -> bool:
 
 @old_keyword("stand_in", now="step")
 def answers_fully(step: StandInSpec) -> bool:
-    """Return whether a fallback step gives callers as good an answer as the target that it replaces."""
+    """Return whether a fallback step gives callers as good a response as the target that it replaces."""
     if step.answer:
         return step.answer == "full"
     return step.use in ("alternate", "queue")

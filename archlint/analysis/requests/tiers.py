@@ -1,4 +1,4 @@
-"""Passes the critical tier on from the components that state it to the components that they need."""
+"""Passes the critical tier on from the components that declare it to the components that they need."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ class Tiers:
         critical = {component: component for component in components if _is_critical(component)}
 
         def inherits(edge: Dependency) -> bool:
-            """Return whether the edge's target inherits the tier: it is needed, and states no tier of its own."""
+            """Return whether the edge's target inherits the tier: it is needed, and declares no tier of its own."""
             return self.needs(edge) and stated(given(only_provider(edge)).spec, "tier") is None
 
         needed = shared_graph().needed_by(critical, follows=inherits)
@@ -64,7 +64,7 @@ class Tiers:
 
 
 def _is_critical(component: Component) -> bool:
-    """Return whether the component is stated to be critical, or states no tier and a critical flow enters it."""
+    """Return whether the component is declared to be critical, or declares no tier and a critical flow enters it."""
     tier = stated(component.spec, "tier")
     return tier == "critical" or (tier is None and any(_tier_of(flow) == "critical" for flow in component.entered_by))
 

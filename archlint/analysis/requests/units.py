@@ -118,7 +118,7 @@ def first_unit(component: Component) -> Unit:
 
 
 def access_at(entry: Component) -> str | None:
-    """Return what the requests of a flow are for its entry: reads for a cache, and else not known."""
+    """Return the kind of access that a flow has to its entry: "read" for a cache, and otherwise None."""
     return "read" if isinstance(entry, Cache) else None
 
 
@@ -344,7 +344,7 @@ class Units:
         return asking
 
     def _returning_flows(self, consume: Consume, flows: list[Flow]) -> int:
-        """Return those of the flows whose messages get to the consume only because its consumer has caused them."""
+        """Return the bit mask of the flows whose messages only reach the consumer after looping back from it."""
         consumer = consume.consumer
         if not self._finds_returns or not consume.topic or not self.links.are_in_one_cycle(consume.topic, consumer):
             return 0
@@ -381,7 +381,7 @@ class Units:
         return work, steps
 
     def _starts_without_flow(self, component: Component, flows_at: Mapping[Unit, int]) -> Iterator[Unit]:
-        """Yield the units that have work which no flow explains, because of what the component states."""
+        """Yield the component's units with work that no flow accounts for, such as timers or extra declared load."""
         units = units_at(component)
         arriving = reduce(or_, (flows_at.get(unit, 0) for unit in units))
         peak = stated(component.spec, "load.peak") or stated(component.spec, "load.reads")
@@ -408,7 +408,7 @@ def _end_of(link: Link, target: Component) -> Unit:
 
 
 def _may_start_a_flow(consume: Consume, send: Send) -> bool:
-    """Return whether nobody publishes the messages, and a flow that enters at their consumer may mean them."""
+    """Return whether the topic has no known publisher, so its messages may be a flow that enters the consumer."""
     if consume.topic is not None and (consume.topic.publishers or consume.topic.entered_by):
         return False
     return any(present(stated(flow.spec, "slo.completion")) and makes(send, flow) for flow in send.owner.entered_by)
@@ -429,7 +429,7 @@ def causes_of(send: Send) -> Causes:
 
 
 def restriction_of(item: Element) -> tuple[str, ...]:
-    """Return the names of the only work that makes a call or publish; none if all the work of its owner does."""
+    """Return the flows, operations or topics that a call or publish is restricted to, or () if it isn't."""
     return causes_of(item).names if isinstance(item, Send) and item.made_for else ()
 
 
@@ -472,7 +472,7 @@ def is_always_made(call: Call | Publish) -> bool:
 
 
 def accompanies(other: Send, send: Send) -> bool:
-    """Return whether all the work that may make the send makes the other too, whatever their shares are."""
+    """Return whether every request or message that may make `send` also makes `other`, ignoring their shares."""
     names = restriction_of(send)
     if not restriction_of(other) or (names and set(names) <= set(other.made_for)):
         return True
@@ -503,7 +503,7 @@ def _name_different_work(names: set[str], owner: Component) -> bool:
 
 
 def is_made_with(other: Send, send: Send) -> bool:
-    """Return whether the other accompanies the send, or `in` names some of the same work for both."""
+    """Return whether `other` is made whenever `send` is, or their `in` lists cover some of the same work."""
     if accompanies(other, send):
         return True
     if not restriction_of(send):

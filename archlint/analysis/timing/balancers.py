@@ -1,4 +1,4 @@
-"""Models what a balancer does with a failed request: as stated, as its settings say, or by its defaults."""
+"""Models what a balancer does with a failed request: as declared, as its settings say, or by its defaults."""
 
 from __future__ import annotations
 
@@ -42,8 +42,8 @@ class Ejection:
 class Balancer:
     """How a load balancer spreads, retries and ejects.
 
-    `timeout` is for one try, in seconds, and infinite if unknown. `method` is None if unknown. `network` may be a proxy
-    that is written as a service. Unknown retries and ejection count as absent.
+    `timeout` is for one attempt, in seconds, and infinite if unknown. `method` is None if unknown. `network` may be a
+    proxy that is written as a service. Unknown retries and ejection count as absent.
     """
 
     network: Component
@@ -57,11 +57,11 @@ class Balancer:
 
     @property
     def is_known(self) -> bool:
-        """Return whether the balancer names a technology of the catalogue, or states its retries."""
+        """Return whether the balancer names a technology of the catalogue, or declares its retries."""
         return known_technology(self.network) is not None or stated(self.network.spec, "retries") is not None
 
     def tries(self, instances: int) -> int:
-        """Return the number of tries, including the first. Without a limit, each instance is tried once."""
+        """Return the number of attempts, including the first. Without a limit, each instance is tried once."""
         return max(1, instances if self.attempts == math.inf else int(self.attempts))
 
     def retries_on(self, failure: Failure, writes: bool = False) -> bool:
@@ -144,7 +144,8 @@ def tries_on_the_path(call: Call, failures: Container[str]) -> int:
     """Return the load balancer's attempts per attempt of the call, while the target fails in these ways.
 
     After timeouts, only as many attempts start as the caller waits for. If the balancer tries each instance and their
-    number is unknown, that counts as one try, or as `ENDLESS` if the manifest itself states that there is no limit.
+    number is unknown, that counts as one attempt, or as `ENDLESS` if the manifest itself declares that there is no
+    limit.
     """
     balancer = balancer_of(call)
     if balancer is None or (balancer.network is call.caller and call.spec.retries is not None):
@@ -159,7 +160,7 @@ def tries_on_the_path(call: Call, failures: Container[str]) -> int:
 
 
 def most_behind(call: Call) -> int | None:
-    """Return the largest number of replicas of any target of the call, or None if none is stated."""
+    """Return the largest number of replicas of any target of the call, or None if none is set."""
     counts = (stated(target.spec, "replicas.max") or stated(target.spec, "replicas") for target in call.targets)
     return max((count for count in counts if isinstance(count, int)), default=None)
 
@@ -167,7 +168,7 @@ def most_behind(call: Call) -> int | None:
 def time_waited_for(way: Flow | Call) -> float:
     """Return the seconds for which a flow or call waits for a balancer on its path.
 
-    A caller that states no timeout is assumed to wait as long as users do.
+    A caller that declares no timeout is assumed to wait as long as users do.
     """
     if isinstance(way, Flow):
         return PATIENCE
@@ -206,7 +207,7 @@ def _is_one_node(proxy: Component) -> bool:
 def as_balancer(network: Component, route: Call | None = None) -> Balancer | None:
     """Return how the network or proxy balances, or None if it is not known to choose among instances.
 
-    What the `route` of a proxy service states wins over the proxy's own fields.
+    What the `route` of a proxy service declares wins over the proxy's own fields.
     """
     if not isinstance(network, Network) and not (isinstance(network, Service) and is_proxy(network)):
         return None
@@ -253,13 +254,13 @@ def assumed_of(network: Component, *fields: str) -> str:
 
 
 def _balancer_specs(proxy: Component) -> tuple[object, ...]:
-    """Return, in a tuple, the spec that states the proxy's `BALANCER_FIELDS`, if it has one."""
+    """Return, in a tuple, the spec that declares the proxy's `BALANCER_FIELDS`, if it has one."""
     holder = proxy.routing if isinstance(proxy, Service) else proxy
     return () if holder is None else (holder.spec,)
 
 
 def _first_stated(specs: Iterable[object], field: str) -> Any:
-    """Return the field's value in the first spec that states it, or None."""
+    """Return the field's value in the first spec that declares it, or None."""
     return next((value for spec in specs if (value := stated(spec, field)) is not None), None)
 
 
@@ -280,7 +281,7 @@ def _ejection_rule(network: Component, specs: Sequence[object], defaults: Mappin
 def _control_parts(
     specs: Sequence[object], field: str, names: Iterable[str], defaults: Mapping[str, Any]
 ) -> dict[str, Any] | None:
-    """Return the parts of a control such as `retries`, each as stated or else by default.
+    """Return the parts of a control such as `retries`, each as declared or else by default.
 
     Return None if the control is absent, or nothing is known of it.
     """

@@ -15,7 +15,7 @@ from archlint.system.elements import Call, Caller, Client, Component, Job, Syste
 def caller_deadlines(systems: Mapping[str, System]) -> dict[Component, Derived[float]]:
     """Return for every component the longest time in seconds that a caller waits for its answer.
 
-    The time is computed twice, with every unstated timeout as endless and as zero. It is known if both results agree.
+    The time is computed twice, with every unset timeout as endless and as zero. It is known if both results agree.
     """
     paths = _WidestPaths(systems)
     high = paths.solve(math.inf)
@@ -41,7 +41,7 @@ class _WidestPaths:
                 self._propagating_calls.setdefault(call.caller, []).append((limit, call.targets))
 
     def solve(self, unstated: float) -> dict[Component, float]:
-        """Return each component's deadline in seconds, if every unstated timeout is `unstated` seconds."""
+        """Return each component's deadline in seconds, if every unset timeout is `unstated` seconds."""
         deadlines: dict[Component, float] = {}
         for component, (longest, is_stated) in self._origins.items():
             deadlines[component] = min(
@@ -73,7 +73,7 @@ class _WidestPaths:
         return deadlines
 
     def _base_deadline(self, component: Component) -> tuple[float, bool]:
-        """Return the longest wait for the component without propagated deadlines, and whether that is fully stated."""
+        """Return the longest timeout of the callers that propagate no deadline, and whether all of them set one."""
         is_consumer = isinstance(component, Caller) and component.consumes
         if isinstance(component, Client | Job) or is_consumer:
             return math.inf, True  # no caller waits for this work
@@ -91,7 +91,7 @@ class _WidestPaths:
 
 
 def _work_limit(call: Call) -> float | None:
-    """Return the most seconds that one try keeps its target at work, or None if the manifest does not state it."""
+    """Return how long one attempt can keep its target busy, in seconds, or None if no timeout is set."""
     if call.spec.asynchronous:
         return math.inf
     limit = try_limit(call)

@@ -1,8 +1,8 @@
 """Builds the critical path of a request: the calls that it waits for, and those that their targets make.
 
-Stages run in sequence, and calls of equal `stage` in parallel. A component's stated latency includes all that it waits
-for, so the path is followed only through components that state none. What is below a component is computed once for all
-its callers, so the work grows with the calls, not with the paths.
+Stages run in sequence, and calls of equal `stage` in parallel. A component's declared latency includes all that it
+waits for, so the path is followed only through components that declare none. What is below a component is computed once
+for all its callers, so the work grows with the calls, not with the paths.
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ class Path:
         return self._total_time(("least", q), lambda part: part.least(q), max, min, lambda ways: ways.at_least(1 - q))
 
     def if_slow_together(self, q: float, *, with_transit: bool = True) -> float:
-        """Return the path's time if every call is at its own stated q-quantile; infinite if one is not stated."""
+        """Return the path's time if every call is at its own declared q-quantile; infinite if one isn't set."""
 
         def part_time(part: LatencyTerm) -> float:
             return part.stated_most((1 - q) / part.count)
@@ -101,7 +101,7 @@ class Path:
         return self._fold("widest", step_fan_out, largest, Below.whole)
 
     def if_known_are_slow(self, q: float) -> float:
-        """Return a lower bound of `if_slow_together`, from only the calls and quantiles that are stated."""
+        """Return a lower bound of `if_slow_together`, from only the calls and quantiles that are set."""
         return self._total_time(
             ("known", q), lambda part: part.least(q), math.fsum, min, lambda ways: ways.at_least(1 - q)
         )
@@ -366,7 +366,7 @@ class Paths:
     # What holds for all requests
 
     def _has_more_below(self, call: Call) -> bool:
-        """Return whether all targets of the call make calls, and state no latency that includes those calls."""
+        """Return whether all targets of the call make calls, and declare no latency that includes those calls."""
         if not call.targets or not all(isinstance(target, Caller) and target.calls for target in call.targets):
             return False
         return not self._seen(call).points

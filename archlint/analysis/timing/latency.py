@@ -1,4 +1,4 @@
-"""Computes request latency: as components state it, as callers see it, and along a critical path."""
+"""Computes request latency: as components declare it, as callers see it, and along a critical path."""
 
 from __future__ import annotations
 
@@ -34,18 +34,18 @@ class Latencies:
         self._seen_by_caller: dict[Call, Quantiles] = {}
 
     def quantiles(self, component: Component) -> Quantiles:
-        """Return the latency that the component states."""
+        """Return the latency that the component declares."""
         if component not in self._quantiles:
             self._quantiles[component] = quantiles_of(component)
         return self._quantiles[component]
 
     @cached_property
     def as_promised(self) -> Latencies:
-        """Return these latencies if each component that states none is as slow as its `slo` or `sla` allows."""
+        """Return these latencies if each component that declares none is as slow as its `slo` or `sla` allows."""
         return _LatenciesAtSlo(self.systems, self.retries, self._between_regions)
 
     def at_entry(self, flow: Flow) -> Quantiles:
-        """Return the latency that the entry states for the flow's operation, or else for all its requests."""
+        """Return the latency that the entry declares for the flow's operation, or else for all its requests."""
         if flow.entry is None:
             return Quantiles()
         if flow.spec.operation is not None:
@@ -111,11 +111,11 @@ class Latencies:
         return DIRECT
 
     def of_proxies(self, networks: Iterable[Component]) -> tuple[Quantiles, ...]:
-        """Return the stated latency of each of the networks."""
+        """Return the declared latency of each of the networks."""
         return tuple(map(self.quantiles, networks))
 
     def mean_of_others(self, call: Call) -> float:
-        """Return the mean time that a request waits for the caller's other calls, as far as it is known."""
+        """Return the known mean seconds that a request making this call spends on the caller's other calls."""
         total = 0.0
         for sibling in call.caller.calls:
             in_parallel = call.spec.stage is not None and sibling.spec.stage == call.spec.stage
@@ -127,7 +127,7 @@ class Latencies:
 class LatencyBounds:
     """Bounds on a flow's or service's latency at the quantile `q`, to compare with a target of `promised` seconds.
 
-    LAW063 reports the first of these figures that is too high. `slo` shows `least` and `most`.
+    LAW063 reports the first of these values that is too high. `slo` shows `least` and `most`.
     """
 
     def __init__(self, latencies: Latencies, promiser: Flow | Component, q: float, promised: float) -> None:
@@ -186,7 +186,7 @@ class LatencyBounds:
 
     @property
     def most_of_calls(self) -> float:
-        """Return the seconds if each call is at its own quantile; infinity if one states none."""
+        """Return the seconds if each call is at its own quantile; infinity if one declares none."""
         # A call of unknown latency only has a timeout, which doesn't count as a latency.
         return math.inf if self.path.has_open_ends else self.path.if_slow_together(self._q)
 
@@ -196,7 +196,7 @@ class LatencyBounds:
 
     @property
     def mean(self) -> float:
-        """Return the mean seconds of the entry, or of its calls if these take longer and it states no quantile."""
+        """Return the mean seconds of the entry, or of its calls if these take longer and it declares no quantile."""
         return max(self.mean_at_entry, self.path.mean if self.most_at_entry == math.inf else 0.0)
 
     @property
@@ -210,7 +210,7 @@ class LatencyBounds:
 
 class _LatenciesAtSlo(Latencies):
     def quantiles(self, component: Component) -> Quantiles:
-        """Return the component's stated latency or, if it states none, the latency of its `slo` or `sla`."""
+        """Return the component's declared latency or, if it declares none, the latency of its `slo` or `sla`."""
         measured = super().quantiles(component)
         if measured.points:
             return measured

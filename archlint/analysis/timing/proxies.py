@@ -1,4 +1,4 @@
-"""Finds what balancers, gateways and other proxies do by default, if a manifest states nothing else."""
+"""Finds what balancers, gateways and other proxies do by default, if a manifest declares nothing else."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def annotated_wait(network: Component, targets: Iterable[Component]) -> float | 
 
 
 def default_wait(call: Call) -> tuple[float, Component]:
-    """Return the seconds after which a proxy without a stated `timeout` ends a try of the call, and that proxy.
+    """Return the seconds after which a proxy without a declared `timeout` ends an attempt of the call, and that proxy.
 
     Without such a proxy, return infinity and the caller.
     """
@@ -63,7 +63,7 @@ def passes_on(call: Call) -> bool:
 
 
 def longest_wait(network: Component) -> float:
-    """Return the seconds after which a network ends a request, as stated or by default; infinite if never."""
+    """Return the seconds after which a network ends a request, as declared or by default; infinite if never."""
     timeout = stated(network.spec, "timeout")
     if isinstance(timeout, int | float):
         return float(timeout) or math.inf
@@ -73,7 +73,7 @@ def longest_wait(network: Component) -> float:
 
 
 def _technology_timeout(network: Component) -> float:
-    """Return the seconds that the proxy's technology waits for an answer by default, in its slowest mode.
+    """Return the seconds that the proxy's technology waits for a response by default, in its slowest mode.
 
     The result is infinite if a setting that is not understood may have changed that default.
     """
@@ -93,7 +93,7 @@ def _technology_timeout(network: Component) -> float:
 
 
 def idle_timeout(network: Component) -> float | str | None:
-    """Return the network's stated idle timeout, or the default of a provider's balancer, or None.
+    """Return the network's declared idle timeout, or the default of a provider's balancer, or None.
 
     Other proxies have no single default: theirs differs for each side.
     """

@@ -74,9 +74,9 @@ class Retries:
 
     @once
     def _repeat_horizon(self, call: Call) -> Derived[float]:
-        """Return the time over which the call can be sent again."""
+        """Return the seconds over which the call can be retried."""
         horizon = self.horizon(call)
-        # A try that never ends is not sent again, so only the waits count.
+        # An attempt that never ends is not sent again, so only the waits count.
         if _known_or_zero(horizon) == math.inf:
             return combine(
                 lambda attempt_count: longest_duration(attempt_count, 0.0, _known_or_zero(waits(call))), attempts(call)
@@ -85,7 +85,7 @@ class Retries:
 
     @once
     def cap(self, call: Call) -> Derived[float]:
-        """Return the time limit for all tries together: a total timeout, or the end of the caller's request.
+        """Return the time limit for all attempts together: a total timeout, or the end of the caller's request.
 
         The limit is infinite if there is none, and unknown if a propagated deadline is unknown.
         """
@@ -109,7 +109,7 @@ class Retries:
         return Known(min(max(map(_known_or_zero, limits)), request_limit(caller)), "derived")
 
     def _attempt_deadline(self, call: Call) -> Derived[float]:
-        """Return how long the caller waits for one try: its timeout, or its own deadline if that is propagated."""
+        """Return how long the caller waits for one attempt: its timeout, or its own deadline if that is propagated."""
         timeout = Known(math.inf) if call.spec.asynchronous else try_limit(call)
         if not has_deadline(call):
             return timeout
@@ -117,9 +117,9 @@ class Retries:
         return combine(min, timeout, inherited) if isinstance(timeout, Known) else inherited
 
     def caller_deadline(self, component: Component) -> Derived[float]:
-        """Return the longest time that a caller waits for an answer of the component.
+        """Return the longest time that a caller waits for a response of the component.
 
-        This is the largest time limit of a try among its callers, each capped by the deadline that its own caller
+        This is the largest time limit of an attempt among its callers, each capped by the deadline that its own caller
         propagates. It is infinite if nobody waits: for clients, jobs, messages and asynchronous calls.
         """
         return self._caller_deadlines.get(component, NO_TIMEOUT)
@@ -138,7 +138,7 @@ class Retries:
         return self._key_horizons.get(call) or Unknown("idempotency.key")
 
     def least_key_horizon(self, call: Call) -> float:
-        """Return the part of `key_horizon` that the manifest states, in seconds."""
+        """Return the part of `key_horizon` that the manifest declares, in seconds."""
         horizon = self._least_key_horizons.get(call)
         return horizon.value if isinstance(horizon, Known) else 0.0
 
@@ -207,7 +207,7 @@ class Retries:
         return combine(lambda horizon, times: horizon + max(times), self._repeat_horizon(node), gather(redeliveries))
 
     def _least_own_horizon(self, node: object) -> Derived[float]:
-        """Return a lower bound of `_own_horizon`, in which the parts that are not stated count as 0."""
+        """Return a lower bound of `_own_horizon`, in which the parts that aren't set count as 0."""
         if not isinstance(node, Call):
             return Known(0.0)
         longest_redelivery = max(
@@ -221,7 +221,7 @@ def _known_or_zero(time: Derived[float]) -> float:
 
 
 def key_of(call: Call) -> str | None:
-    """Return the name of the call's idempotency key, or None if it states none."""
+    """Return the name of the call's idempotency key, or None if it declares none."""
     return getattr(call.spec.idempotency, "key", None)
 
 

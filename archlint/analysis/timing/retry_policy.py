@@ -1,4 +1,4 @@
-"""Reads the timeout and retries of one call: its tries, the time limit of each, and the waits between them."""
+"""Reads the timeout and retries of one call: its attempts, the time limit of each, and the waits between them."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ AMBIGUOUS = frozenset({"any", "timeout", "5xx", "reset"})
 `429` are answers: nothing was done."""
 
 AFTER_A_WHOLE_TRY = frozenset({"any", "timeout"})
-"""Failures that a slow target causes, each after the time limit of a try."""
+"""Failures that a slow target causes, each after the time limit of an attempt."""
 
 ONE_TRY = Known(1.0)
 NO_ATTEMPTS = Unknown("retries.attempts")
@@ -36,13 +36,13 @@ DECORRELATED = 3.0
 """Growth of the largest wait under decorrelated jitter: each is drawn from base to three times the last."""
 
 LONG_WAIT = 30.0
-"""From this many seconds between tries, a caller that keeps trying adds little load."""
+"""From this many seconds between attempts, a caller that keeps trying adds little load."""
 
 
 def longest_waits(
     attempts: float, backoff: str, base: float, longest: float | None = None, jitter: str | None = None
 ) -> float:
-    """Return the largest sum of the waits between `attempts` tries, in the unit of `base`.
+    """Return the largest sum of the backoff waits for this many `attempts`, in the unit of `base`.
 
     The waits are base, base, base (fixed), base, 2 base, 3 base (linear) or base, 2 base, 4 base
     (exponential), none above `longest`. Full and equal jitter only shorten a wait, so the largest counts.
@@ -88,19 +88,19 @@ def _sum_of_capped_terms(terms: float, cap: float) -> float:
 
 
 def longest_duration(attempts: float, one_try: float, waits: float, deadline: float = math.inf) -> float:
-    """Return attempts x the time of a try + the waits, capped by a deadline that ends the call."""
+    """Return attempts x the time of an attempt + the waits, capped by a deadline that ends the call."""
     total = math.inf if attempts == math.inf else attempts * one_try + waits
     return min(total, deadline)
 
 
 def is_retried(call: Call) -> bool:
-    """Return whether the manifest states retries of the call. A policy without `attempts` counts as retries."""
+    """Return whether the manifest declares retries of the call. A policy without `attempts` counts as retries."""
     policy = call.spec.retries
     return policy is not None and policy != NONE and (policy.attempts != 1 or bool(layers_below(call)))
 
 
 def layers_below(call: Call) -> Sequence[RetryLayerSpec]:
-    """Return the lower retry layers that repeat each try of the caller, within its timeout."""
+    """Return the lower retry layers that repeat each attempt of the caller, within its timeout."""
     policy = present(call.spec.retries)
     if policy is not None and policy.layers:
         return [layer for layer in policy.layers if layer.attempts > 1]
@@ -134,14 +134,14 @@ def backs_off(call: Call) -> bool:
 
 
 def gets_rare(call: Call) -> bool:
-    """Return whether the waits between the call's tries grow to `LONG_WAIT`."""
+    """Return whether the waits between the call's attempts grow to `LONG_WAIT`."""
     return _widest_wait(call) >= LONG_WAIT
 
 
 def _widest_wait(call: Call) -> float:
     """Return the `max` of an exponential backoff in seconds, or the sum of its waits if that is smaller.
 
-    Return 0 if neither is stated, or the call does not back off.
+    Return 0 if neither is set, or the call does not back off.
     """
     policy = call.spec.retries
     longest = stated(policy, "max")
@@ -158,14 +158,14 @@ def thins_out(call: Call, needed: float) -> bool:
 
 
 def total_wait(policy: Any, count: int) -> float:
-    """Return the largest total seconds of the waits between `count` tries, or 0 if no wait is stated."""
+    """Return the largest total seconds of the waits between `count` attempts, or 0 if no wait is set."""
     if policy.backoff in (None, "none") or policy.base is None:
         return 0.0
     return longest_waits(count, policy.backoff, policy.base, policy.max, policy.jitter)
 
 
 def attempts(call: Call) -> Derived[float]:
-    """Return the call's total tries, including the first: 1 for `retries: none`, infinite if unlimited."""
+    """Return the call's total attempts, including the first: 1 for `retries: none`, infinite if unlimited."""
     policy = call.spec.retries
     if policy == NONE:
         return ONE_TRY
@@ -177,9 +177,9 @@ def attempts(call: Call) -> Derived[float]:
 
 @once
 def try_limit(call: Call) -> Derived[float]:
-    """Return the seconds after which one try ends: by the caller's timeout, or earlier by a network's.
+    """Return the seconds after which one attempt ends: by the caller's timeout, or earlier by a network's.
 
-    Infinite if the timeout is stated to be absent and no network states one.
+    Infinite if the timeout is declared to be absent and no network declares one.
     """
     caller_limit = own_limit(call)
     network_limit = path_limit(call)
@@ -189,9 +189,9 @@ def try_limit(call: Call) -> Derived[float]:
 
 
 def longest_try(call: Call) -> Derived[float]:
-    """Return the longest that the caller waits for one try: `try_limit`, capped by the defaults of proxies.
+    """Return the longest that the caller waits for one attempt: `try_limit`, capped by the defaults of proxies.
 
-    A balancer that retries timeouts makes the caller wait for all its tries.
+    A balancer that retries timeouts makes the caller wait for all its attempts.
     """
     limit = try_limit(call)
     if not call.through or not isinstance(limit, Known):
@@ -206,7 +206,7 @@ def longest_try(call: Call) -> Derived[float]:
 
 
 def given_up_after(call: Call) -> tuple[float, Component] | None:
-    """Return the seconds after which a try is abandoned, and the component that ends it; None if unknown."""
+    """Return the seconds after which an attempt is abandoned, and the component that ends it; None if unknown."""
     limit = try_limit(call)
     proxy_timeout, proxy = default_wait(call)
     if isinstance(limit, Known) and limit.value <= proxy_timeout:
@@ -215,13 +215,13 @@ def given_up_after(call: Call) -> tuple[float, Component] | None:
 
 
 def own_limit(call: Call) -> Derived[float]:
-    """Return the seconds after which the caller itself gives up one try."""
+    """Return the seconds after which the caller itself gives up one attempt."""
     timeout = call.timeout
     return Unknown("timeout") if timeout is None else _cached_known(timeout)
 
 
 def request_limit(component: Component) -> float:
-    """Return the seconds after which a service itself ends a request, or infinity if it states no such limit."""
+    """Return the seconds after which a service itself ends a request, or infinity if it declares no such limit."""
     limit = present(component.spec.timeout) if isinstance(component, Service) else None
     return limit or math.inf
 
@@ -253,7 +253,7 @@ def limit_on_call(call: Call) -> float:
 
 
 def path_limit(call: Call) -> float:
-    """Return the seconds after which a network on the call's path ends a request, or infinity if none states it."""
+    """Return the seconds after which a network on the call's path ends a request, or infinity if none declares it."""
     if not call.through:
         return math.inf
     limits = (stated(network.spec, "timeout") for network in call.through)
@@ -261,7 +261,7 @@ def path_limit(call: Call) -> float:
 
 
 def first_to_give_up(call: Call) -> Component:
-    """Return the component that ends a try: the caller, or a network on the path with a shorter time limit."""
+    """Return the component that ends an attempt: the caller, or a network on the path with a shorter time limit."""
     limit = path_limit(call)
     caller_limit = own_limit(call)
     if limit == math.inf or (isinstance(caller_limit, Known) and caller_limit.value <= limit):
@@ -276,7 +276,7 @@ def _cached_known(value: float) -> Known[float]:
 
 @once
 def waits(call: Call) -> Derived[float]:
-    """Return the largest sum of the waits between the tries of a call, in seconds."""
+    """Return the largest sum of the waits between the attempts of a call, in seconds."""
     attempt_count = attempts(call)
     policy = call.spec.retries
     if policy is None or policy == NONE or policy.backoff == NONE or attempt_count == ONE_TRY:

@@ -28,7 +28,7 @@ from archlint.system.elements import Call, Caller
 from archlint.system.implied_calls import to_broker, to_fallbacks
 
 ONE_TRY: Known[float] = Known(1.0, "derived")
-"""The tries of a call that is not retried after a timeout."""
+"""The attempts of a call that is not retried after a timeout."""
 
 
 CANDIDATES = 12
@@ -37,13 +37,13 @@ CANDIDATES = 12
 
 @once
 def tries_of_slow(call: Call) -> Derived[float]:
-    """Return the tries of a call whose target answers too late: 1 if timeouts are not retried."""
+    """Return the attempts of a call whose target answers too late: 1 if timeouts are not retried."""
     return attempts(call) if retries_timeouts(call) else ONE_TRY
 
 
 @once
 def time_held(call: Call, retries: Retries) -> Derived[float]:
-    """Return the seconds for which a slow target holds one call: tries x time limit + waits, within its caps.
+    """Return the seconds for which a slow target holds one call: attempts x time limit + waits, within its caps.
 
     The time is infinite if nothing ends the call.
     """
@@ -64,7 +64,7 @@ def time_held(call: Call, retries: Retries) -> Derived[float]:
 
 
 def _least_time_held(call: Call, retries: Retries) -> Derived[float]:
-    """Return `time_held` or, if the waits between the tries are not stated, the time of the tries alone."""
+    """Return `time_held` or, if the waits between the attempts aren't set, the time of the attempts alone."""
     full_time = time_held(call, retries)
     if isinstance(full_time, Known):
         return full_time

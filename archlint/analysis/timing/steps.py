@@ -25,14 +25,14 @@ Way: TypeAlias = "tuple[tuple[Step, ...], ...]"
 class Transit:
     """What a call spends on its way: a round trip between regions, and the proxies that it passes.
 
-    `between_regions` is from the caller's farthest region, and infinite where the link states no time.
+    `between_regions` is from the caller's farthest region, and infinite where the link declares no time.
     """
 
     between_regions: float = 0.0
     proxies: tuple[Quantiles, ...] = ()
 
     def at(self, q: float) -> float:
-        """Return the seconds on the way at the quantile q, as far as the proxies state them."""
+        """Return the seconds on the way at the quantile q, as far as the proxies declare them."""
         return self.between_regions + sum(max(proxy.least(q), proxy.mean) for proxy in self.proxies)
 
 
@@ -43,7 +43,7 @@ DIRECT = Transit()
 class Step:
     """One call on a critical path, as a part of the total latency.
 
-    `ways` are the calls that its target makes, if the target states no latency: one way for each kind of request.
+    `ways` are the calls that its target makes, if the target declares no latency: one way for each kind of request.
     """
 
     call: Call
@@ -53,7 +53,7 @@ class Step:
 
 
 class Below(Sequence[Way]):
-    """The ways below a call, for a share of all requests. They are built when a measure first reads them."""
+    """The call sequences (ways) that a call's target makes, for a share of all requests. They are built lazily."""
 
     def __init__(
         self, whole: tuple[Way, ...], answers: int, share: float = 1.0, others: dict[float, Below] | None = None
@@ -65,7 +65,7 @@ class Below(Sequence[Way]):
         self._others = {share: self} if others is None else others
 
     def at(self, share: float) -> Below:
-        """Return these ways for another share of all requests."""
+        """Return these call sequences, scaled to a different share of all requests."""
         if share not in self._others:
             self._others[share] = Below(self._whole, self._answers, share, self._others)
         return self._others[share]
@@ -102,7 +102,7 @@ class Below(Sequence[Way]):
 
     @cached_property
     def _ways(self) -> Sequence[Way]:
-        """Return the ways with the share of each step multiplied by this share."""
+        """Return the call sequences, with each step's share multiplied by this object's `share`."""
         if self.share == 1:
             return self._whole
         return [tuple(tuple(map(self._scaled_step, stage)) for stage in way) for way in self._whole]

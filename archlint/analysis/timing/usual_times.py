@@ -1,4 +1,4 @@
-"""Finds how long a request usually takes, from whichever figure a component states."""
+"""Finds how long a request usually takes, from whichever value a component declares."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from archlint.system.elements import Call, Caller, Component, Service, given, st
 
 @once
 def usual_time(component: Component) -> float | None:
-    """Return a lower bound of a request's mean seconds: the largest of the stated service time, mean and p50.
+    """Return a lower bound of a request's mean seconds: the largest of the declared service time, mean and p50.
 
-    The mean is usually above the median, and never below the service time. Return None if none of them is stated.
+    The mean is usually above the median, and never below the service time. Return None if none of them is set.
     """
     latency = getattr(component.spec, "latency", None)
     times = [stated(component.spec, "capacity.service_time"), *((latency.mean, latency.p50) if latency else ())]
@@ -70,14 +70,14 @@ def _time_of_calls(caller: Caller, known: Mapping[Component, float]) -> float:
 
 
 def slot_time_field(service: Component) -> str:
-    """Return the field that states how long a request holds a slot, or the preferred field if none does."""
+    """Return the field that declares how long a request holds a worker, or the preferred field if none does."""
     # The median comes last, because slow requests put the mean above it.
     fields = ("capacity.service_time", "latency.mean", "latency.p50")
     return next((field for field in fields if stated(service.spec, field) is not None), fields[0])
 
 
 def time_by_operations(service: Component) -> float:
-    """Return the mean seconds of a request, from the operations that state their share and their latency."""
+    """Return the mean seconds of a request, from the operations that declare their share and their latency."""
     operations = service.operations.values()
     times = (
         (operation.share, stated(operation, "latency.mean") or stated(operation, "latency.p50"))
