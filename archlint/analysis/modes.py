@@ -29,7 +29,7 @@ _MODE_BY_SWITCH: Mapping[str, str] = {
 
 
 def mode_in(settings: Mapping[str, object]) -> str | None:
-    """Return the mode that settings state, as the technology, Terraform or CloudFormation write it; else None."""
+    """Return the mode that the settings imply, in native, Terraform or CloudFormation spelling, or None."""
     if not settings:
         return None
     values = {_normalised_key(name): str(value) for name, value in settings.items()}

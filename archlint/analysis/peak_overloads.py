@@ -51,7 +51,7 @@ class PeakOverloads:
 
 def _overloaded(load: Load) -> Iterator[tuple[Component, float]]:
     usage = ((component, _peak_usage(component, load)) for component in load.solution.handled)
-    return ((component, used) for component, used in usage if exceeds(used, 1.0))
+    return ((component, utilisation) for component, utilisation in usage if exceeds(utilisation, 1.0))
 
 
 def _peak_usage(component: Component, load: Load) -> float:

@@ -255,9 +255,9 @@ def spenders(solved: FlowAvailability, paid: Sequence[Paid]) -> Iterator[Spender
     for payer, downtime, counted_share, gain in paid:
         shortest_repair, longest_repair = payer.repair
         works = payer.works
-        needs = (
-            _needed_availability(payer, availability, gain, objective) if is_missed and objective is not None else None
-        )
+        needs = None
+        if is_missed and objective is not None:
+            needs = _needed_availability(payer, availability, gain, objective)
         spender = Spender(
             payer.name,
             payer.kind,

@@ -317,7 +317,7 @@ def known_tier_in(component: Component, technology: Technology) -> str | None:
 
 
 TIER_WORDS = ("class", "edition", "plan", "size", "sku", "tier", "type")
-"""Words in the names of settings that state a tier."""
+"""Words in the names of settings that select a tier."""
 
 
 def runs_on_one_of(component: Component, names: frozenset[str]) -> bool:

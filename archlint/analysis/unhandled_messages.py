@@ -100,8 +100,12 @@ def unhandled_in(analyses: Analyses, course: Timeline) -> list[Unhandled]:
 
 
 def _unhandled_by_consume(analyses: Analyses, answers: FailureRates) -> dict[Consume, Unhandled]:
-    consumes = (consume for component in answers.touched for consume in getattr(component, "consumes", ()))
-    return {consume: messages for consume in consumes if (messages := unhandled_after(analyses, answers, consume))}
+    by_consume = {}
+    for component in answers.touched:
+        for consume in getattr(component, "consumes", ()):
+            if messages := unhandled_after(analyses, answers, consume):
+                by_consume[consume] = messages
+    return by_consume
 
 
 def unhandled_after(analyses: Analyses, answers: FailureRates, consume: Consume) -> Unhandled | None:
@@ -313,7 +317,7 @@ def _limits_of_waiting(
 
 
 def _end_of_memory(analyses: Analyses, consume: Consume, topic: Topic, memory: float, share: float) -> Deadline:
-    """Return when the broker's memory is full of the messages that the consumer leaves in all its queues there."""
+    """Return when the consumer's backlog, across all its queues on the broker, fills the broker's memory."""
     queues = {other.topic for other in consume.consumer.consumes if other.topic and other.topic.broker is topic.broker}
     inflow = share * math.fsum(TopicInflow(analyses.load, queue).bytes for queue in queues)
     fate: Fate = "refused" if refuses_without_memory(topic, analyses.measures) else "dropped"

@@ -331,8 +331,10 @@ class SingleFailures:
 
     def _missing_fields(self, component: Component, scope: str) -> Unknown | None:
         """Return the missing fields that decide whether a loss of this scope stops a flow, or None."""
-        undecided = (node for node in self.losses.own[component] if isinstance(node, Undecided))
-        fields = [name for node in undecided if node.scope == scope and node in self._hits for name in node.fields]
+        fields: list[str] = []
+        for node in self.losses.own[component]:
+            if isinstance(node, Undecided) and node.scope == scope and node in self._hits:
+                fields += node.fields
         return Unknown(*fields) if fields else None
 
     @cached_property
@@ -703,9 +705,17 @@ def _entries(systems: Mapping[str, System], slo_scope: SloScope) -> tuple[tuple[
 def _used_by(entries: list[Entry], graph: RequestGraph) -> set[Component]:
     """Return what the entries need and its alternatives, except stores that a cache fully stands in for."""
     used = set(graph.needed_by(entries, with_alternatives=True))
-    edges = (edge for cache in used if isinstance(cache, Cache) for edge in cache.outgoing)
-    covered = {edge.targets[0] for edge in edges if edge.kind == "backed_by" and not alternatives(edge)}
-    return used - covered.difference(graph.needed_by(entries)) if covered else used
+    covered_by_cache = set()
+    for component in used:
+        if not isinstance(component, Cache):
+            continue
+        for edge in component.outgoing:
+            if edge.kind == "backed_by" and not alternatives(edge):
+                covered_by_cache.add(edge.targets[0])
+    if not covered_by_cache:
+        return used
+    not_otherwise_needed = covered_by_cache.difference(graph.needed_by(entries))
+    return used - not_otherwise_needed
 
 
 def _entries_without_objective(system: System, slo_scope: SloScope) -> Iterator[Component]:

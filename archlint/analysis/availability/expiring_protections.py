@@ -228,7 +228,7 @@ class ExpiringProtections:
 
     @cached_property
     def _covers(self) -> dict[Dependency, tuple[Cover, ...]]:
-        """Return the edges of requests that state a protection, each with all of them."""
+        """Return the declared protections of each request edge that has any."""
         edges = (edge for component in self._failures.losses.components for edge in component.outgoing)
         return {edge: covers for edge in edges if not edge.is_timer and (covers := self._covers_of(edge))}
 
@@ -249,7 +249,9 @@ class ExpiringProtections:
     def _until_full(self, cover: Cover, user: Element) -> Cover:
         """Return the cover, shortened to the time that the call takes to fill its fallback queue, if it has one."""
         queue = next((needed for needed in cover.needs if isinstance(needed, Topic)), None)
-        seconds = self._time_to_fill(user, queue) if queue and isinstance(user, Send) else None
+        if queue is None or not isinstance(user, Send):
+            return cover
+        seconds = self._time_to_fill(user, queue)
         return cover if seconds is None else replace(cover, lasts=min(cover.lasts, seconds))
 
     def _cover_of_buffer(self, publish: Publish) -> Cover:
@@ -265,7 +267,7 @@ class ExpiringProtections:
 
     @cached_property
     def _missing_fields(self) -> dict[Dependency, list[Missing]]:
-        """Return, for each edge that has some, the fields that its protections lack."""
+        """Return the unset fields of each edge's protections, for the edges that have any."""
         fields = ((edge, [cover.missing for cover in covers if cover.missing]) for edge, covers in self._covers.items())
         return {edge: missing for edge, missing in fields if missing}
 

@@ -420,9 +420,15 @@ class Parts:
 
         An `own` value includes only domains with a default availability. Empty without an `own` value.
         """
-        shares = self._losses.shares(component) if self._estimates.alone(component) is not None else ()
-        places = (domain for domain in shares if domain.kind != "provider" or not isinstance(component, External))
-        return tuple(domain for domain in places if self._losses.topologies.availability(domain) is not None)
+        if self._estimates.alone(component) is None:
+            return ()
+        domains = []
+        for domain in self._losses.shares(component):
+            if domain.kind == "provider" and isinstance(component, External):
+                continue
+            if self._losses.topologies.availability(domain) is not None:
+                domains.append(domain)
+        return tuple(domains)
 
     def includes_failover(self, component: Component) -> bool:
         """Return whether the component has a failover target, and a measured or contractual availability for both."""
@@ -430,17 +436,17 @@ class Parts:
 
     @once
     def beyond_contract(self, component: Component) -> tuple[Domain, ...]:
-        """Return the places that hold the whole component, and fail more often than its SLA or estimate includes."""
+        """Return the domains that hold the whole component, but whose outages its SLA or estimate doesn't cover."""
         overall = self._estimates.whole(component)
         if overall is None or overall.basis not in ("contract", "default") or self.includes_failover(component):
             return ()
-        enclosing = (domain for domain, share in self._losses.shares(component).items() if share.whole)
-        return tuple(
-            domain
-            for domain in enclosing
-            if domain not in self.whole_domains(component)
-            and (domain.kind in ("zone", "region") or self._losses.topologies.availability(domain) is not None)
-        )
+        domains = []
+        for domain, share in self._losses.shares(component).items():
+            if not share.whole or domain in self.whole_domains(component):
+                continue
+            if domain.kind in ("zone", "region") or self._losses.topologies.availability(domain) is not None:
+                domains.append(domain)
+        return tuple(domains)
 
     def domains_beside(self, component: Component) -> tuple[Domain, ...]:
         """Return the component's domains whose failures count in addition to those of `own(component)`."""

@@ -157,7 +157,7 @@ def _fate_of_lost_leader(store: Component, reach: int) -> Fate:
 
 
 def may_be_bypassed(component: Component) -> bool:
-    """Return whether callers of this cache may read its store when it is lost, as nothing states otherwise."""
+    """Return whether callers of this cache may read its store when it is lost, because no field rules that out."""
     if not isinstance(component, Cache) or component.backed_by is None or component.spec.on_error is not None:
         return False
     return not any(call.is_hard and call.spec.fallback == NONE for call in component.incoming_calls)

@@ -118,7 +118,7 @@ def answer_of(
 
     `callers` are clients that may have settings for the component; for a store, the reader comes before the writers.
     `alone` means that there is only one consumer or client. `settled` has the keys of settings whose effect a field of
-    the manifest already states.
+    the manifest already declares.
     """
     if capability == "TotalOrder" and isinstance(component, Topic) and component.spec.partitions == 1:
         capability = "PerKeyOrder"
@@ -198,7 +198,7 @@ class _Settings:
         return by_clients + self._stated_by(self._servers, key)[:1]
 
     def _clients_without(self, key: str) -> list[Element]:
-        """Return the clients that do not state the setting, although a client in the same role does."""
+        """Return the clients that don't declare the setting, although a client in the same role does."""
         stating = {owner for owner, _ in self._stated_by(self._callers, key)}
         if not stating:
             return []

@@ -118,8 +118,11 @@ def _stale_projection_read(call: Call, store: Component) -> OldRead | None:
         return None
     projections = store.system.manifest.projections.values()
     spec = next((projection for projection in projections if projection.to == store.name), None)
-    lags = [] if spec is None else [float(lag) for lag in (spec.lag_p99, spec.max_lag) if lag is not None]
-    return OldRead("projection", call, store, edge.targets[0], call, "to", lags[0] if lags else None)
+    lag = None
+    if spec is not None:
+        lag = spec.max_lag if spec.lag_p99 is None else spec.lag_p99
+    age = None if lag is None else float(lag)
+    return OldRead("projection", call, store, source=edge.targets[0], at=call, field="to", age=age)
 
 
 def _stale_replica_read(call: Call, store: Datastore, capability: Capability, analyses: HasMeasures) -> OldRead | None:
@@ -221,4 +224,6 @@ def fallback_age(call: Call) -> tuple[float, str]:
     """Return the largest `max_age` of the call's cached fallbacks in seconds, or 0, and the field for it."""
     steps = call.fallback_steps
     max_age = max((step.max_age for step in steps if step.use == "cached" and step.max_age), default=0.0)
-    return max_age, "fallback.max_age" if steps and steps[0].max_age == max_age else "fallback.then"
+    is_first_step = steps and steps[0].max_age == max_age
+    field = "fallback.max_age" if is_first_step else "fallback.then"
+    return max_age, field

@@ -70,7 +70,7 @@ class Cascade:
     """The state after a loss: the share that each component rejects (1: down), who failed next, and the answers.
 
     `added` has the requests per second that components get on top of their usual load. With `unstated`, calls that
-    state no timeout have none. `full_pools` has, by call, the pool, pooler or store that rejects most. `full_servers`
+    set no timeout wait forever. `full_pools` has, by call, the pool, pooler or store that rejects most. `full_servers`
     has only the poolers and stores.
     """
 
@@ -192,16 +192,16 @@ def answers_after(
     )
 
 
-def overloaded_in(figures: OutageModel, state: Cascade) -> list[Overloaded]:
+def overloaded_in(model: OutageModel, state: Cascade) -> list[Overloaded]:
     """Return the components that get more load than they can serve because of the loss."""
-    return list(_find_overloads(figures, state, Contention(figures, state.loss, state.answers, state.refused)))
+    return list(_find_overloads(model, state, Contention(model, state.loss, state.answers, state.refused)))
 
 
-def uses_in(figures: OutageModel, state: Cascade) -> dict[Component, Use]:
+def uses_in(model: OutageModel, state: Cascade) -> dict[Component, Use]:
     """Return the load and the capacity that is left of each working component that serves requests."""
-    contention = Contention(figures, state.loss, state.answers, state.refused)
-    working = (component for component in contention.now.arriving if _serves_requests(figures, state, component))
-    uses = {component: use_after(figures, state.loss, component, contention.offered) for component in working}
+    contention = Contention(model, state.loss, state.answers, state.refused)
+    working = (component for component in contention.now.arriving if _serves_requests(model, state, component))
+    uses = {component: use_after(model, state.loss, component, contention.offered) for component in working}
     return {component: use for component, use in uses.items() if use is not None}
 
 
@@ -291,17 +291,20 @@ def has_capacities(figures: OutageModel) -> bool:
     )
 
 
-def strained(figures: OutageModel, end: Cascade) -> list[Component]:
+def strained(model: OutageModel, end: Cascade) -> list[Component]:
     """Return the components that still work, but take over, get more load, or have fewer instances."""
     answers = end.answers
-    down = filter(answers.is_down, answers.touched)
-    edges_to_down = (edge for lost in down for edge in lost.incoming if edge.kind == "call" and lost in edge.targets)
-    substitutes = (other for edge in edges_to_down for other in (*edge.targets, *edge.fallbacks) if other is not None)
+    substitutes: list[Component] = []
+    for lost in filter(answers.is_down, answers.touched):
+        for edge in lost.incoming:
+            if edge.kind == "call" and lost in edge.targets:
+                substitutes += edge.targets
+                substitutes += [fallback for fallback in edge.fallbacks if fallback is not None]
     busier = (component for component, rate in end.added.items() if rate > 0)
     smaller = (
         component
         for component in answers.touched
-        if loses_instances(figures, end.loss, component) and _loses_capacity(figures, end.loss, component)
+        if loses_instances(model, end.loss, component) and _loses_capacity(model, end.loss, component)
     )
     candidates = dict.fromkeys((*substitutes, *busier, *smaller))
     failed = {*end.overloaded, *end.out_of_slots}
@@ -317,7 +320,7 @@ def _loses_capacity(model: OutageModel, loss: Loss, component: Component) -> boo
 
 
 def unknown_loads(figures: OutageModel, end: Cascade) -> list[Component]:
-    """Return the `strained` components that state a capacity, but whose load is not fully known."""
+    """Return the `strained` components that declare a capacity, but whose load is not fully known."""
     load = figures.capacity.load
     return [
         component
@@ -344,20 +347,20 @@ def if_hanging(figures: OutageModel, end: Cascade) -> Cascade:
     return end
 
 
-def hanging_in(figures: OutageModel, state: Cascade) -> Hanging:
+def hanging_in(model: OutageModel, state: Cascade) -> Hanging:
     """Return what makes calls wait in this state: hung components and instances, and full pools."""
     hung_shares = {}
     if state.loss.slow:
         for component, hung in state.loss.instances:
-            count = figures.capacity.most_at_peak(component)
+            count = model.capacity.most_at_peak(component)
             if isinstance(count, Known) and state.refused[component]:
                 hung_shares[component] = hung / count.value
     client_pools = by_call(pool for pool in state.full_pools.values() if pool.server is None)
     return Hanging(state.loss.slow, hung_shares, client_pools, state.unstated, state.full_servers)
 
 
-def delays_in(figures: OutageModel, end: Cascade) -> Delays:
+def delays_in(model: OutageModel, end: Cascade) -> Delays:
     """Return how long the requests of any flow wait in this state."""
-    graph = figures.losses.graph
-    hanging = hanging_in(figures, end)
-    return Delays(end.answers, graph, figures.capacity, figures.retries, None, hanging=hanging)
+    graph = model.losses.graph
+    hanging = hanging_in(model, end)
+    return Delays(end.answers, graph, model.capacity, model.retries, None, hanging=hanging)

@@ -59,13 +59,13 @@ class Contention:
     """The load after a loss, and its use of workers and pools, given the requests that fail or are rejected."""
 
     def __init__(
-        self, figures: OutageModel, loss: Loss, answers: FailureRates, refused: Mapping[Component, float]
+        self, model: OutageModel, loss: Loss, answers: FailureRates, refused: Mapping[Component, float]
     ) -> None:
-        self._model = figures
+        self._model = model
         self._loss = loss
         self._answers = answers
-        self._load = figures.capacity.load
-        attempts = figures.amplification.relayed if loss.slow else figures.amplification.of_errors
+        self._load = model.capacity.load
+        attempts = model.amplification.relayed if loss.slow else model.amplification.of_errors
         self._traffic = ShiftedTraffic(self._load.systems, answers, attempts, refused)
         self._call_rates_cache: dict[Caller, tuple[dict[Call, float], dict[Route, float]]] = {}
         self.now = shifted(self._load, answers, attempts, refused)
@@ -206,10 +206,13 @@ class Contention:
     def _demands(self) -> dict[Service, Demand]:
         """Return the demand on each working service with workers or pools that the loss may affect."""
         concerned = dict.fromkeys((*self._answers.callers, *self.added))
-        services = (
-            component for component in concerned if isinstance(component, Service) and has_slots_or_pools(component)
-        )
-        return {service: demand for service in services if (demand := self._demand(service)) is not None}
+        demands = {}
+        for component in concerned:
+            if isinstance(component, Service) and has_slots_or_pools(component):
+                demand = self._demand(component)
+                if demand is not None:
+                    demands[component] = demand
+        return demands
 
     def _demand(self, service: Service) -> Demand | None:
         """Return the service's requests and call rates after the loss, or None if it has no working instance."""

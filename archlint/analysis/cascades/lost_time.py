@@ -117,7 +117,10 @@ class LostTimes:
         return Ends(1 - (1 - downtime.low) * up, 1 - (1 - downtime.high) * up)
 
     def _topic_availability(self, broker: Component) -> float:
-        """Return the availability of the broker's topics that requests need. Topics are listed as the broker."""
+        """Return the joint availability of a broker's topics that requests need, or 1 for any other component.
+
+        Failure sets report a topic under its broker.
+        """
         topics = broker.topics.values() if isinstance(broker, Broker) else ()
         needed = (topic for topic in topics if any(edge.fails_requests for edge in topic.incoming))
         downtimes = (time_lost(self._model, topic) for topic in needed)

@@ -377,9 +377,9 @@ def overloading(figures: OutageModel, entries: Sequence[Flow], fates: SharedFate
     return ((element, stop) for (element,), stops in stops_by_set.items() for stop in stops)
 
 
-def has_untried_overloads(figures: OutageModel, fates: SharedFate) -> bool:
+def has_untried_overloads(model: OutageModel, fates: SharedFate) -> bool:
     """Return whether the budget of `overloading` leaves out a domain, or a component whose load moves on."""
-    _, rest = _split_by_budget(figures, fates, WORK_BESIDE)
+    _, rest = _split_by_budget(model, fates, WORK_BESIDE)
     return any(isinstance(element, Domain) or _moves_load(element) for element in rest)
 
 

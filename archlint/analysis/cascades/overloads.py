@@ -35,14 +35,14 @@ class Overloaded:
 
 
 def with_last_loads(
-    figures: OutageModel,
+    model: OutageModel,
     loss: Loss,
     answers: FailureRates,
     refused: Mapping[Component, float],
     overloads: Mapping[Component, Overloaded],
 ) -> dict[Component, Overloaded]:
     """Return the overloads with their loads in the cascade's last round, so that all describe the same moment."""
-    load = figures.capacity.load
+    load = model.capacity.load
     # A collapsed component still forwards requests but responds too late. A collapsed cache is bypassed instead.
     collapsed = {part for part, overload in overloads.items() if overload.refused >= 1}
     rejecting = {**refused, **{part: 0.0 for part in collapsed if not isinstance(part, Cache)}}
@@ -56,12 +56,12 @@ def with_last_loads(
     # Retries that overloaded nothing would only hide how much capacity is missing.
     counts_retries = any(overload.includes_retries for overload in overloads.values())
     if counts_retries:
-        amounts = amounts_with(figures.amplification.relayed if loss.slow else figures.amplification.of_errors)
+        amounts = amounts_with(model.amplification.relayed if loss.slow else model.amplification.of_errors)
     updated = dict(overloads)
     for component, overload in overloads.items():
-        use = use_after(figures, loss, component, amounts)
+        use = use_after(model, loss, component, amounts)
         if use is not None and _replaces(use, overload):
-            includes_retries = counts_retries and use != use_after(figures, loss, component, first_attempts)
+            includes_retries = counts_retries and use != use_after(model, loss, component, first_attempts)
             later = replace(overload, use=use, includes_retries=includes_retries)
             updated[component] = replace(overload, later=later)
     return updated

@@ -57,8 +57,10 @@ class ShiftedTraffic(TrafficMap):
         for call in calls:
             now = self.reached(call)
             before = super().reached(call)
-            changed.update((component, None) for component, _ in (*now, *before) if now != before)
-            changed.update((component, None) for component in call.through if self.sent(call) > 1)
+            if now != before:
+                changed.update({target: None for target, _ in (*now, *before)})
+            if call.through and self.sent(call) > 1:
+                changed.update(dict.fromkeys(call.through))
         to_visit = list(changed)
         for component in to_visit:
             for receiver in self._receivers_of(component, load):
@@ -114,7 +116,7 @@ class ShiftedTraffic(TrafficMap):
         """
         if call in self._reached:
             return self._reached[call]
-        servers = []
+        servers: list[tuple[Component, float]] = []
         self._reached[call] = servers
         for target, weight in self.asked(call):
             replicas = (

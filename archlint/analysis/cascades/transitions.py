@@ -68,10 +68,10 @@ def scaling_up(figures: OutageModel, end: Cascade) -> Iterator[tuple[Service, Us
                 yield service, use
 
 
-def shortages_in(figures: OutageModel, end: Cascade, latencies: Latencies, load: Load) -> Iterator[Shortage]:
+def shortages_in(model: OutageModel, end: Cascade, latencies: Latencies, load: Load) -> Iterator[Shortage]:
     """Yield the pools, consumers and the like that the loss overloads, or overloads further."""
-    scenario = scenario_of(figures, end.loss)
-    services: list[Caller] = [component for component in strained(figures, end) if isinstance(component, Service)]
+    scenario = scenario_of(model, end.loss)
+    services: list[Caller] = [component for component in strained(model, end) if isinstance(component, Service)]
     # A group is reported at its first member, whichever member loses instances.
     services += [first_in_group(consume).consumer for service in services for consume in service.consumes]
     for service in dict.fromkeys(services):
@@ -87,17 +87,17 @@ def shortages_in(figures: OutageModel, end: Cascade, latencies: Latencies, load:
                 yield Shortage(healthy, after)
 
 
-def fullest_after(figures: OutageModel, loss: Loss) -> tuple[float, Component] | None:
+def fullest_after(model: OutageModel, loss: Loss) -> tuple[float, Component] | None:
     """Return the highest share of a capacity that the peak uses after a loss, with its component; None without any.
 
     Autoscaling runs its maximum. Consumers count with the whole peak of their topic.
     """
-    load = figures.capacity.load
-    uses = uses_in(figures, cascade(figures, loss, follow=False))
+    load = model.capacity.load
+    uses = uses_in(model, cascade(model, loss, follow=False))
     shares = [(use.total_share, component) for component, use in uses.items() if use.load and component.kind != "topic"]
-    for component in figures.losses.components:
+    for component in model.losses.components:
         for consume in getattr(component, "consumes", ()):
-            group = consumer_usage(consume, load, scenario_of(figures, loss))
+            group = consumer_usage(consume, load, scenario_of(model, loss))
             if group is not None and group.limit and group.peak:
                 shares.append((group.used_at_peak, component))
     return max(shares, key=lambda pair: pair[0], default=None)

@@ -145,8 +145,8 @@ def _extra_charges(component: Component, tariff: Tariff, load: Load, is_listed: 
 def _external_or_job_charges(component: Component, tariff: Tariff, load: Load) -> Iterator[CostTerm]:
     """Yield the charges of an external service or a job: usage at its provider's prices, and `billing` items."""
     prices = tariff.prices.sold_by(str(stated(component.spec, "provider") or component.name))
-    is_cloud = any(price.pays == "instance" for price in prices)
-    parts: list[CostTerm] = [] if is_cloud else list(usage_charges(component, prices, load))
+    sells_machines = any(price.pays == "instance" for price in prices)
+    parts: list[CostTerm] = [] if sells_machines else list(usage_charges(component, prices, load))
     parts += billed_charges(component.spec, tariff, instances(component, load))
     yield from parts or [Unpriced("no list price", "cost")]
 

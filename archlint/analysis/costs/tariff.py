@@ -167,7 +167,10 @@ def _provider_prices(prices: PriceList, technology: str | None, provider: str | 
     """
     rows = [price for price in prices.of(technology) if price.pays != "instance"]
     of_provider = tuple(price for price in rows if price.provider == provider)
-    return of_provider or (tuple(rows) if len({price.provider for price in rows}) == 1 else ())
+    if of_provider:
+        return of_provider
+    sellers = {price.provider for price in rows}
+    return tuple(rows) if len(sellers) == 1 else ()
 
 
 @lru_cache(maxsize=16)

@@ -62,7 +62,7 @@ def _published_bytes_per_second(broker: Broker, load: Load, to_consumers: bool =
 
 
 def _passing_bytes_per_second(component: Component, load: Load) -> Known[float] | Unknown:
-    """Return the component's mean rate times the largest request plus answer of the calls that pass it."""
+    """Return the component's mean request rate times the largest payload plus response of any call through it."""
     mean = load.mean_of(component)
     if isinstance(mean, Unknown):
         return mean

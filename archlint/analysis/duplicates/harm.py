@@ -72,7 +72,7 @@ def harm_at_targets(call: Call) -> Harm:
 
 
 def exposed_behind(sent: Sent) -> Iterator[Sent]:
-    """Yield what the receivers of a call or publish do a second time, unless they state the harm themselves."""
+    """Yield what the receivers of a call or publish do a second time, unless they set `duplicates`."""
     if isinstance(sent, Call) and sent.spec.duplicates is not None:
         return
     workers: list[Caller] = [*workers_behind(sent)]

@@ -33,11 +33,12 @@ def onset(use: Use, low: float, high: float, steps: Sequence[float] = ()) -> flo
     Return 0 if the overload starts below `low`, and None if there is none up to `high`. The use may fall only at
     `steps`, the sorted multiples at which the limit rises.
     """
-    if exceeds(use(1.0), 1.0) or (is_over(use(1.0)) and is_over(use(1 - WIDTH))):
-        return _start_of_current_overload(
-            use, [1.0, *(step for step in reversed(steps) if low < step < 1 - _INSIDE), low]
-        )
-    return _start_of_next_overload(use, [1.0, *(step for step in steps if 1 < step < high), high])
+    is_overloaded_today = exceeds(use(1.0), 1.0) or (is_over(use(1.0)) and is_over(use(1 - WIDTH)))
+    if is_overloaded_today:
+        steps_below = [step for step in reversed(steps) if low < step < 1 - _INSIDE]
+        return _start_of_current_overload(use, [1.0, *steps_below, low])
+    steps_above = [step for step in steps if 1 < step < high]
+    return _start_of_next_overload(use, [1.0, *steps_above, high])
 
 
 def _start_of_current_overload(use: Use, ends: Sequence[float]) -> float:

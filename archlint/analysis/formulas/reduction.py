@@ -31,7 +31,7 @@ def reduce_choices(entry: N, groups_of: Callable[[N], Sequence[Group[N]]]) -> Re
     """Split the structure below the entry into the required nodes and independent blocks of choices."""
     groups = _groups_by_node(entry, groups_of)
     if all(len(group.alternatives) == 1 for node_groups in groups.values() for group in node_groups):
-        return Reduced(tuple(groups), tuple(groups), (), {}, {})
+        return Reduced(nodes=tuple(groups), required=tuple(groups), blocks=(), members={}, groups={})
     required = _required_nodes(entry, groups)
     choices = [choice for node in required for group in groups[node] for choice in _without_required(group, required)]
     optional = {

@@ -170,7 +170,7 @@ class Requirements(Generic[N]):
 
         rank = {node: position for position, node in enumerate(postorder([entry], inner_dependencies))}
         if all(rank[dependency] <= position for node, position in rank.items() for dependency in below[node]):
-            return [[node] for node in rank]
+            return [[node] for node in rank]  # no cycles, so the postorder is enough
         used = Graph(below, ((node, dependency) for node, dependencies in below.items() for dependency in dependencies))
         return [sorted(nodes, key=rank.__getitem__) for nodes in strongly_connected_components(used)]
 

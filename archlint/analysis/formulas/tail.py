@@ -18,7 +18,7 @@ from archlint.records import dataclass
 from archlint.system.elements import NONE, Call, Element, stated
 
 NAMES = {"p50": 0.5, "p90": 0.9, "p95": 0.95, "p99": 0.99, "p999": 0.999}
-"""The quantiles that a manifest can state, by the names of their fields."""
+"""The quantiles that a manifest can declare, by the names of their fields."""
 
 ROUNDING = 1e-12
 """Quantiles that differ by less are the same: 1 - (1 - 0.99) is not 0.99 in binary fractions."""

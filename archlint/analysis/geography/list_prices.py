@@ -47,7 +47,9 @@ def _cross_zone_price_of_provider(system: System, zones: frozenset[str], knowled
     """Return the cross-zone list price of the provider of these zones, or None unless there is exactly one."""
     regions = stated(system.manifest.topology, "regions") or {}
     providers = {str(region.provider).lower() for region in regions.values() if zones.intersection(region.zones or ())}
-    return _cross_zone_list_price(_MACHINE_TECHNOLOGY.get(providers.pop()), knowledge) if len(providers) == 1 else None
+    if len(providers) != 1:
+        return None
+    return _cross_zone_list_price(_MACHINE_TECHNOLOGY.get(providers.pop()), knowledge)
 
 
 @once

@@ -114,15 +114,18 @@ class LoadCurves:
         }
         with self._multiplier.at(multiple):
             solved = solve_cycle(traffic, handled)
-        limited = [(solved.arriving[member].total.value, admitted(member)) for member in traffic]
-        inflows = (
+        loads_and_limits = [(solved.arriving[member].total.value, admitted(member)) for member in traffic]
+        internal_inflows = (
             inflow
             for member_traffic in traffic.values()
             for inflow in member_traffic.inflows
             if inflow.source in traffic
         )
-        limited += [(solved.handled[inflow.source].part(inflow.part).value, inflow.most) for inflow in inflows]
-        return Sample(multiple, solved.arriving, tuple(load - most for load, most in limited if most < math.inf))
+        loads_and_limits += [
+            (solved.handled[inflow.source].part(inflow.part).value, inflow.most) for inflow in internal_inflows
+        ]
+        excess = tuple(load - limit for load, limit in loads_and_limits if limit < math.inf)
+        return Sample(multiple, solved.arriving, excess)
 
 
 def _rate_at(constant: Term, multiple: float) -> float | None:

@@ -62,6 +62,7 @@ def usage_curves(
     steps = replica_steps(component, growing) if cases else []
     for today, loss in cases:
         at = partial(usage_at, today)
+        # Use the faster formula if demand is proportional to requests at both ends of the range.
         if today.growth and all(_is_proportional_to_requests(today, at(end, None)) for end in (LEAST, growing.top)):
             use = _utilisation_by_requests(today, today.growth, growing, loss)
         else:

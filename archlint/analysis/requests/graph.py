@@ -87,7 +87,9 @@ class Dependants:
 
 def _edges_to_dependants(needed: Component) -> Edges[Component]:
     """Yield an edge of weight 1 to each component whose requests fail directly with `needed`."""
-    return ((1.0, edge.source) for edge in _edges_leading_to(needed) if needed in needed_providers(edge, False, False))
+    for edge in _edges_leading_to(needed):
+        if needed in needed_providers(edge, with_timers=False, with_alternatives=False):
+            yield 1.0, edge.source
 
 
 def _edges_to_providers(component: Component) -> Edges[Component]:
@@ -236,12 +238,18 @@ class RequestGraph:
 
     def calls_of(self, component: Component, flow: Flow | None, *, entered: bool) -> list[Call]:
         """Return the component's calls that a request of the flow may wait for, the implied ones last."""
-        edges = self.out_of(component, flow, entered=entered)
-        calls = [call for edge in edges if (call := edge.call) is not None and call.follows_request]
-        implied = component.implied_waits if isinstance(component, Caller) else ()
-        return calls + [
-            call for call in implied if flow is None or request_makes(call, flow, entered=entered) is not False
-        ]
+        calls = []
+        for edge in self.out_of(component, flow, entered=entered):
+            call = edge.call
+            if call is not None and call.follows_request:
+                calls.append(call)
+        if isinstance(component, Caller):
+            calls += [
+                implied
+                for implied in component.implied_waits
+                if flow is None or request_makes(implied, flow, entered=entered) is not False
+            ]
+        return calls
 
     def asked(self, component: Component, flow: Flow | None, *, entered: bool) -> list[tuple[float, Component]]:
         """Return (share, component) for each component that the flow's requests reach next while all is healthy."""

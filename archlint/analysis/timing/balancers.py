@@ -290,8 +290,13 @@ def _control_parts(
     if is_off:
         return None
     parts = {name: defaults[f"{field}.{name}"] for name in names if f"{field}.{name}" in defaults}
-    parts |= {name: value for name in names if (value := _first_stated(specs, f"{field}.{name}")) not in (None, NONE)}
-    return parts if parts or stated_control is not None else None
+    for name in names:
+        value = _first_stated(specs, f"{field}.{name}")
+        if value not in (None, NONE):
+            parts[name] = value
+    if not parts and stated_control is None:
+        return None
+    return parts
 
 
 def _failure_set(named: list[str] | str | None) -> frozenset[str]:

@@ -98,13 +98,12 @@ def idle_timeout(network: Component) -> float | str | None:
     Other proxies have no single default: theirs differs for each side.
     """
     stated_timeout: float | str | None = stated(network.spec, "idle_timeout")
-    if (
-        stated_timeout is not None
-        or not isinstance(network, Network)
-        or network.spec.limits
-        or _configures_a_timeout(network)
-    ):
+    if stated_timeout is not None:
         return stated_timeout
+    if not isinstance(network, Network):
+        return None
+    if network.spec.limits or _configures_a_timeout(network):
+        return None  # the default may have been changed
     managed = does(network, "spreads-over-zones") or does(network, "forwards-connections")
     technology = known_technology(network) if managed else None
     defaults = () if technology is None else technology.defaults

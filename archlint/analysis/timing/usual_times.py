@@ -30,9 +30,14 @@ def time_in_calls(caller: Caller) -> float:
     times = _times_in_calls()
     if caller not in times:
         unsolved = postorder(
-            [caller], lambda source: [target for target in _without_time(source) if target not in times]
+            [caller], lambda source: [target for target in _targets_without_latency(source) if target not in times]
         )
-        edges = ((source, target) for source in unsolved for target in _without_time(source) if target not in times)
+        edges = (
+            (source, target)
+            for source in unsolved
+            for target in _targets_without_latency(source)
+            if target not in times
+        )
         for members in strongly_connected_components(Graph(unsolved, edges)):
             # Services that call each other do not count each other's time.
             times.update({member: _time_of_calls(member, times) for member in members})
@@ -51,7 +56,7 @@ def _awaited_calls(caller: Caller) -> list[Call]:
     ]
 
 
-def _without_time(caller: Caller) -> list[Caller]:
+def _targets_without_latency(caller: Caller) -> list[Caller]:
     """Return the services that the caller waits for, and whose time follows only from their own calls."""
     services = (call.target for call in _awaited_calls(caller) if isinstance(call.target, Service))
     return [service for service in services if usual_time(service) is None and not service.consumes]
