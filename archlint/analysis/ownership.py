@@ -1,4 +1,4 @@
-"""Finds which team owns each component, as far as the manifest states it."""
+"""Finds which team owns each component, as far as the manifest declares it."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ class Ownership:
         return owner if component_owners <= {owner} else None
 
     def team(self, component: Component) -> str | None:
-        """Return the team that owns the component, or None if the manifest does not state it."""
+        """Return the team that owns the component, or None if the manifest doesn't set it."""
         if (getattr(component.spec, "owner", None) or "").lower() in NOBODY:
             return None
         owner = _stated_owner(component)
@@ -53,15 +53,19 @@ class Ownership:
         For an external, the team of its first caller comes before the system's. A job that still has no team gets that
         of what it calls first. All commands use this answer.
         """
-        if (owner := self.team(component)) is not None:
+        owner = self.team(component)
+        if owner is not None:
             return owner
         callers = [edge.source for edge in component.incoming] if isinstance(component, External) else []
-        called = (
-            [target for edge in component.outgoing for target in edge.targets] if isinstance(component, Job) else []
-        )
+        candidates = [self.team(caller) for caller in callers]
         system_owner = component.system.spec.owner
-        system_owner = None if system_owner is None or system_owner.lower() in NOBODY else system_owner
-        return next(filter(None, (*map(self.team, callers), system_owner, *map(self.team, called[:1]))), None)
+        if system_owner is not None and system_owner.lower() not in NOBODY:
+            candidates.append(system_owner)
+        if isinstance(component, Job):
+            targets = [target for edge in component.outgoing for target in edge.targets]
+            if targets:
+                candidates.append(self.team(targets[0]))
+        return next(filter(None, candidates), None)
 
     def on_call_for_flow(self, flow: Flow) -> str | None:
         return flow.spec.owner or (None if flow.entry is None else self.on_call(flow.entry))
@@ -70,14 +74,14 @@ class Ownership:
         """Return whether all targets of the call belong to other teams than the caller; None if a team is unknown."""
         caller_team = self.team(call.caller)
         target_teams = {self.team(target) for target in call.targets}
-        return (
-            None if caller_team is None or None in target_teams or not target_teams else caller_team not in target_teams
-        )
+        if caller_team is None or None in target_teams or not target_teams:
+            return None
+        return caller_team not in target_teams
 
     def writers(self, store: Component) -> frozenset[str | None]:
         """Return the teams whose components write to the store. Its tables are theirs, whoever runs the server.
 
-        If no call states that it writes, the calls that may write count.
+        If no call declares that it writes, the calls that may write count.
         """
         if store not in self._writers:
             calls = calls_of_teams(original_of(store))
@@ -88,19 +92,11 @@ class Ownership:
 
     @cached_property
     def _team_names(self) -> dict[System, frozenset[str]]:
-        return {
-            system: frozenset(
-                {
-                    *system.teams,
-                    *(
-                        owner
-                        for component in system.components.values()
-                        if (owner := _stated_owner(component)) is not None
-                    ),
-                }
-            )
-            for system in self.systems.values()
-        }
+        names_by_system = {}
+        for system in self.systems.values():
+            owners = [owner for owner in map(_stated_owner, system.components.values()) if owner is not None]
+            names_by_system[system] = frozenset({*system.teams, *owners})
+        return names_by_system
 
     def names(self, system: System) -> frozenset[str]:
         """Return the name of every team of the manifest, and every owner as it is written."""
@@ -112,7 +108,7 @@ class Ownership:
 
 
 def _stated_owner(component: Component) -> str | None:
-    """Return the owner that the component states, or None if it states none or a word such as "nobody"."""
+    """Return the owner that the component declares, or None if it declares none or a word such as "nobody"."""
     owner = getattr(component.spec, "owner", None)
     return None if owner is None or owner.lower() in NOBODY else owner
 
@@ -153,7 +149,7 @@ def original_of(store: Component) -> Component:
 
 
 def users_of(service: Component) -> list[Component]:
-    """Return who calls the service, depends on it or runs a transaction on it; for a proxy, its callers instead."""
+    """Return the components that call or depend on the service. A proxy is replaced by its own callers."""
     users = [edge.source for edge in service.incoming if edge.kind in ("depends_on", "transaction")]
     for caller in (call.caller for call in service.incoming_calls):
         calls_to_proxy = caller.incoming_calls if is_proxy(caller) else []
@@ -174,6 +170,6 @@ def calls_of_teams(store: Component) -> list[Call]:
 
 
 def only_reads(call: Call) -> bool:
-    """Return whether the call only reads: as it states, or because a replica answers it."""
+    """Return whether the call only reads, because it says so or because its target is a read replica."""
     store = behind_pooler(call.target) if call.access is None else None
     return call.reads or (store is not None and original_of(store) is not store)

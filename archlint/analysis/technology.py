@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def technology_of(component: Component) -> str | None:
-    """Return the technology as the manifest states it, with its version, or None. A topic has its broker's."""
+    """Return the technology as the manifest declares it, with its version, or None. A topic has its broker's."""
     return getattr(component.host.spec, "technology", None)
 
 
@@ -58,12 +58,13 @@ _LONG_LIVED_PROTOCOLS = frozenset(
 
 
 MODEL_TIMEOUT = 60.0
-"""The seconds to advise for an answer of a language model: the shortest default among their SDKs, that of botocore."""
+"""The suggested timeout for a language model, in seconds: the shortest default among their SDKs (botocore's)."""
 
 
 def stays_open(call: Call) -> bool:
     """Return whether the call's protocol keeps its connection open after an answer, as a WebSocket or stream does."""
-    if not (protocol := (call.spec.protocol or "").lower()):
+    protocol = (call.spec.protocol or "").lower()
+    if not protocol:
         return False
     words = re.split(r"[^a-z0-9]+", protocol)
     return "server-sent" in protocol or any(
@@ -93,16 +94,19 @@ def platforms_of(component: Component) -> list[Component]:
     """Return the components that a service or job `runs_on` and that name a technology."""
     if not isinstance(component, Service | Job) or not component.spec.runs_on:
         return []
-    hosts = (host for edge in component.outgoing if edge.kind == "runs_on" for host in edge.targets)
-    return [host for host in hosts if host is not component and technology_of(host) is not None]
+    platforms = []
+    for edge in component.outgoing:
+        if edge.kind == "runs_on":
+            platforms += [host for host in edge.targets if host is not component and technology_of(host) is not None]
+    return platforms
 
 
 @once
 def running(component: Component) -> Running | None:
-    """Return the technology and mode that the component runs, under any name; None if it states none.
+    """Return the technology and mode that the component runs, under any name; None if it declares none.
 
-    All code that depends on a technology asks here, so that aliases and managed variants are judged like the technology
-    itself.
+    All code that depends on a technology asks here, so that aliases and managed variants are checked like the
+    technology itself.
     """
     name = getattr(component.host.spec, "technology", None)
     if name is None:
@@ -110,17 +114,21 @@ def running(component: Component) -> Running | None:
     catalogue = component.system.technologies or _built_in_catalogue()
     running_as = catalogue.running(name, _stated_mode(component))
     settings = getattr(component.spec, "settings", None)
-    service = stated(component.host.spec, "settings.managed_by")
-    if service is not None and len(running_as.lineage) == 1 and catalogue.recognises(str(service)):
-        return _as_managed(running_as, catalogue.running(str(service)))
-    if settings and len(running_as.lineage) == 1 and getattr(component.spec, "mode", None):
-        by_settings = catalogue.running(name, mode_in(settings))  # `mode: multi-az` names no engine
-        return by_settings if len(by_settings.lineage) > 1 else running_as
+    managed_by = stated(component.host.spec, "settings.managed_by")
+    if len(running_as.lineage) != 1:
+        return running_as  # already a managed variant of an engine
+    if managed_by is not None and catalogue.recognises(str(managed_by)):
+        return _as_managed(running_as, catalogue.running(str(managed_by)))
+    if settings and getattr(component.spec, "mode", None):
+        # A mode such as `multi-az` names no engine, but the settings may.
+        by_settings = catalogue.running(name, mode_in(settings))
+        if len(by_settings.lineage) > 1:
+            return by_settings
     return running_as
 
 
 def _as_managed(engine: Running, service: Running) -> Running:
-    """Return an engine as a provider runs it, so that what is known of the service wins."""
+    """Return the engine as run by a managed service, whose catalogue facts override the engine's."""
     if service.slug == engine.slug:
         return engine
     return engine._replace(slug=service.slug, lineage=(service.slug, engine.slug))
@@ -137,7 +145,7 @@ def catalogue_of(component: Component) -> Catalogue:
 
 
 def mode_of(component: Component) -> str | None:
-    """Return the mode, whether the field `mode`, a setting or the name of the technology (`sqs-fifo`) states it.
+    """Return the mode, whether the field `mode`, a setting or the name of the technology (`sqs-fifo`) declares it.
 
     Checks ask here and never read the field, so that all spellings of a mode get the same findings.
     """
@@ -150,8 +158,11 @@ def _stated_mode(component: Component) -> str | None:
     mode = getattr(component.host.spec, "mode", None)
     if mode is not None:
         return str(mode)
-    for owner in (component,) if component.host is component else (component, component.host):
-        if (settings := getattr(owner.spec, "settings", None)) and (configured_mode := mode_in(settings)) is not None:
+    owners = (component,) if component.host is component else (component, component.host)
+    for owner in owners:
+        settings = getattr(owner.spec, "settings", None)
+        configured_mode = mode_in(settings) if settings else None
+        if configured_mode is not None:
             return configured_mode
     return "fifo" if component.name.endswith(".fifo") else None  # as SQS and SNS require
 
@@ -181,7 +192,7 @@ def runs_itself(component: Component) -> bool:
 def does(component: Component, behaviour: BehaviourName) -> bool | None:
     """Return whether the component's technology has this behaviour; False without a technology.
 
-    Returns None if a version, mode or tier that is not stated decides.
+    Returns None if a version, mode or tier that isn't set decides.
     """
     if behaviour in _OF_A_PLATFORM and any(_does_itself(host, behaviour) for host in platforms_of(component)):
         return True
@@ -200,7 +211,7 @@ def _does_itself(component: Component, behaviour: BehaviourName) -> bool | None:
 
 
 def behind_pooler(target: Component | None) -> Component | None:
-    """Return the only store behind a pooler that is stated as a service; any other target unchanged."""
+    """Return the only store behind a pooler that is declared as a service; any other target unchanged."""
     if not isinstance(target, Service) or not does(target, "pools-connections"):
         return target
     stores = {call.target for call in target.calls}
@@ -220,11 +231,10 @@ def server_of(store: Component) -> Component | None:
     server = next((host for host in hosts if isinstance(host, Datastore | Cache)), None)
     store_runs = running(store)
     server_runs = None if server is None else running(server)
-    return (
-        server
-        if store_runs is None or server_runs is None or not set(store_runs.lineage).isdisjoint(server_runs.lineage)
-        else None
-    )
+    if store_runs is None or server_runs is None:
+        return server
+    is_other_technology = set(store_runs.lineage).isdisjoint(server_runs.lineage)
+    return None if is_other_technology else server
 
 
 def served_at(store: Component) -> Component:
@@ -243,7 +253,7 @@ def receivers(component: Component) -> tuple[Component, ...]:
 
 
 def with_capacity(store: Component, field: str = "capacity") -> Component:
-    """Return the store if it states the capacity field, and otherwise the server that it runs on, if any."""
+    """Return the store if it declares the capacity field, and otherwise the server that it runs on, if any."""
     return served_at(store) if stated(store.spec, field) is None else store
 
 
@@ -254,7 +264,7 @@ def reached_by(call: Call) -> list[Component]:
 
 @once
 def tier_of(component: Component) -> str | None:
-    """Return the plan, size or edition that the component states, in the catalogue's spelling; or None."""
+    """Return the plan, size or edition that the component declares, in the catalogue's spelling; or None."""
     spec = component.host.spec
     if not (getattr(spec, "settings", None) or getattr(spec, "mode", None)):
         return None
@@ -270,9 +280,9 @@ def _stated_tier(component: Component) -> str | None:
 def tier_in(component: Component, technology: Technology) -> str | None:
     """Return the component's plan, size or tier in the catalogue's spelling, or None.
 
-    The vendor's own word in `settings` decides, also with a value that the catalogue does not have. Else `mode` or a
-    setting such as `sku_name` may name one. A platform that runs both services and jobs names its tiers so, and the
-    component's section decides.
+    The vendor's own plan setting wins, even if the catalogue doesn't know its value. Otherwise `mode` or a setting such
+    as `sku_name` may name the plan. A platform that runs both services and jobs has tiers with those names, so the
+    component's manifest section is the last candidate.
     """
     host = component.host
     plans = technology.plans
@@ -284,8 +294,9 @@ def tier_in(component: Component, technology: Technology) -> str | None:
     if stated_plans:
         return next(filter(None, map(plans.named, stated_plans)), stated_plans[0])
     values = [value for key, value in settings.items() if any(word in key.lower() for word in TIER_WORDS)]
-    # A number under another key, such as `pool_size`, is no size of a machine.
-    words = [word for word in (getattr(host.spec, "mode", None), *values, component.path[0]) if isinstance(word, str)]
+    # Only strings count: a number under a key such as `pool_size` isn't a machine size.
+    section = component.path[0]
+    words = [word for word in (getattr(host.spec, "mode", None), *values, section) if isinstance(word, str)]
     return next(filter(None, map(plans.named, words)), None)
 
 
@@ -300,13 +311,13 @@ def limits_in_plan(component: Component, measure: str) -> list[Limit]:
 
 
 def known_tier_in(component: Component, technology: Technology) -> str | None:
-    """Return the component's plan if the catalogue has it. An unknown plan keeps what holds for all plans."""
+    """Return the component's plan, or None if the catalogue doesn't know it."""
     tier = tier_in(component, technology)
     return tier if tier is not None and technology.knows_tier(tier) else None
 
 
 TIER_WORDS = ("class", "edition", "plan", "size", "sku", "tier", "type")
-"""Words in the names of settings that state a tier."""
+"""Words in the names of settings that select a tier."""
 
 
 def runs_on_one_of(component: Component, names: frozenset[str]) -> bool:
@@ -324,10 +335,12 @@ def is_postgresql(component: Component) -> bool:
 
 
 def release_of(component: Component) -> tuple[int, ...] | None:
-    """Return the numbers of the stated version, such as (16,) for `postgresql@16`; None if there is none."""
+    """Return the numbers of the declared version, such as (16,) for `postgresql@16`; None if there is none."""
     version = (technology_of(component) or "").partition("@")[2]
     numbers = version.lstrip("vV").split(".")
-    return tuple(map(int, numbers)) if version and all(number.isdigit() for number in numbers) else None
+    if version and all(number.isdigit() for number in numbers):
+        return tuple(map(int, numbers))
+    return None
 
 
 @cache
@@ -338,19 +351,19 @@ def _built_in_catalogue() -> Catalogue:
 
 
 def slug_of(component: Component) -> str:
-    """Return the slug of the component's technology, whatever name is stated; empty if it states none."""
+    """Return the slug of the component's technology, whatever name is set; empty if it declares none."""
     running_as = running(component)
     return "" if running_as is None else running_as.slug
 
 
 def behaves(component: Component, behaviour: BehaviourName) -> bool:
-    """Return whether the component's technology is known to have this behaviour, whatever the manifest states."""
+    """Return whether the component's technology is known to have this behaviour, whatever the manifest declares."""
     may_be_known = technology_of(component) is not None or behaviour in _OF_A_PLATFORM
     return may_be_known and does(component.host, behaviour) is True
 
 
 def behaves_or_is_listed(component: Component, behaviour: BehaviourName) -> bool:
-    """Return whether the component has the behaviour, or is a product without a file that words.tsv lists for it."""
+    """Return whether the component has the behaviour, according to the catalogue or, failing that, words.tsv."""
     if technology_of(component) is None:
         return False
     from archlint.knowledge.words import word_set
@@ -359,7 +372,7 @@ def behaves_or_is_listed(component: Component, behaviour: BehaviourName) -> bool
 
 
 def keeps_objects(component: Component) -> bool:
-    """Return whether the component is an object store, in which the same upload again replaces the first."""
+    """Return whether the component is an object store, where repeating an upload overwrites the same object."""
     return stated(component.spec, "model") == "object" or behaves(component, "is-an-object-store")
 
 
@@ -373,7 +386,7 @@ def is_search_index(component: Component) -> bool:
 
 
 def asks_a_model(call: Call) -> bool:
-    """Return whether the call states `tokens`, or goes to a provider that counts them."""
+    """Return whether the call goes to a language model: it sets `tokens`, or its provider has a token limit."""
     providers = filter(None, (known_technology(target) for target in call.targets if isinstance(target, External)))
     counts_tokens = any(limit.unit == "tokens" for provider in providers for limit in provider.limits)
     return counts_tokens or call.spec.tokens is not None
@@ -415,7 +428,7 @@ def dead_letters_at(topic: Component) -> DeadLetters | None:
 
 
 def is_proxy(component: Component) -> bool:
-    """Return whether the component's technology passes on the requests of others."""
+    """Return whether the component's technology forwards requests, as a proxy or load balancer does."""
     technology = known_technology(component)
     return technology is not None and "network" in technology.kinds
 
@@ -423,5 +436,9 @@ def is_proxy(component: Component) -> bool:
 def is_notice(call: Call, target: Component) -> bool:
     """Return whether the call sends a mail, an SMS or a push message through this target."""
     technology = known_technology(target)
-    is_provider = technology is not None and technology.duplicates == "harmless"
-    return (is_provider and not behaves(target, "holds-derived-data")) or call.spec.protocol in ("smtp", "smtps")
+    # In the catalogue, duplicates are harmless at notification providers and at stores of derived data.
+    has_harmless_duplicates = technology is not None and technology.duplicates == "harmless"
+    return (has_harmless_duplicates and not behaves(target, "holds-derived-data")) or call.spec.protocol in (
+        "smtp",
+        "smtps",
+    )

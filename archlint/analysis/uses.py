@@ -62,18 +62,20 @@ class Uses:
     @cached_property
     def _mentioned_components(self) -> frozenset[Component]:
         """Return the components that a fallback or another field of the manifest refers to as a use."""
-        # A fallback makes an edge only where requests need it, so none at a start or for an optional call.
+        # The fallback of a start-up dependency or an optional call has no edge of its own.
         items = (edge.item for system in self._systems.values() for edge in system.dependencies)
         fallbacks = frozenset(
             fallback for item in items for fallback in getattr(item, "fallbacks", ()) if fallback is not None
         )
-        return fallbacks.union(
-            component
-            for system in self._systems.values()
-            for mention in mentions(system)
-            if not _only_describes(mention)
-            and (component := _referenced_component(system, mention.reference)) is not None
-        )
+        referenced = []
+        for system in self._systems.values():
+            for mention in mentions(system):
+                if _only_describes(mention):
+                    continue
+                component = _referenced_component(system, mention.reference)
+                if component is not None:
+                    referenced.append(component)
+        return fallbacks.union(referenced)
 
 
 @once
@@ -101,7 +103,7 @@ def _referenced_component(system: System, reference: str) -> Component | None:
 
 
 def _applies_changes(tool: Component) -> bool:
-    """Return whether stated changes use the tool: it is a control plane, or a class of change mentions it."""
+    """Return whether declared changes use the tool: it is a control plane, or a class of change mentions it."""
     changes = tool.system.manifest.changes
     if changes and stated(tool.spec, "plane") == "control":
         return True
@@ -110,7 +112,7 @@ def _applies_changes(tool: Component) -> bool:
 
 
 def _starts_own_work(service: Service) -> bool:
-    """Return whether the service works without requests: it consumes, states a load, or sends on a timer."""
+    """Return whether the service works without requests: it consumes, declares a load, or sends on a timer."""
     # A broker that the service depends on may have queues that the manifest does not list.
     reads_a_broker = any(isinstance(target, Broker) for edge in service.outgoing for target in edge.targets)
     if reads_a_broker or service.consumes or stated(service.spec, "load.peak") is not None:
@@ -125,13 +127,17 @@ def _starts_own_work(service: Service) -> bool:
 def _follows_store_changes(service: Service) -> bool:
     """Return whether the service depends on a store that it does not call, and writes elsewhere."""
     called = {target for call in service.calls for target in call.targets}
-    needed = (target for need in service.depends_on if need.spec.phase == "runtime" for target in need.targets)
-    is_fed = any(isinstance(target, Datastore) and target not in called for target in needed)
-    return is_fed and any(call.writes for call in service.calls)
+    for dependency in service.depends_on:
+        if dependency.spec.phase != "runtime":
+            continue
+        for target in dependency.targets:
+            if isinstance(target, Datastore) and target not in called:
+                return any(call.writes for call in service.calls)
+    return False
 
 
 def _publishes_alone(caller: Caller) -> bool:
-    """Return whether an uncalled caller publishes at a stated rate or to consumers, as a scheduler does."""
+    """Return whether an uncalled caller publishes at a declared rate or to consumers, as a scheduler does."""
     topics = (target for edge in caller.outgoing if edge.item in caller.publishes for target in edge.targets)
     has_consumer = any(isinstance(topic, Topic) and topic.consumers for topic in topics)
     return has_consumer or any(publish.spec.rate is not None for publish in caller.publishes)

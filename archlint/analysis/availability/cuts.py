@@ -1,10 +1,10 @@
-"""Finds single losses that stop a flow with an objective: its cut sets of order one.
+"""Finds single losses that stop a flow with an SLO: its cut sets of order one.
 
 What can be lost is an instance of a component, or a failure domain. A component needs its instances (if losing one
 stops it), the domains whose loss alone stops it, and one alternative of each hard edge. A failover target is an
 alternative too.
-In a draft, where no flow of a system has an objective, every service that nothing calls is an entry. These are entries
-too, if no other entry needs them: a critical component, the entry of a flow without an objective, and a store that may
+In a draft, where no flow of a system has an SLO, every service that nothing calls is an entry. These are entries
+too, if no other entry needs them: a critical component, the entry of a flow without an SLO, and a store that may
 be needed.
 A domain is reported for each system in which it stops something, so systems that only run in the same zone do not
 change each other's findings.
@@ -54,7 +54,7 @@ ONE_BY_ONE = 50_000
 SMALL = 100
 """An entry is followed alone if its extent has size <= SMALL, or size x entries <= ONE_BY_ONE.
 
-Other entries with the same objective are followed together, and only the one with the widest path is named. So large
+Other entries with the same SLO are followed together, and only the one with the widest path is named. So large
 workspaces take linear time.
 """
 
@@ -77,10 +77,10 @@ class SinglePoint:
     `cause` is "replicas" if too many of their instances are in the domain; "alternatives" if they are fallbacks for
     each other and are lost together; "rescuer" if their failover target is lost too.
     `place` is the component to change first. `failure` is None if no failure rate is known.
-    `others` are domains of the same kind. Only the one with the leader matters, and nothing states which that is.
+    `others` are domains of the same kind. Only the one with the leader matters, and nothing declares which that is.
     `bystanders` are lost with a host too, but no flow is known to need them.
-    `critical`: something other than the objective of a flow shows that the loss matters.
-    `planned`: a lost component states an `rto` for this kind of domain.
+    `critical`: something other than the SLO of a flow shows that the loss matters.
+    `planned`: a lost component declares an `rto` for this kind of domain.
     `best_effort`: only requests of that tier need what is lost.
     """
 
@@ -107,9 +107,9 @@ class SinglePoint:
         if isinstance(self.element, Instance):
             return self.element.of.label
         names = [domain.name for domain in (self.element, *self.others)]
-        return (
-            self.element.label if len(names) == 1 else f"the {self.element.kind} of the leader ({' or '.join(names)})"
-        )
+        if len(names) == 1:
+            return self.element.label
+        return f"the {self.element.kind} of the leader ({' or '.join(names)})"
 
     @property
     def quoted_label(self) -> str:
@@ -123,7 +123,7 @@ class SinglePoint:
 
     @property
     def draft(self) -> bool:
-        """Return whether the loss stops only entries that are no flows with an objective."""
+        """Return whether none of the entries that the loss takes down is a flow with an SLO."""
         return all(hit.flow is None for hit in self.hits)
 
     @property
@@ -134,7 +134,9 @@ class SinglePoint:
         """
         if isinstance(self.element, Instance):
             return "instance"
-        return self.element.kind if self.element.kind in ("zone", "region") and self.cause != "rescuer" else "domain"
+        if self.element.kind in ("zone", "region") and self.cause != "rescuer":
+            return self.element.kind
+        return "domain"
 
     @property
     def worst(self) -> Hit:
@@ -149,19 +151,19 @@ class SinglePoint:
 
     @property
     def is_over_budget(self) -> bool:
-        """Return whether the worst hit uses more than its error budget. To use all of it meets the objective."""
+        """Return whether the worst hit exceeds its error budget. Using exactly all of it still meets the SLO."""
         return exceeds(self.exposure or 0.0, 1.0)
 
     @property
     def is_minor(self) -> bool:
-        """Return whether the stated recovery is quick, or the loss costs little and is not of the only records."""
+        """Return whether the declared recovery is quick, or the loss costs little error budget and no data."""
         if self.failure is None or self.exposure is None:
             return False
         return self.failure.shown or (self._costs_little and not self._loses_needed_records)
 
     @property
     def matters_only_for_data(self) -> bool:
-        """Return whether the loss would be minor if it were not of the only copy of records."""
+        """Return whether the loss would be minor, except that it destroys the only copy of some data."""
         return self.exposure is not None and self._loses_needed_records and self._costs_little
 
     @property
@@ -171,20 +173,22 @@ class SinglePoint:
     @property
     def _costs_little(self) -> bool:
         """Return whether no flow loses much of its error budget."""
-        # A lax objective does not excuse the only node of a store that many requests need.
+        # A lax SLO does not excuse the only node of a store that many requests need.
         if self._is_of_store and any(hit.share >= FEW for hit in self.hits):
             return False
         return all(self.spent_of(hit) < NEGLIGIBLE * (1 if hit.share < FEW else hit.share) for hit in self.hits)
 
     @property
     def _loses_needed_records(self) -> bool:
-        """Return whether the loss is of a store of record that a flow with an objective needs, at any share."""
+        """Return whether the lost instance holds primary data that any request of a flow with an SLO needs."""
         has_objective = any(hit.budget is not None for hit in self.hits)
         return self._is_of_store and has_objective and not behaves(self.place, "holds-derived-data")
 
     def spent_of(self, hit: Hit) -> float:
         """Return the share of the hit flow's error budget that this loss uses; -1 without a budget or a rate."""
-        return hit.budget.spent(self.failure, hit.share) if hit.budget is not None and self.failure else -1.0
+        if hit.budget is not None and self.failure:
+            return hit.budget.spent(self.failure, hit.share)
+        return -1.0
 
 
 _DomainInSystem: TypeAlias = tuple[Domain, System]
@@ -208,7 +212,7 @@ class _Solution:
 
 
 class SingleFailures:
-    """The single losses that stop each flow with an objective: its cut sets of order one."""
+    """The single losses that stop each flow with an SLO: its cut sets of order one."""
 
     def __init__(self, systems: Mapping[str, System], promises: SloScope, knowledge: Catalogue) -> None:
         self._knowledge = knowledge
@@ -246,7 +250,7 @@ class SingleFailures:
     ) -> SingleFailures:
         """Return the analysis for a time at which these edges have lost their protections.
 
-        The loss of an instance explains that of its zone only where `has_instance_loss` holds: it may be over by then.
+        A lost instance may have recovered by then, so it only hides its zone's finding if `has_instance_loss` is true.
         """
         later = SingleFailures(self.systems, self.promises, self._knowledge)
         later.losses = self.losses.with_exposed(exposed)
@@ -327,8 +331,10 @@ class SingleFailures:
 
     def _missing_fields(self, component: Component, scope: str) -> Unknown | None:
         """Return the missing fields that decide whether a loss of this scope stops a flow, or None."""
-        undecided = (node for node in self.losses.own[component] if isinstance(node, Undecided))
-        fields = [name for node in undecided if node.scope == scope and node in self._hits for name in node.fields]
+        fields: list[str] = []
+        for node in self.losses.own[component]:
+            if isinstance(node, Undecided) and node.scope == scope and node in self._hits:
+                fields += node.fields
         return Unknown(*fields) if fields else None
 
     @cached_property
@@ -356,23 +362,25 @@ class SingleFailures:
         self, requirements: Requirements[Node], entry: Node, reach: Mapping[Component, Reached], solution: _Solution
     ) -> None:
         """Add a hit to `solution` for each node whose loss stops the entry."""
-        users = self._stopped_by_loss(reach)
+        stopped_by_loss = self._stopped_by_loss(reach)
         critical: dict[Node, None] = {
             component: None for component, reached in reach.items() if reached.entry is component
         }
-        critical.update(dict.fromkeys(requirements.critical_elements(entry, [*reach, *users])))
+        critical.update(dict.fromkeys(requirements.critical_elements(entry, [*reach, *stopped_by_loss])))
         hits = {
             component: Hit(reached.entry, reached.flow, reached.share, self._error_budget(reached.flow))
             for component, reached in reach.items()
         }
         for node in critical:
-            hit = hits[node] if isinstance(node, Component) else _widest_hit(users[node], hits)
+            hit = hits[node] if isinstance(node, Component) else _widest_hit(stopped_by_loss[node], hits)
             solution.hits.setdefault(node, []).append(hit)
             if isinstance(node, Domain):
-                for system, local_users in self._stopped_by_system(node, users[node], critical).items():
+                for system, stopped_in_system in self._stopped_by_system(node, stopped_by_loss[node], critical).items():
                     loss = solution.domains.setdefault((node, system), _DomainLoss([], set()))
-                    loss.hits.append(hit if local_users is users[node] else _widest_hit(local_users, hits))
-                    loss.elsewhere.update(user for user in local_users if user.system is not system)
+                    loss.hits.append(
+                        hit if stopped_in_system is stopped_by_loss[node] else _widest_hit(stopped_in_system, hits)
+                    )
+                    loss.elsewhere.update(stopped for stopped in stopped_in_system if stopped.system is not system)
         solution.used.update(dict.fromkeys(reach))
 
     def _stopped_by_loss(self, components: Iterable[Component]) -> dict[Node, list[Component]]:
@@ -391,6 +399,7 @@ class SingleFailures:
 
         Alternatives that are lost together stay together.
         """
+        # The components are in manifest order, so this means that all are in one system.
         if users[0].system is users[-1].system:
             return {users[0].system: users}
         by_system: dict[System, list[Component]] = {}
@@ -445,7 +454,8 @@ class SingleFailures:
                 if domain.kind == HOST and share.whole and (domain, component.system) in self._solution.domains:
                     by_host.setdefault((domain, component.system), []).append(component)
         # Components that share one host are lost together. The host is one loss, and explains theirs.
-        return singles.difference(*(lost for host, lost in by_host.items() if len(self._stopped_by_domain[host]) > 1))
+        on_shared_hosts = [guests for host, guests in by_host.items() if len(self._stopped_by_domain[host]) > 1]
+        return singles.difference(*on_shared_hosts)
 
     @cached_property
     def _points(self) -> dict[Instance | _DomainInSystem, SinglePoint]:
@@ -467,11 +477,13 @@ class SingleFailures:
                     critical=self.promises.matters(component),
                     best_effort=self.promises.is_best_effort(component),
                 )
+        # Domains that only matter because they may hold the same leader are merged into the first one's point.
         first_leader_domain: dict[tuple[str, tuple[Component, ...]], _DomainInSystem] = {}
         for place in self._places:
             domain = place[0]
             first = place
-            if (point := self._domain_point(place)) is None:
+            point = self._domain_point(place)
+            if point is None:
                 continue
             if all(self._may_hold_leader(component, domain) for component in point.components):
                 first = first_leader_domain.setdefault((domain.kind, point.components), place)
@@ -482,7 +494,7 @@ class SingleFailures:
         return points | dict(self._costlier_than_explained(points))
 
     def _may_hold_leader(self, component: Component, domain: Domain) -> bool:
-        """Return whether the domain matters only because the leader may be in it, as no `primary` is stated."""
+        """Return whether the domain matters only because the leader may be in it, as no `primary` is set."""
         redundancy = self.losses.redundancy(component)
         share = self.losses.shares(component).get(domain)
         if not isinstance(redundancy, Known) or not redundancy.value.needs_promotion or share is None or share.whole:
@@ -492,9 +504,9 @@ class SingleFailures:
     def _costlier_than_explained(
         self, points: Mapping[Instance | _DomainInSystem, SinglePoint]
     ) -> Iterator[tuple[_DomainInSystem, SinglePoint]]:
-        """Yield the domains that a smaller loss explains, but that cost more than that loss.
+        """Yield the domains that were left out in favour of a smaller loss, but are more severe than that loss.
 
-        First those whose stated availability exceeds an error budget, then those that only a minor loss explains.
+        First come those whose declared availability exceeds an error budget, then those hidden by only a minor loss.
         """
         handled = {*points, *((other, point.place.system) for point in points.values() for other in point.others)}
         all_points = list(points.values())
@@ -521,42 +533,45 @@ class SingleFailures:
         members = sorted(
             (*self._stopped_by_domain[domain_in_system], *loss.elsewhere), key=self._manifest_position.__getitem__
         )
-        users = [user for user in members if user in self._used_components and losses.is_stopped(user, domain)]
-        stopped = [user for user in users if user in self._hits]
-        if stopped and already_reported is None and self._are_needed_only_by_own_objectives(stopped, users):
-            stopped = []
-        affected = (
-            [user for user in stopped if not self._is_stopped_by_smaller_loss(user, domain)] if stopped else users
-        )
-        if stopped and not affected and already_reported is None:
-            stopped, affected = [], self._needed_together([user for user in users if user not in stopped])
+        down = [member for member in members if member in self._used_components and losses.is_stopped(member, domain)]
+        required = [member for member in down if member in self._hits]
+        if required and already_reported is None and self._are_needed_only_by_own_objectives(required, down):
+            required = []
+        if required:
+            affected = [member for member in required if not self._is_stopped_by_smaller_loss(member, domain)]
+        else:
+            affected = down  # none is needed on its own, so they are alternatives that fail together
+        if required and not affected and already_reported is None:
+            affected = self._needed_together([member for member in down if member not in required])
+            required = []
         if already_reported is not None:
             affected = [
-                user
-                for user in stopped
-                if is_own(user) and user not in already_reported and user.host not in already_reported
+                member
+                for member in required
+                if is_own(member) and member not in already_reported and member.host not in already_reported
             ]
         affected = self._without_assumed_quorums(affected, domain)
+        # Leave out a hosted component, such as a topic, if its host is listed.
         hosts = set(affected)
-        affected = [user for user in affected if user.host is user or user.host not in hosts]
+        affected = [member for member in affected if member.host is member or member.host not in hosts]
         if not affected:
             return None
-        cause: Cause = "replicas" if stopped else "alternatives"
-        if any(losses.failover_targets(user, domain) for user in affected):
+        cause: Cause = "replicas" if required else "alternatives"
+        if any(losses.failover_targets(member, domain) for member in affected):
             cause = "rescuer"
-            affected.sort(key=lambda user: not losses.failover_targets(user, domain))
+            affected.sort(key=lambda member: not losses.failover_targets(member, domain))
         place = _alternative_to_move(affected) if cause == "alternatives" else affected[0]
         bystanders: tuple[Component, ...] = ()
-        if domain.kind == HOST and cause == "replicas":  # all that runs there is equal: users enter at one of them
-            place = min(affected, key=lambda user: (not user.entered_by, user.label))
-            on_host = (user for user in members if user not in hosts and user.host is user)
-            bystanders = tuple(user for user in on_host if losses.is_stopped(user, domain))
+        if domain.kind == HOST and cause == "replicas":  # everything on the host fails alike, so prefer an entry
+            place = min(affected, key=lambda member: (not member.entered_by, member.label))
+            on_host = (member for member in members if member not in hosts and member.host is member)
+            bystanders = tuple(member for member in on_host if losses.is_stopped(member, domain))
         hits = tuple(loss.hits)
         failure = self.failures.of_domain(domain)
-        if cause == "replicas" and stopped == users:
-            hits = self._limit_hits_to_stopped(stopped, hits)
+        if cause == "replicas" and required == down:
+            hits = self._limit_hits_to_stopped(required, hits)
         failure = failure and with_stated_recovery(failure, affected, domain.kind)
-        planned = is_wide(domain) and any(recovery_time(user, domain.kind) for user in users)
+        planned = is_wide(domain) and any(recovery_time(member, domain.kind) for member in down)
         return SinglePoint(
             domain,
             place,
@@ -571,7 +586,7 @@ class SingleFailures:
         )
 
     def _without_assumed_quorums(self, lost: list[Component], domain: Domain) -> list[Component]:
-        """Leave out brokers that lose only assumed voters, if their topics show the loss from declared facts."""
+        """Drop each broker that only loses an assumed quorum, if one of its topics already shows the loss."""
         brokers = {topic.host for topic in lost if topic.host is not topic and assumed_voters(topic.host)}
         return [user for user in lost if user not in brokers or self.losses.shares(user)[domain].whole]
 
@@ -581,12 +596,16 @@ class SingleFailures:
         return is_own_entry and set(stopped) <= set(self._needed_together(lost))
 
     def _needed_together(self, lost: list[Component]) -> list[Component]:
-        """Return the lost components that together are all alternatives of an edge that an entry needs."""
-        edges = (edge for component in lost for edge in component.incoming if edge.source in self._hits)
-        broken_options = (
-            options for edge in edges if (options := alternatives(edge)) and set(lost).issuperset(options)
-        )
-        needed = {component for options in broken_options for component in options}
+        """Return the lost components that leave a required dependency with no working alternative."""
+        lost_set = set(lost)
+        needed: set[Component] = set()
+        for component in lost:
+            for edge in component.incoming:
+                if edge.source not in self._hits:
+                    continue
+                providers = alternatives(edge)
+                if lost_set.issuperset(providers):
+                    needed.update(providers)
         return [component for component in lost if component in needed]
 
     def first_to_move(self, point: SinglePoint) -> Component:
@@ -594,26 +613,35 @@ class SingleFailures:
 
         The finding stays at `place`, by which baselines and waivers identify it.
         """
-        if point.cause != "replicas" or not point.hits or (worst_share := point.spent_of(point.worst)) <= 1:
+        if point.cause != "replicas" or not point.hits:
             return point.place
-        flows = {hit.flow for hit in point.hits if point.spent_of(hit) == worst_share}
-        needed = (user for user in point.components if any(hit.flow in flows for hit in self._hits.get(user, ())))
-        return next(needed, point.place)
+        worst_share = point.spent_of(point.worst)
+        if worst_share <= 1:
+            return point.place
+        worst_flows = {hit.flow for hit in point.hits if point.spent_of(hit) == worst_share}
+        for component in point.components:
+            if any(hit.flow in worst_flows for hit in self._hits.get(component, ())):
+                return component
+        return point.place
 
     def _limit_hits_to_stopped(self, stopped: list[Component], hits: tuple[Hit, ...]) -> tuple[Hit, ...]:
         """Return the hits with their shares limited to the requests that need a stopped component."""
         # A component that fails over out of the domain stops no requests.
         shares: dict[Component | Flow, float] = {}
-        for hit in (hit for component in stopped for hit in self._hits[component]):
-            shares[hit.flow or hit.entry] = max(hit.share, shares.get(hit.flow or hit.entry, 0.0))
+        for component in stopped:
+            for hit in self._hits[component]:
+                entry = hit.flow or hit.entry
+                shares[entry] = max(hit.share, shares.get(entry, 0.0))
         return tuple(replace(hit, share=min(hit.share, shares.get(hit.flow or hit.entry, 1.0))) for hit in hits)
 
     def _is_stopped_by_smaller_loss(self, component: Component, domain: Domain) -> bool:
         """Return whether the loss of an instance, or of a zone inside the domain, already stops the component."""
-        if isinstance(component, External):  # what was measured includes its domains; a vendor is its own provider
-            is_itself = domain.kind == "provider" and len(self._stopped_by_domain[domain, component.system]) == 1
+        if isinstance(component, External):
+            # Losing a provider that has only this external is the same as losing the external.
+            is_own_provider = domain.kind == "provider" and len(self._stopped_by_domain[domain, component.system]) == 1
+            # A measured availability already includes the outages of its domains.
             is_measured = stated(component.spec, "measured.availability") is not None
-            return is_itself or (is_measured and not has_too_few_requests(component))
+            return is_own_provider or (is_measured and not has_too_few_requests(component))
         if (
             not is_own(component)
             or component in self._single_instance_components
@@ -623,7 +651,7 @@ class SingleFailures:
         if domain.kind == "zone" or self.losses.failover_targets(component, domain):
             return False
         if not is_wide(domain) and stated(component.spec, key_route("domains", domain.kind)) is not None:
-            return False  # a host or a rack is a risk of its own, also for a team that accepts its single zone
+            return False  # a host or rack is a separate risk, even if the team accepts running in one zone
         zones = (node for node in self.losses.own[component] if isinstance(node, Domain) and node.kind == "zone")
         return any((zone, component.system) in self._solution.domains for zone in zones)
 
@@ -649,51 +677,53 @@ def is_followed_with_others(size: int, entries: int) -> bool:
     return size > SMALL and size * entries > ONE_BY_ONE
 
 
-def _entries(systems: Mapping[str, System], promises: SloScope) -> tuple[tuple[Entry, Component], ...]:
-    """Return each entry with its first component: flows with an objective, or in a draft all that nothing calls."""
-    entries: dict[Entry, Component] = {flow: flow.entry for flow in promises.of_availability if flow.entry is not None}
-    systems_with_objective = {flow.system for flow in promises.of_availability}
+def _entries(systems: Mapping[str, System], slo_scope: SloScope) -> tuple[tuple[Entry, Component], ...]:
+    """Return each entry with its first component: flows with an SLO, or in a draft all that nothing calls."""
+    entries: dict[Entry, Component] = {flow: flow.entry for flow in slo_scope.of_availability if flow.entry is not None}
+    systems_with_objective = {flow.system for flow in slo_scope.of_availability}
     for system in systems.values():
         if system not in systems_with_objective:
             entries.update({component: component for component in entries_of_draft(system)})
-    candidates = [*promises.critical]
-    candidates += [
-        candidate
-        for system in systems.values()
-        if system in systems_with_objective
-        for candidate in _entries_without_objective(system, promises)
-    ]
-    candidates += [
-        candidate
-        for system in systems.values()
-        for candidate in system.components.values()
-        if promises.may_be_needed(candidate)
-    ]
+    # These only become entries if no earlier entry depends on them.
+    candidates = [*slo_scope.critical]
+    for system in systems.values():
+        if system in systems_with_objective:
+            candidates += _entries_without_objective(system, slo_scope)
+    for system in systems.values():
+        candidates += filter(slo_scope.may_be_needed, system.components.values())
     candidates += [front for system in systems.values() for front in fronts_of(system)]
     needed = set(entries.values())
     if not needed.issuperset(candidates):
-        needed.update(_used_by(list(entries), promises.graph))
+        needed.update(_used_by(list(entries), slo_scope.graph))
     for component in candidates:
         if component not in needed:
             entries[component] = component
-            needed.update(promises.graph.needed_by([component], with_alternatives=True, besides=needed))
+            needed.update(slo_scope.graph.needed_by([component], with_alternatives=True, besides=needed))
     return tuple(entries.items())
 
 
 def _used_by(entries: list[Entry], graph: RequestGraph) -> set[Component]:
     """Return what the entries need and its alternatives, except stores that a cache fully stands in for."""
     used = set(graph.needed_by(entries, with_alternatives=True))
-    edges = (edge for cache in used if isinstance(cache, Cache) for edge in cache.outgoing)
-    covered = {edge.targets[0] for edge in edges if edge.kind == "backed_by" and not alternatives(edge)}
-    return used - covered.difference(graph.needed_by(entries)) if covered else used
+    covered_by_cache = set()
+    for component in used:
+        if not isinstance(component, Cache):
+            continue
+        for edge in component.outgoing:
+            if edge.kind == "backed_by" and not alternatives(edge):
+                covered_by_cache.add(edge.targets[0])
+    if not covered_by_cache:
+        return used
+    not_otherwise_needed = covered_by_cache.difference(graph.needed_by(entries))
+    return used - not_otherwise_needed
 
 
-def _entries_without_objective(system: System, promises: SloScope) -> Iterator[Component]:
-    """Yield the components that would be entries if the system stated no objective."""
-    if not any(map(promises.objective, system.flows.values())):  # only single services promise something
+def _entries_without_objective(system: System, slo_scope: SloScope) -> Iterator[Component]:
+    """Yield the components that would be entries if the system declared no SLO."""
+    if not any(map(slo_scope.objective, system.flows.values())):  # no flow has an SLO, only individual services
         yield from entries_of_draft(system)
     for flow in system.flows.values():
-        if flow.entry is not None and flow.spec.slo is None and not (promises.objective(flow) or is_best_effort(flow)):
+        if flow.entry is not None and flow.spec.slo is None and not (slo_scope.objective(flow) or is_best_effort(flow)):
             yield flow.entry
 
 
@@ -703,15 +733,17 @@ def _entrances(component: Component, flow: Flow | None) -> list[tuple[Component,
 
 
 def _exceeds_as_stated(point: SinglePoint) -> bool:
-    """Return whether the loss exceeds an error budget by stated figures, and not by defaults."""
+    """Return whether the loss exceeds an error budget by declared values, and not by defaults."""
     is_stated = point.failure is not None and (point.failure.summed or point.failure.has_stated_recovery)
     return is_stated and point.is_over_budget
 
 
 def is_major(point: SinglePoint) -> bool:
     """Return whether the loss exceeds an error budget, or is neither minor nor of a wide or software domain."""
-    is_usual = isinstance(point.element, Domain) and (is_wide(point.element) or point.element.kind in SOFTWARE)
-    return point.is_over_budget or not (point.is_minor or is_usual)
+    is_commonly_shared = isinstance(point.element, Domain) and (
+        is_wide(point.element) or point.element.kind in SOFTWARE
+    )
+    return point.is_over_budget or not (point.is_minor or is_commonly_shared)
 
 
 def is_wide(domain: Domain) -> bool:
@@ -720,12 +752,12 @@ def is_wide(domain: Domain) -> bool:
 
 
 def _group_by_error_budget(
-    entries: Iterable[tuple[Entry, Component]], promises: SloScope
+    entries: Iterable[tuple[Entry, Component]], slo_scope: SloScope
 ) -> Iterator[list[tuple[Entry, Component]]]:
     """Yield the entries in groups with the same error budget, because a loss costs these the same."""
     groups: dict[Budget | None, list[tuple[Entry, Component]]] = {}
     for entry, component in entries:
-        budget = Budget.of(promises.objective(entry)) if isinstance(entry, Flow) else None
+        budget = Budget.of(slo_scope.objective(entry)) if isinstance(entry, Flow) else None
         groups.setdefault(budget, []).append((entry, component))
     yield from groups.values()
 

@@ -31,7 +31,7 @@ class Domain:
     @property
     def label(self) -> str:
         """Return the domain as a report names it, such as "zone a"."""
-        if self.kind == "zone" and self.name.startswith("of-"):  # a draft knows only what stands in it
+        if self.kind == "zone" and self.name.startswith("of-"):  # a draft names an unknown zone after what runs in it
             return f"the zone of {self.name.removeprefix('of-')}"
         return f"{self.kind.replace('_', ' ').replace('-', ' ')} {self.name}"
 
@@ -54,7 +54,7 @@ class Share:
 
     `of` is the number of zones (or values in a domain's list) that hold instances, and `places` is how many of them are
     in the domain. The domain holds `instances` of the `total`; both are None if the size of the component is not
-    stated.
+    declared.
     """
 
     places: int
@@ -80,12 +80,12 @@ class Topologies:
         return self._domains_by_place.get(system, {}).get(place) or _domains_from_zone_name(place)
 
     def availability(self, domain: Domain) -> float | None:
-        """Return the stated availability of a zone or region, or None."""
+        """Return the declared availability of a zone or region, or None."""
         return self._availabilities.get(domain)
 
     @cached_property
     def _availabilities(self) -> dict[Domain, float]:
-        """Return the stated availability of each zone and region. If several systems state one, the first counts."""
+        """Return each zone's and region's declared availability. If several systems set one, the first counts."""
         availabilities: dict[Domain, float] = {}
         for system in self._domains_by_place:
             for domain, availability in _stated_availabilities(system).items():
@@ -94,7 +94,7 @@ class Topologies:
         return availabilities
 
     def shares(self, component: Component, instances: int | None) -> Mapping[Domain, Share]:
-        """Return the component's share in each of its stated domains, and in the domains that contain its zones.
+        """Return the component's share in each of its declared domains, and in the domains that contain its zones.
 
         A single instance that may run in several zones counts for none of them, only for a domain that contains them
         all. Components in the same places share one mapping.
@@ -102,16 +102,18 @@ class Topologies:
         placement = component.system, instances, _placement_key(component)
         shares = self._shares.get(placement)
         if shares is None:
-            shares = self._shares[placement] = self._compute_shares(component, instances)
+            shares = self._compute_shares(component, instances)
+            self._shares[placement] = shares
         return shares
 
     def _compute_shares(self, component: Component, instances: int | None) -> dict[Domain, Share]:
         shares = self._shares_from_zones(component, instances)
         stated_domains = stated(component.spec, "domains")
-        for kind, name_or_names in stated_domains.items() if isinstance(stated_domains, dict) else ():
-            names = list(name_or_names) if isinstance(name_or_names, list) else [name_or_names]
-            for name, share in _spread_evenly(names, instances).items():
-                shares.setdefault(Domain(kind, str(name)), share)
+        if isinstance(stated_domains, dict):
+            for kind, name_or_names in stated_domains.items():
+                names = list(name_or_names) if isinstance(name_or_names, list) else [name_or_names]
+                for name, share in _spread_evenly(names, instances).items():
+                    shares.setdefault(Domain(kind, str(name)), share)
         if isinstance(component, External) and component.spec.region:
             shares.setdefault(Domain("region", component.spec.region), Share(1, 1, instances, instances))
         provider = stated(component.spec, "provider")
@@ -139,14 +141,15 @@ class Topologies:
 def _domains_from_zone_name(zone: str) -> tuple[Domain, ...]:
     """Return the zone as a domain, and its region if the name of the zone shows it."""
     # AWS and Google Cloud name a zone after its region: us-east-1a, europe-west1-b.
-    match = (
-        re.fullmatch(r"([a-z]{2}(?:-[a-z]+)+-\d)[a-z]|([a-z]+-[a-z]+\d+)-[a-z]", zone) if zone.count("-") > 1 else None
-    )
-    return (Domain("zone", zone),) if match is None else (Domain("zone", zone), Domain("region", match[1] or match[2]))
+    if zone.count("-") > 1:
+        match = re.fullmatch(r"([a-z]{2}(?:-[a-z]+)+-\d)[a-z]|([a-z]+-[a-z]+\d+)-[a-z]", zone)
+        if match is not None:
+            return Domain("zone", zone), Domain("region", match[1] or match[2])
+    return (Domain("zone", zone),)
 
 
 def _placement_key(component: Component) -> Hashable:
-    """Return a key of all places that a component states. It is equal for the same places in the same order."""
+    """Return a key of all places that a component declares. It is equal for the same places in the same order."""
     spec = component.spec
     zones, domains, provider = (getattr(spec, name, None) for name in ("zones", "domains", "provider"))
     members = tuple(_members_by_zone(component).items()) if getattr(spec, "replication", None) else ()
@@ -161,21 +164,27 @@ def _hashable(value: Any) -> Hashable:
 
 
 def zone_counts(component: Component, instances: int | None) -> dict[str, int | None]:
-    """Return the number of instances in each zone that holds some; a number is None if it is not stated."""
+    """Return the number of instances in each zone that holds some; a number is None if it isn't set."""
     zones = stated(component.spec, "zones")
-    members = _members_by_zone(component)
-    listed = {member.zone for member in stated(component.spec, "replication.members")} if members else set()
-    if isinstance(zones, list) and members and {*members, *listed} >= set(zones):
-        return members  # they say how many are where, and know of an arbiter elsewhere
-    if zones and members and _sum_if_all_known(list(members.values())) == stated(component.spec, "replication.factor"):
-        return members  # all copies of a record, among the nodes of more zones
+    members_by_zone = _members_by_zone(component)
+    member_zones = (
+        {member.zone for member in stated(component.spec, "replication.members")} if members_by_zone else set()
+    )
+    if isinstance(zones, list) and members_by_zone and {*members_by_zone, *member_zones} >= set(zones):
+        return members_by_zone  # more precise than `zones`: they give counts, and may include an arbiter elsewhere
+    if (
+        zones
+        and members_by_zone
+        and _sum_if_all_known(list(members_by_zone.values())) == stated(component.spec, "replication.factor")
+    ):
+        return members_by_zone  # they list every replica of a record, even if the cluster spans more zones
     if isinstance(zones, dict):
         return {zone: count for zone, count in zones.items() if count}
     if zones is not None and zones != NONE:
         if instances == 1:
             return dict.fromkeys(zones, 1)
         return {zone: share.instances for zone, share in _spread_evenly(zones, instances).items()}
-    return members
+    return members_by_zone
 
 
 def _members_by_zone(component: Component) -> dict[str, int | None]:
@@ -185,29 +194,30 @@ def _members_by_zone(component: Component) -> dict[str, int | None]:
         return {}
     is_quorum = stated(component.spec, "replication.mode") in (None, "quorum")
     counts: dict[str, int | None] = {}
-    for member in members if isinstance(members, list) else ():
-        # In a quorum, only the members that vote matter.
-        if is_quorum and member.votes is False:
-            continue
-        place = member.zone or (member.region if component.system.manifest.topology else None)
-        if place is None:
-            return {}
-        counts[place] = (counts.get(place) or 0) + (1 if member.count is None else member.count)
+    if isinstance(members, list):
+        for member in members:
+            # In a quorum, only the members that vote matter.
+            if is_quorum and member.votes is False:
+                continue
+            place = member.zone or (member.region if component.system.manifest.topology else None)
+            if place is None:
+                return {}
+            counts[place] = (counts.get(place) or 0) + (1 if member.count is None else member.count)
     return counts
 
 
 def places_known(component: Component) -> bool:
-    """Return whether the manifest states the zones of the component."""
+    """Return whether the manifest declares the zones of the component."""
     zones = stated(component.spec, "zones")
     return bool(zones and zones != NONE) or bool(_members_by_zone(component))
 
 
 def primary_stands_in(component: Component, domain: Domain, topologies: Topologies) -> bool:
-    """Return whether the node that accepts writes may be in the domain; True if its zone is not stated."""
+    """Return whether the node that accepts writes may be in the domain; True if its zone isn't set."""
     primary = stated(component.spec, "primary") if isinstance(component, Datastore) else None
-    if primary is None or domain.kind in ("zone", "region"):
-        return primary is None or domain in topologies.around(component.system, primary)
-    return True
+    if primary is None or domain.kind not in ("zone", "region"):
+        return True
+    return domain in topologies.around(component.system, primary)
 
 
 def _spread_evenly(names: Iterable[Any], instances: int | None) -> dict[Any, Share]:
@@ -230,24 +240,25 @@ def _domains_of_places(system: System) -> dict[str, tuple[Domain, ...]]:
     topology = system.manifest.topology
     by_place: dict[str, tuple[Domain, ...]] = {}
     domains_of_zones: dict[str, tuple[Domain, ...]] = {}
-    for name, region in (topology.regions or {}).items() if topology is not None else ():
-        region_domains = [Domain("region", name)]
-        if region.provider:
-            region_domains.append(Domain("provider", region.provider))
-        region_domains.extend(_stated_domains(region.domains))
-        by_place[name] = tuple(dict.fromkeys(region_domains))
-        zones = region.zones if isinstance(region.zones, dict) else dict.fromkeys(region.zones or ())
-        for zone, spec in zones.items():
-            zone_domains = _stated_domains(getattr(spec, "domains", None))
-            domains = tuple(dict.fromkeys((Domain("zone", zone), *zone_domains, *region_domains)))
-            # A name that several regions use, such as 1, says only what all of them have in common.
-            earlier = domains_of_zones.get(zone, domains)
-            domains_of_zones[zone] = tuple(domain for domain in domains if domain in earlier)
+    if topology is not None:
+        for name, region in (topology.regions or {}).items():
+            region_domains = [Domain("region", name)]
+            if region.provider:
+                region_domains.append(Domain("provider", region.provider))
+            region_domains.extend(_stated_domains(region.domains))
+            by_place[name] = tuple(dict.fromkeys(region_domains))
+            zones = region.zones if isinstance(region.zones, dict) else dict.fromkeys(region.zones or ())
+            for zone, spec in zones.items():
+                zone_domains = _stated_domains(getattr(spec, "domains", None))
+                domains = tuple(dict.fromkeys((Domain("zone", zone), *zone_domains, *region_domains)))
+                # If several regions use a zone name, such as 1, keep only the domains that they share.
+                earlier = domains_of_zones.get(zone, domains)
+                domains_of_zones[zone] = tuple(domain for domain in domains if domain in earlier)
     return by_place | domains_of_zones
 
 
 def _stated_domains(values: Any) -> list[Domain]:
-    """Return the domains that a zone or region states under `domains`."""
+    """Return the domains that a zone or region declares under `domains`."""
     # A place is in only one domain of a kind, so a list of names is ignored.
     return [Domain(kind, name) for kind, name in (values or {}).items() if isinstance(name, str)]
 
@@ -255,8 +266,11 @@ def _stated_domains(values: Any) -> list[Domain]:
 def _stated_availabilities(system: System) -> dict[Domain, float | None]:
     topology = system.manifest.topology
     availabilities: dict[Domain, float | None] = {}
-    for name, region in (topology.regions or {}).items() if topology is not None else ():
-        availabilities[Domain("region", name)] = region.availability
-        for zone, spec in region.zones.items() if isinstance(region.zones, dict) else ():
-            availabilities.setdefault(Domain("zone", zone), getattr(spec, "availability", None))
+    if topology is not None:
+        for name, region in (topology.regions or {}).items():
+            availabilities[Domain("region", name)] = region.availability
+            if not isinstance(region.zones, dict):
+                continue
+            for zone, spec in region.zones.items():
+                availabilities.setdefault(Domain("zone", zone), getattr(spec, "availability", None))
     return availabilities

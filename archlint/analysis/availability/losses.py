@@ -84,7 +84,7 @@ Node: TypeAlias = Component | StoreLeader | Flow | Instance | Domain | Undecided
 
 @dataclass(frozen=True, slots=True)
 class StaleCacheFallback:
-    """A cached answer that covers the first `max_age` seconds of an outage; after that one of `others` must work."""
+    """A cached response that covers the first `max_age` seconds of an outage; after that one of `others` must work."""
 
     max_age: float
     others: tuple[Component, ...]
@@ -93,18 +93,22 @@ class StaleCacheFallback:
 def bridge_of(edge: Dependency, *, fully: bool = False) -> StaleCacheFallback | None:
     """Return how long a cache or cached fallback replaces the edge's target, and what is needed after that.
 
-    Returns None if nothing expires, or another fallback always answers. With `fully`, only full answers count.
+    Returns None if nothing expires, or another fallback always answers. With `fully`, only full responses count.
     """
-    if (edge.hard and edge.kind != "backed_by") or edge.kind == "through" or edge.is_timer:
+    if edge.hard and edge.kind != "backed_by":
         return None
-    covers = [cover for cover in covers_of(edge) if not fully or cover.step is None or answers_fully(cover.step)]
+    if edge.kind == "through" or edge.is_timer:
+        return None
+    covers = list(covers_of(edge))
+    if fully:
+        covers = [cover for cover in covers if cover.step is None or answers_fully(cover.step)]
     ages = [cover.lasts for cover in covers if _expires(cover)]
     if not ages:
         return None
     max_age = max(ages)
     just_after = math.nextafter(max_age, math.inf) if max_age else 1e-3  # the next number after 0 cannot be printed
-    others = reliance_on(edge, covers, Outage(just_after)).providers
-    return StaleCacheFallback(max_age, others) if others else None
+    needed_after_expiry = reliance_on(edge, covers, Outage(just_after)).providers
+    return StaleCacheFallback(max_age, needed_after_expiry) if needed_after_expiry else None
 
 
 def _expires(cover: Cover) -> bool:
@@ -148,7 +152,7 @@ class Losses:
 
     @cached_property
     def bridges(self) -> dict[Dependency, StaleCacheFallback]:
-        """Return the edges whose target a cached answer replaces for a limited time, each with that fallback."""
+        """Return the edges whose target a cached response replaces for a limited time, each with that fallback."""
         edges = (edge for component in self.components for edge in component.outgoing)
         return {edge: bridge for edge in edges if (bridge := bridge_of(edge)) is not None}
 
@@ -180,7 +184,7 @@ class Losses:
         return tuple(component for system in self.systems.values() for component in system.components.values())
 
     def shares(self, component: Component) -> Mapping[Domain, Share]:
-        """Return every stated domain of the component, with the share of the component that is in it."""
+        """Return every declared domain of the component, with the share of the component that is in it."""
         host = component.host
         if host not in self._shares:
             count = least_instances(host)
@@ -218,25 +222,29 @@ class Losses:
     @cached_property
     def read_groups(self) -> dict[Component, tuple[Group[Node], ...]]:
         """Return, for each store that serves reads without a leader, the groups of losses that stop its reads."""
-        return {
-            component: tuple(self._losses_of(component, Known(replace(size.value, leader=False))))
-            for component in self.components
-            if replicas_serve_reads(component, size := self.redundancy(component)) and isinstance(size, Known)
-        }
+        groups = {}
+        for component in self.components:
+            size = self.redundancy(component)
+            if replicas_serve_reads(component, size) and isinstance(size, Known):
+                leaderless = Known(replace(size.value, leader=False))
+                groups[component] = tuple(self._losses_of(component, leaderless))
+        return groups
 
     def _losses_of(self, component: Component, copies: Known[Redundancy] | Unknown) -> Iterator[Group[Node]]:
         """Yield one group of alternatives for each loss of an instance or domain that may stop the component."""
-        # Others run an external, so only the domains count that it may share with its fallback.
+        # Someone else runs an external, so only its domains count, which it may share with its fallback.
         if not is_own(component):
-            for domain in self.shares(component) if isinstance(component, External) else ():
-                yield Group((domain,))
+            if isinstance(component, External):
+                for domain in self.shares(component):
+                    yield Group((domain,))
             return
-        # What a provider spreads over zones is lost with its one region, or with the one zone that it is given.
+        # A service that its provider spreads over zones only fails with a region or zone that holds all of it.
         if spreads_itself(component):
-            for domain, share in self.shares(component).items() if component.host is component else ():
-                if domain.kind in ("zone", "region") and share.whole:
-                    fate = fate_of_total_loss(component, reach_of(domain))
-                    yield from _groups_for_fate(component, domain, fate, domain.kind)
+            if component.host is component:
+                for domain, share in self.shares(component).items():
+                    if domain.kind in ("zone", "region") and share.whole:
+                        fate = fate_of_total_loss(component, reach_of(domain))
+                        yield from _groups_for_fate(component, domain, fate, domain.kind)
             if component.host is not component and isinstance(copies, Known) and behaves(component, "keeps-partitions"):
                 yield from self._zones_that_break_quorum(component, copies)
             return
@@ -249,13 +257,14 @@ class Losses:
     def _zones_that_break_quorum(self, topic: Component, copies: Known[Redundancy]) -> Iterator[Group[Node]]:
         """Yield a group for each zone whose loss leaves too few copies of a managed topic."""
         # A provider spreads the copies of a topic only over the zones that its customer chose.
-        for domain, share in self.shares(topic).items() if 1 < copies.value.needed < copies.value.copies else ():
-            if (
-                domain.kind == "zone"
-                and not share.whole
-                and fate_in(topic, copies, domain, share, self.topologies).lost
-            ):
-                yield Group((domain,))
+        if 1 < copies.value.needed < copies.value.copies:
+            for domain, share in self.shares(topic).items():
+                if (
+                    domain.kind == "zone"
+                    and not share.whole
+                    and fate_in(topic, copies, domain, share, self.topologies).lost
+                ):
+                    yield Group((domain,))
 
     def _domain_losses(self, component: Component, size: Known[Redundancy] | Unknown) -> Sequence[Group[Node]]:
         """Return the groups for the domains whose loss may stop the component, shared between equal components."""
@@ -282,7 +291,7 @@ class Losses:
 
     @staticmethod
     def _has_unstated_zones(component: Component) -> bool:
-        """Return whether the component runs in zones that are not stated. A single instance is in a zone too."""
+        """Return whether the component's zones matter but aren't declared. Even a single instance runs in a zone."""
         if component.host is not component or places_known(component):
             return False
         count = least_instances(component)
@@ -350,7 +359,7 @@ class Losses:
                 yield Group(providers)
 
     def providers(self, edge: Dependency, *, fully: bool = False) -> tuple[Component | StoreLeader, ...]:
-        """Return the components that can serve the edge. With `fully`, only those that give a full answer.
+        """Return the components that can serve the edge. With `fully`, only those that give a full response.
 
         For a store whose replicas serve reads, a write gets the leader instead of the store.
         """
@@ -373,7 +382,7 @@ class Losses:
         )
 
     def with_leaders(self, edge: Dependency, found: tuple[Component, ...]) -> tuple[Component | StoreLeader, ...]:
-        """Return the components, with a store replaced by its leader if the edge needs that and reads do not."""
+        """Return the providers, replacing each store that can serve reads alone by its leader if the edge needs one."""
         if not self.read_groups or not needs_leader(edge):
             return found
         return tuple(StoreLeader(component) if component in self.read_groups else component for component in found)
@@ -396,10 +405,13 @@ class Losses:
     def is_stopped(self, component: Component, domain: Domain) -> bool:
         """Return whether the loss of the domain stops the component, because nothing takes over."""
         groups = [group.alternatives for group in self.groups[component] if domain in group.alternatives]
-        return (domain,) in groups or any(
-            all(node == domain or self.requirements.critical_elements(node, [domain]) for node in nodes)
-            for nodes in groups
-        )
+        if (domain,) in groups:
+            return True
+        # It has failover targets, so it only goes down if the domain takes those down too.
+        for nodes in groups:
+            if all(node == domain or self.requirements.critical_elements(node, [domain]) for node in nodes):
+                return True
+        return False
 
 
 def _has_standby_elsewhere(store: Component) -> bool:

@@ -1,4 +1,4 @@
-"""Finds which capabilities a component's technology guarantees, with the stated or default settings."""
+"""Finds which capabilities a component's technology guarantees, with the declared or default settings."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _READ_CAPABILITIES = frozenset({"ReadYourWrites", "MonotonicReads", "CausalOrder
 class Missing(NamedTuple):
     """A capability that a component does not give, and the setting that would give it.
 
-    `at` is the element that has the setting `key`. `said` is the stated value, or None if the default `value` holds.
+    `at` is the element that has the setting `key`. `said` is the declared value, or None if the default `value` holds.
     `fix` is the value that gives the capability, or None if there is none. `remedy` names all changes that are needed,
     and `changes` has the settings that it gives the `component`.
 
@@ -77,8 +77,8 @@ class Answer(NamedTuple):
     """Whether a technology gives a capability: the reason in `given`, or the causes in `lost`.
 
     If both are empty, the answer is unknown, and the settings in `undecided` would decide. In `lost`, causes that are
-    stated or can never be fixed come before defaults. `despite` has the harmful traits of the component that a setting
-    makes up for.
+    declared or can never be fixed come before defaults. `despite` has the harmful traits of the component that a
+    setting makes up for.
     """
 
     given: str = ""
@@ -118,7 +118,7 @@ def answer_of(
 
     `callers` are clients that may have settings for the component; for a store, the reader comes before the writers.
     `alone` means that there is only one consumer or client. `settled` has the keys of settings whose effect a field of
-    the manifest already states.
+    the manifest already declares.
     """
     if capability == "TotalOrder" and isinstance(component, Topic) and component.spec.partitions == 1:
         capability = "PerKeyOrder"
@@ -138,14 +138,15 @@ def answer_of(
     )
 
     def ruling_on(capability: Capability, use: Use) -> Ruling:
-        guarantees = [
-            guarantee._replace(key=None, given=True, otherwise=single_client_reason)
-            if alone and guarantee.alone
-            else guarantee
-            for guarantee in technology.guarantees
-            if (guarantee.gives, guarantee.to) == (capability, use) and guarantee.condition.holds(deployment)
-            if not guarantee.where or _has_one_of(guarantee.where, component, analyses)
-        ]
+        guarantees = []
+        for guarantee in technology.guarantees:
+            if (guarantee.gives, guarantee.to) != (capability, use) or not guarantee.condition.holds(deployment):
+                continue
+            if guarantee.where and not _has_one_of(guarantee.where, component, analyses):
+                continue
+            if alone and guarantee.alone:
+                guarantee = guarantee._replace(key=None, given=True, otherwise=single_client_reason)
+            guarantees.append(guarantee)
         settled_reasons = tuple(
             Reason(guarantee._replace(key=None, otherwise="")) for guarantee in guarantees if guarantee.key in settled
         )
@@ -153,6 +154,7 @@ def answer_of(
         return ruling._replace(kept=(*ruling.kept, *settled_reasons))
 
     ruling = ruling_on(capability, use)
+    # A setting that breaks a weaker capability also breaks the one that includes it.
     if capability in _INCLUDES and use in ("writes", _INCLUDES[capability][1]):
         weaker = ruling_on(*_INCLUDES[capability]).lost
         documented = any(
@@ -160,6 +162,7 @@ def answer_of(
         )
         weaker_losses = (reason for reason in weaker if not documented or reason.value is not None)
         ruling = ruling._replace(lost=(*ruling.lost, *weaker_losses))
+    # If the catalogue says nothing about a read capability, linearizability implies it.
     if capability in _READ_CAPABILITIES and not (ruling.holds or ruling.lost or ruling.undecided):
         stronger = ruling_on("LinearizableWrite", "writes" if use == "reads" else use)
         if stronger.holds and not (use == "reads" and ruling_on("ReadYourWrites", use).lost):
@@ -170,7 +173,7 @@ def answer_of(
 class _Settings:
     """The settings in force for the clients of a component.
 
-    If a client does not state a key, the component's value counts, then that of the component's broker.
+    If a client doesn't set a key, the component's value counts, then that of the component's broker.
     """
 
     def __init__(
@@ -183,23 +186,24 @@ class _Settings:
         self._servers = (component, component.broker) if isinstance(component, Topic) else (component,)
 
     def _stated_by(self, owners: Iterable[Element], key: str) -> list[tuple[Element, Setting]]:
-        """Return each of the owners that states the setting, with the setting."""
+        """Return each of the owners that declares the setting, with the setting."""
         find_setting = self._analyses.measures.setting
         return [(owner, setting) for owner in owners if (setting := find_setting(owner, key, of=self._component))]
 
     def _settings_in_force(self, key: str) -> list[tuple[Element, Setting]]:
-        """Return the stated settings for `key` with their owners: the clients', and the server's as a fallback."""
+        """Return the declared settings for `key` with their owners: the clients', and the server's as a fallback."""
         by_clients = self._stated_by(self._callers, key)
         if by_clients and not self._clients_without(key):
             return by_clients
         return by_clients + self._stated_by(self._servers, key)[:1]
 
     def _clients_without(self, key: str) -> list[Element]:
-        """Return the clients that do not state the setting, although a client in the same role does."""
+        """Return the clients that don't declare the setting, although a client in the same role does."""
         stating = {owner for owner, _ in self._stated_by(self._callers, key)}
         if not stating:
             return []
-        if isinstance(topic := self._component, Topic):
+        topic = self._component
+        if isinstance(topic, Topic):
             sides = [
                 {publish.publisher for publish in topic.publishers},
                 {consume.consumer for consume in topic.consumers},
@@ -209,15 +213,17 @@ class _Settings:
                 caller for caller in self._callers if stating_sides and all(caller in side for side in stating_sides)
             )
         elif any(setting.key == key and setting.means == "of-writers" for setting in self._technology.settings):
-            peers = self._callers[1:]
+            peers = self._callers[1:]  # the writers
         else:
-            peers = self._callers[:1]
+            peers = self._callers[:1]  # the reader
         return [peer for peer in peers if peer not in stating]
 
     def values(self, key: str) -> list[object]:
         """Return the values in force for a setting. None in the list means that a client has the default."""
         values: list[object] = [setting.value for _, setting in self._settings_in_force(key)]
-        return [*values, None] if self._clients_without(key) and not self._stated_by(self._servers, key) else values
+        if self._clients_without(key) and not self._stated_by(self._servers, key):
+            return [*values, None]
+        return values
 
     def answer(self, ruling: Ruling) -> Answer:
         """Turn a ruling into an answer with reasons and a remedy in words."""
@@ -255,12 +261,14 @@ class _Settings:
         """Return which setting of which element breaks the guarantee, and how to fix the setting."""
         guarantee = reason.guarantee
         if guarantee.key is not None:
-            places = (place for place in self._settings_in_force(guarantee.key) if place[1].value == reason.value)
-            unstated = (*self._clients_without(guarantee.key), self._component)[0]
-            owner, setting = next(places, (unstated, Setting(guarantee.key, "")))
+            in_force = self._settings_in_force(guarantee.key)
+            candidates = ((owner, setting) for owner, setting in in_force if setting.value == reason.value)
+            clients_on_default = self._clients_without(guarantee.key)
+            default_owner = clients_on_default[0] if clients_on_default else self._component
+            owner, setting = next(candidates, (default_owner, Setting(guarantee.key, "")))
         else:
-            places = (place for key, _ in guarantee.needed_settings for place in self._settings_in_force(key))
-            owner, setting = next(places, (self._component, Setting("", "")))
+            candidates = (place for key, _ in guarantee.needed_settings for place in self._settings_in_force(key))
+            owner, setting = next(candidates, (self._component, Setting("", "")))
         return Missing(
             at=owner,
             technology=self._technology.name,
@@ -312,7 +320,7 @@ def _remedy(lost: list[Reason], values: Mapping[str, str], technology: str) -> R
 
 
 def _changed_settings(lost: list[Reason], component: Component) -> Remedy:
-    """Return the settings that the advice changes, without text. A client may declare them, or no edit at all."""
+    """Return steps with no text that record which settings the advice changes, even if it has no edit for them."""
     steps = []
     for reason in lost:
         key = reason.guarantee.key
@@ -343,14 +351,19 @@ def _implied_mode(component: Component, technology: Technology) -> str | None:
     one is left, that mode is returned.
     """
     # Amazon SQS and SNS have the mode at the end of a topic's name: `orders.fifo`.
-    if isinstance(component, Topic) and (ending := component.name.rpartition(".")[2]) in technology.modes:
-        return ending
+    _, _, suffix = component.name.rpartition(".")
+    if isinstance(component, Topic) and suffix in technology.modes:
+        return suffix
     host = component.host
     settings = getattr(host.spec, "settings", None) or {}
     flags = {mode: flag(settings[mode]) for mode in technology.modes if mode in settings}
-    enabled_mode = next((mode for mode, value in flags.items() if value is True), None)
+    for mode, is_enabled in flags.items():
+        if is_enabled is True:
+            return mode
     possible_modes = [mode for mode in technology.modes if flags.get(mode) is not False]
-    return enabled_mode or (possible_modes[0] if flags and len(possible_modes) == 1 else None)
+    if flags and len(possible_modes) == 1:
+        return possible_modes[0]
+    return None
 
 
 def _has_one_of(traits: Iterable[str], component: Component, analyses: HasMeasures) -> bool:

@@ -44,11 +44,11 @@ class Journey:
         return ((call, store) for call, store in self._data_calls() if call.reads)
 
     def possible_reads(self) -> list[tuple[Call, Component]]:
-        """Return the certain reads with their stores or, if there are none, the calls that state no access.
+        """Return the certain reads with their stores or, if there are none, the calls that declare no access.
 
         These are the calls that a requirement on reads applies to.
         """
-        return list(self.reads()) or [pair for pair in self._data_calls() if pair[0].access is None]
+        return list(self.reads()) or [(call, store) for call, store in self._data_calls() if call.access is None]
 
     def writes(self) -> Iterator[tuple[Call, Component]]:
         """Yield the calls that certainly write data, each with its store or cache."""
@@ -62,11 +62,15 @@ class Journey:
         """Return the writes that a requirement on writes applies to, each with its store.
 
         Optional writes and writes to a read model are left out, unless the journey has no other write and no publish.
-        If no call states that it writes, the calls that state no access count as writes.
+        If no call declares that it writes, the calls that declare no access count as writes.
         """
-        writes = list(self.writes()) or [pair for pair in self._data_calls() if pair[0].access is None]
+        writes = list(self.writes())
+        if not writes:
+            writes = [(call, store) for call, store in self._data_calls() if call.access is None]
         essential = [(call, store) for call, store in writes if call.spec.required and not _is_read_model(store)]
-        return essential if essential or self.publishes else writes
+        if essential or self.publishes:
+            return essential
+        return writes
 
     def messages(self) -> list[Publish]:
         """Return the publishes whose messages must not be lost.
@@ -117,7 +121,7 @@ def journey(entrance: Entrance) -> Journey:
 
 
 def _is_part_of_journey(step: Step) -> bool:
-    """Return whether the step is a stated call or message, the store of a cache, or a step of a transaction."""
+    """Return whether the step is a declared call or message, the store of a cache, or a step of a transaction."""
     if step.kind == "link":
         return step.item is not None
     source = step.source.component

@@ -27,7 +27,7 @@ _LATE_INVALIDATIONS = frozenset({"ttl", NONE})
 class OldRead(NamedTuple):
     """A read that can return stale data: the component `answers` can be `age` seconds behind `source`.
 
-    `age` is None if it is not stated, and infinite if nothing bounds it. The cause is `field` of the element `at`.
+    `age` is None if it isn't set, and infinite if nothing bounds it. The cause is `field` of the element `at`.
     `inherited` is the age that an entry already has when it is cached.
     """
 
@@ -49,11 +49,8 @@ def old_reads(
     Replicas do not count if their technology gives `capability` to their readers.
     """
     for stated_target in call.targets:
-        target = (
-            stated_target
-            if _stale_projection_read(call, stated_target) or stated(stated_target.spec, "backed_by")
-            else served_at(stated_target)
-        )
+        is_derived = _stale_projection_read(call, stated_target) or stated(stated_target.spec, "backed_by")
+        target = stated_target if is_derived else served_at(stated_target)
         if isinstance(target, Cache):
             projected = _stale_projection_read(call, target)
             yield from _stale_cache_reads(call, target) if projected is None else (projected,)
@@ -70,7 +67,7 @@ def old_reads(
 
 
 def reads_replicas(call: Call, store: Component) -> bool:
-    """Return whether the call, or else the store, states that replicas answer the call's reads."""
+    """Return whether the call, or else the store, declares that replicas answer the call's reads."""
     has_one_copy = 1 in (stated(store.spec, "nodes"), replication_of(store).most_copies)
     return (call.spec.reads_from or stated(store.spec, "reads_from")) in ("replicas", "any") and not has_one_copy
 
@@ -84,17 +81,21 @@ def _stale_cache_reads(call: Call, cache: Cache) -> Iterator[OldRead | Unknown]:
         return
     ttl = ttl_of(cache)
     invalidation = cache.spec.invalidation
-    if ttl is None or invalidation is None:
-        if invalidation is None or invalidation in _LATE_INVALIDATIONS:
-            yield unknown_at(cache, "invalidation" if invalidation is None else "ttl")
-    elif invalidation in _LATE_INVALIDATIONS:
-        stale_source = (
-            (_stale_copy_read(call, source) or _stale_projection_read(call, source))
-            if isinstance(source, Datastore)
-            else None
-        )
-        origin, lag = (source, 0.0) if stale_source is None else (stale_source.source, stale_source.age or 0.0)
-        yield OldRead("cache", call, cache, origin, cache, "ttl", ttl + lag, lag)
+    if invalidation is None:
+        yield unknown_at(cache, "invalidation")
+        return
+    if invalidation not in _LATE_INVALIDATIONS:
+        return
+    if ttl is None:
+        yield unknown_at(cache, "ttl")
+        return
+    # An entry is already stale when it is cached if it comes from a replica or a projection.
+    stale_source = None
+    if isinstance(source, Datastore):
+        stale_source = _stale_copy_read(call, source) or _stale_projection_read(call, source)
+    origin = source if stale_source is None else stale_source.source
+    lag = 0.0 if stale_source is None else stale_source.age or 0.0
+    yield OldRead("cache", call, cache, origin, at=cache, field="ttl", age=ttl + lag, inherited=lag)
 
 
 def _stale_copy_read(call: Call, store: Datastore) -> OldRead | None:
@@ -117,31 +118,34 @@ def _stale_projection_read(call: Call, store: Component) -> OldRead | None:
         return None
     projections = store.system.manifest.projections.values()
     spec = next((projection for projection in projections if projection.to == store.name), None)
-    lags = [] if spec is None else [float(lag) for lag in (spec.lag_p99, spec.max_lag) if lag is not None]
-    return OldRead("projection", call, store, edge.targets[0], call, "to", lags[0] if lags else None)
+    lag = None
+    if spec is not None:
+        lag = spec.max_lag if spec.lag_p99 is None else spec.lag_p99
+    age = None if lag is None else float(lag)
+    return OldRead("projection", call, store, source=edge.targets[0], at=call, field="to", age=age)
 
 
 def _stale_replica_read(call: Call, store: Datastore, capability: Capability, analyses: HasMeasures) -> OldRead | None:
     """Return the stale read from the store's replicas, or None if the call is not known to read stale ones."""
-    call_reads_from = call.spec.reads_from
+    reads_from = call.spec.reads_from or store.spec.reads_from
     has_bound = call.spec.max_staleness is not None or capability == "BoundedStaleness"
-    if (call_reads_from or store.spec.reads_from) is None and has_bound:
+    if reads_from is None and has_bound:
+        # Even without `reads_from`, a setting or a small read quorum may send reads to replicas.
         routing_loss = missing(store, "ReadYourWrites", "reads", analyses, call.caller)
-        meet = quorums_meet(store, analyses)
-        if routing_loss is not None and routing_loss.said is not None and not meet:
+        quorums_overlap = quorums_meet(store, analyses)
+        if routing_loss is not None and routing_loss.said is not None and not quorums_overlap:
             return OldRead("replicas", call, store, store, routing_loss.at, routing_loss.field, _lag(store))
-        if meet is False and not call.writes and store.spec.consistency not in _SESSION_CONSISTENCIES:
+        if quorums_overlap is False and not call.writes and store.spec.consistency not in _SESSION_CONSISTENCIES:
             return OldRead("replicas", call, store, store, store, "replication.read_quorum", _lag(store))
-    if (call_reads_from or store.spec.reads_from) in ("replicas", "any") and call.may_read and _lag(store) is None:
+    if reads_from not in ("replicas", "any"):
+        return None
+    cause: Element = store if call.spec.reads_from is None else call
+    if call.may_read and _lag(store) is None:
+        # A single node's replicas may be declared as separate stores.
         lags = [lag for edge in store.incoming if edge.kind == "replica_of" and (lag := _lag(edge.source))]
         if lags and (store.spec.nodes or 1) == 1 and store.spec.consistency not in _SESSION_CONSISTENCIES:
-            return OldRead(
-                "replicas", call, store, store, store if call_reads_from is None else call, "reads_from", max(lags)
-            )
-    if (call_reads_from or store.spec.reads_from) not in ("replicas", "any") or 1 in (
-        store.spec.nodes,
-        replication_of(store).most_copies,
-    ):
+            return OldRead("replicas", call, store, store, cause, "reads_from", max(lags))
+    if 1 in (store.spec.nodes, replication_of(store).most_copies):
         return None
     if store.spec.consistency in _SESSION_CONSISTENCIES or call.writes:
         return None
@@ -161,12 +165,11 @@ def _stale_replica_read(call: Call, store: Datastore, capability: Capability, an
         and missing(store, "ReadYourWrites", "replica-reads", analyses, call.caller) is None
     ):
         return None
-    cause: Element = store if call_reads_from is None else call
     return OldRead("replicas", call, store, store, cause, "reads_from", lag)
 
 
 def _lag(store: Component) -> float | None:
-    """Return the p99 replication lag in seconds: the store's, or else the largest that a member states."""
+    """Return the p99 replication lag in seconds: the store's, or else the largest that a member declares."""
     lag = stated(store.spec, "replication.lag_p99")
     if isinstance(lag, int | float):
         return float(lag)
@@ -197,7 +200,7 @@ def _lag_of_reachable_copies(call: Call, store: Component) -> float | None:
 def quorums_meet(store: Datastore, analyses: HasMeasures) -> bool | None:
     """Return whether read and write quorums overlap, so that each read asks a copy with the last write.
 
-    None means that the size of a quorum is not stated, or that the store elects a leader.
+    None means that the size of a quorum isn't set, or that the store elects a leader.
     """
     copies = copies_of(store)
     if does(store, "elects-by-majority"):  # there the leader answers
@@ -208,13 +211,19 @@ def quorums_meet(store: Datastore, analyses: HasMeasures) -> bool | None:
         return None
     if isinstance(copies, Unknown):
         names = [name for name, _ in levels.values()]
-        return True if "ALL" in names or (len(names) == 2 and MAJORITIES.issuperset(names)) else None
+        if "ALL" in names or (len(names) == 2 and MAJORITIES.issuperset(names)):
+            return True
+        return None
     read, write = (level_of(store, access, levels, copies.value) for access in ("read", "write"))
-    return None if read is None or write is None else read.copies + write.copies > copies.value
+    if read is None or write is None:
+        return None
+    return read.copies + write.copies > copies.value
 
 
 def fallback_age(call: Call) -> tuple[float, str]:
     """Return the largest `max_age` of the call's cached fallbacks in seconds, or 0, and the field for it."""
     steps = call.fallback_steps
     max_age = max((step.max_age for step in steps if step.use == "cached" and step.max_age), default=0.0)
-    return max_age, "fallback.max_age" if steps and steps[0].max_age == max_age else "fallback.then"
+    is_first_step = steps and steps[0].max_age == max_age
+    field = "fallback.max_age" if is_first_step else "fallback.then"
+    return max_age, field

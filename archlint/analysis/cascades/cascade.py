@@ -1,7 +1,7 @@
 """Follows a loss round by round, until no further component fails.
 
 In each round the load moves to the components that still answer (shifted_load.py). A component that gets more than it
-can serve refuses the excess or fails, and then stays down. The same holds for the pools and slots of each service
+can serve rejects the excess or fails, and then stays down. The same holds for the pools and workers of each service
 (contention.py): waiting calls and moved load fill them, together with the usual work of all flows.
 """
 
@@ -44,10 +44,10 @@ _PROBE_LOAD = Amount(RunningSum(3.0), RunningSum(1.0), RunningSum(1.0))
 
 @dataclass(frozen=True, slots=True)
 class OutOfSlots:
-    """A service or network whose slots are held by requests that wait for these calls.
+    """A service or network whose workers are held by requests that wait for these calls.
 
-    `waiting` is the number of such requests, and infinite without a timeout. `other` is the slots that the rest of the
-    work needs. `pools` are the pools in which requests wait for a connection.
+    `waiting` is the number of such requests, and infinite without a timeout. `other` is the workers that the rest of
+    the work needs. `pools` are the pools in which requests wait for a connection.
     """
 
     component: Component
@@ -59,7 +59,7 @@ class OutOfSlots:
 
     @property
     def refused(self) -> float:
-        """Return the share of requests that fail because the slots are full."""
+        """Return the share of requests that fail because the workers are full."""
         # A service that rejects the excess still serves some requests. In a queue, all requests get too old.
         rejects = sheds_load(self.component) or stated(self.component.spec, "queue") == NONE
         return 1.0 - self.slots / (self.waiting + self.other) if rejects else 1.0
@@ -67,11 +67,11 @@ class OutOfSlots:
 
 @dataclass(slots=True)
 class Cascade:
-    """The state after a loss: the share that each component refuses (1: down), who failed next, and the answers.
+    """The state after a loss: the share that each component rejects (1: down), who failed next, and the answers.
 
-    `added` has the requests a second that components get on top of their usual load. With `unstated`, calls that state
-    no timeout have none. `full_pools` has, by call, the pool, pooler or store that refuses most. `full_servers` has
-    only the poolers and stores.
+    `added` has the requests per second that components get on top of their usual load. With `unstated`, calls that
+    set no timeout wait forever. `full_pools` has, by call, the pool, pooler or store that rejects most. `full_servers`
+    has only the poolers and stores.
     """
 
     loss: Loss
@@ -98,30 +98,32 @@ def cascade(figures: OutageModel, loss: Loss, *, follow: bool = True, unstated: 
 
     Without `follow`, only what needs the lost parts fails, whatever load the survivors get.
     """
-    refused = refused_at_first(figures, loss)
-    state = Cascade(loss, refused, answers_after(figures, loss, refused), unstated=unstated)
-    for _ in range(ROUNDS if follow else 0):
+    rejected = refused_at_first(figures, loss)
+    state = Cascade(loss, rejected, answers_after(figures, loss, rejected), unstated=unstated)
+    if not follow:
+        return state
+    for _ in range(ROUNDS):
         if not _next_round(figures, state):
             break
-        state.answers = answers_after(figures, loss, refused, pools=state.full_pools)
+        state.answers = answers_after(figures, loss, rejected, pools=state.full_pools)
     if state.overloaded and len(state.failed) > 1:
-        state.overloaded = with_last_loads(figures, loss, state.answers, refused, state.overloaded)
+        state.overloaded = with_last_loads(figures, loss, state.answers, rejected, state.overloaded)
     return state
 
 
-def _next_round(figures: OutageModel, state: Cascade) -> bool:
+def _next_round(model: OutageModel, state: Cascade) -> bool:
     """Add the components and pools that fail in this round to the state, and return whether any did."""
-    contention, overloads = _after_shedding(figures, state)
-    changed = _keep_fullest(state.full_servers, contention.connections(hanging_in(figures, state)))
-    state.occupancies = contention.occupancies(hanging_in(figures, state))
+    contention, overloads = _after_shedding(model, state)
+    changed = _keep_fullest(state.full_servers, contention.connections(hanging_in(model, state)))
+    state.occupancies = contention.occupancies(hanging_in(model, state))
     state.added = contention.added
     service_pools = (pool for occupancy in state.occupancies.values() for pool in occupancy.pools)
     changed |= _keep_fullest(state.full_pools, (*state.full_servers.values(), *service_pools))
     failing: tuple[Overloaded | OutOfSlots | Ejected, ...] = (
         *overloads,
-        *_out_of_slots(state.occupancies.items()),
-        *_out_of_slots(contention.networks(hanging_in(figures, state)).items()),
-        *_find_ejections(figures, state),
+        *_out_of_workers(state.occupancies.items()),
+        *_out_of_workers(contention.networks(hanging_in(model, state)).items()),
+        *_find_ejections(model, state),
     )
     for failure in failing:
         if failure.refused > state.refused.get(failure.component, 0.0) + SETTLED:
@@ -136,27 +138,27 @@ def _next_round(figures: OutageModel, state: Cascade) -> bool:
     return changed
 
 
-def _after_shedding(figures: OutageModel, state: Cascade) -> tuple[Contention, list[Overloaded]]:
+def _after_shedding(model: OutageModel, state: Cascade) -> tuple[Contention, list[Overloaded]]:
     """Return this round's load and overloads. Rejected requests never reach a component's dependencies."""
-    shed: dict[Component, float] = {}
+    previously_rejected: dict[Component, float] = {}
     for _ in range(SHEDDERS_IN_A_ROW):
-        contention = Contention(figures, state.loss, state.answers, state.refused | shed)
-        overloads = list(_find_overloads(figures, state, contention))
+        contention = Contention(model, state.loss, state.answers, state.refused | previously_rejected)
+        overloads = list(_find_overloads(model, state, contention))
         rejected = {
             overload.component: overload.refused
             for overload in overloads
             if state.refused.get(overload.component, 0.0) + SETTLED < overload.refused < 1
         }
-        if rejected == shed:
+        if rejected == previously_rejected:
             return contention, overloads
-        shed = rejected
+        previously_rejected = rejected
     # In a call cycle, shedding lowers a component's own load, so the shares may not settle. Assume the worst.
-    contention = Contention(figures, state.loss, state.answers, state.refused)
-    return contention, list(_find_overloads(figures, state, contention))
+    contention = Contention(model, state.loss, state.answers, state.refused)
+    return contention, list(_find_overloads(model, state, contention))
 
 
 def _keep_fullest(fullest: dict[Call, FullPool], pools: Iterable[FullPool]) -> bool:
-    """Store each pool that refuses more than the one in `fullest` for its call, and return whether any did."""
+    """Store each pool that rejects more than the one in `fullest` for its call, and return whether any did."""
     changed = False
     for pool in pools:
         if pool.call not in fullest or pool.refused > fullest[pool.call].refused + SETTLED:
@@ -174,7 +176,7 @@ def answers_after(
     late: Late | None = None,
     pools: Mapping[Call, FullPool] | None = None,
 ) -> FailureRates:
-    """Return the failure rates after the loss, given the shares that components and pools refuse now."""
+    """Return the failure rates after the loss, given the shares that components and pools reject now."""
     return FailureRates(
         figures.losses.after(loss.age) if loss.age else figures.losses,
         figures.parts,
@@ -190,31 +192,31 @@ def answers_after(
     )
 
 
-def overloaded_in(figures: OutageModel, state: Cascade) -> list[Overloaded]:
+def overloaded_in(model: OutageModel, state: Cascade) -> list[Overloaded]:
     """Return the components that get more load than they can serve because of the loss."""
-    return list(_find_overloads(figures, state, Contention(figures, state.loss, state.answers, state.refused)))
+    return list(_find_overloads(model, state, Contention(model, state.loss, state.answers, state.refused)))
 
 
-def uses_in(figures: OutageModel, state: Cascade) -> dict[Component, Use]:
+def uses_in(model: OutageModel, state: Cascade) -> dict[Component, Use]:
     """Return the load and the capacity that is left of each working component that serves requests."""
-    contention = Contention(figures, state.loss, state.answers, state.refused)
-    working = (component for component in contention.now.arriving if _serves_requests(figures, state, component))
-    uses = {component: use_after(figures, state.loss, component, contention.offered) for component in working}
+    contention = Contention(model, state.loss, state.answers, state.refused)
+    working = (component for component in contention.now.arriving if _serves_requests(model, state, component))
+    uses = {component: use_after(model, state.loss, component, contention.offered) for component in working}
     return {component: use for component, use in uses.items() if use is not None}
 
 
-def _serves_requests(figures: OutageModel, state: Cascade, component: Component) -> bool:
-    """Return whether the component works, and has a load that cannot wait as messages can."""
-    load = figures.capacity.load
+def _serves_requests(model: OutageModel, state: Cascade, component: Component) -> bool:
+    """Return whether the component is up and serves requests, rather than only messages that can wait."""
+    load = model.capacity.load
     if component not in load.solution.handled or state.answers.is_down(component):
         return False
     return not (isinstance(component, Service) and load.only_consumes(component))
 
 
-def _find_overloads(figures: OutageModel, state: Cascade, contention: Contention) -> Iterator[Overloaded]:
+def _find_overloads(model: OutageModel, state: Cascade, contention: Contention) -> Iterator[Overloaded]:
     """Yield the components that the loss pushes over their capacity, or further over it."""
     loss = state.loss
-    load = figures.capacity.load
+    load = model.capacity.load
     healthy = load.solution
     affected = [
         _shared_capacity_of(component, loss) if isinstance(component, Topic) else component
@@ -222,21 +224,23 @@ def _find_overloads(figures: OutageModel, state: Cascade, contention: Contention
         if loss.domains or loss.gone(component) or _has_grown(arriving, healthy.arriving.get(component))
     ]
     for component in dict.fromkeys(affected):
-        if not _serves_requests(figures, state, component):
+        if not _serves_requests(model, state, component):
             continue
-        use = use_after(figures, loss, component, contention.offered)
+        use = use_after(model, loss, component, contention.offered)
         if use is None or not exceeds(use.load, use.capacity):
             continue
         before = use_at_peak(component, load) or Use(0.0, math.inf)  # it was idle
         if exceeds(use.load, use.capacity * before.share):
-            refused = 1.0 - use.capacity / use.load if serves_under_overload(component) else 1.0
-            yield Overloaded(component, before.load, use, refused, contention.gets_retries(component))
+            rejected = 1.0 - use.capacity / use.load if serves_under_overload(component) else 1.0
+            yield Overloaded(component, before.load, use, rejected, contention.gets_retries(component))
 
 
 def _shared_capacity_of(topic: Topic, loss: Loss) -> Component:
     """Return the topic's broker, or the topic itself if only its own load can overload that broker."""
     broker = topic.broker
-    return broker if loss.domains or loss.gone(broker) or len(broker.topics) > 1 else topic
+    if loss.domains or loss.gone(broker) or len(broker.topics) > 1:
+        return broker
+    return topic
 
 
 def _has_grown(now: Amount, before: Amount | None) -> bool:
@@ -250,8 +254,8 @@ def _has_grown(now: Amount, before: Amount | None) -> bool:
     )
 
 
-def _out_of_slots(occupancies: Iterable[tuple[Component, Occupancy]]) -> Iterator[OutOfSlots]:
-    """Yield the components whose slots are all in use."""
+def _out_of_workers(occupancies: Iterable[tuple[Component, Occupancy]]) -> Iterator[OutOfSlots]:
+    """Yield the components whose workers are all in use."""
     for service, occupancy in occupancies:
         if occupancy.is_full and occupancy.slots is not None:
             yield OutOfSlots(
@@ -259,22 +263,26 @@ def _out_of_slots(occupancies: Iterable[tuple[Component, Occupancy]]) -> Iterato
             )
 
 
-def _find_ejections(figures: OutageModel, state: Cascade) -> Iterator[Ejected]:
+def _find_ejections(model: OutageModel, state: Cascade) -> Iterator[Ejected]:
     """Yield the services whose balancers eject healthy instances because requests wait for the slow part."""
-    if state.loss.slow and (ejectable := [caller for caller in state.answers.callers if ejecting(caller)]):
-        delays = delays_in(figures, state)
-        for service in ejectable:
-            if count := instances_left(figures, state.loss, service, strained=False):
-                yield from ejected(service, count, delays, figures.capacity.load)
+    if not state.loss.slow:
+        return
+    ejectable = [caller for caller in state.answers.callers if ejecting(caller)]
+    if not ejectable:
+        return
+    delays = delays_in(model, state)
+    for service in ejectable:
+        if count := instances_left(model, state.loss, service, strained=False):
+            yield from ejected(service, count, delays, model.capacity.load)
 
 
 def has_capacity(component: Component) -> bool:
-    """Return whether the component states how many requests it can serve."""
+    """Return whether the component declares how many requests it can serve."""
     return use_of(component, _PROBE_LOAD, frozenset(), None) is not None
 
 
 def has_capacities(figures: OutageModel) -> bool:
-    """Return whether any component states a capacity, slots or a pool, and so can be overloaded."""
+    """Return whether any component declares a capacity, workers or a pool, and so can be overloaded."""
     return any(
         has_capacity(component)
         or (isinstance(component, Service) and has_slots_or_pools(component))
@@ -283,32 +291,36 @@ def has_capacities(figures: OutageModel) -> bool:
     )
 
 
-def strained(figures: OutageModel, end: Cascade) -> list[Component]:
+def strained(model: OutageModel, end: Cascade) -> list[Component]:
     """Return the components that still work, but take over, get more load, or have fewer instances."""
     answers = end.answers
-    down = filter(answers.is_down, answers.touched)
-    edges_to_down = (edge for lost in down for edge in lost.incoming if edge.kind == "call" and lost in edge.targets)
-    substitutes = (other for edge in edges_to_down for other in (*edge.targets, *edge.fallbacks) if other is not None)
+    substitutes: list[Component] = []
+    for lost in filter(answers.is_down, answers.touched):
+        for edge in lost.incoming:
+            if edge.kind == "call" and lost in edge.targets:
+                substitutes += edge.targets
+                substitutes += [fallback for fallback in edge.fallbacks if fallback is not None]
     busier = (component for component, rate in end.added.items() if rate > 0)
     smaller = (
         component
         for component in answers.touched
-        if loses_instances(figures, end.loss, component) and _loses_capacity(figures, end.loss, component)
+        if loses_instances(model, end.loss, component) and _loses_capacity(model, end.loss, component)
     )
     candidates = dict.fromkeys((*substitutes, *busier, *smaller))
     failed = {*end.overloaded, *end.out_of_slots}
     return [component for component in candidates if component not in failed and not answers.is_down(component)]
 
 
-def _loses_capacity(figures: OutageModel, loss: Loss, component: Component) -> bool:
+def _loses_capacity(model: OutageModel, loss: Loss, component: Component) -> bool:
     if isinstance(component, Service):
         return True
-    after, before = (use_after(figures, case, component, lambda _: _PROBE_LOAD) for case in (loss, Loss()))
+    after = use_after(model, loss, component, lambda _: _PROBE_LOAD)
+    before = use_after(model, Loss(), component, lambda _: _PROBE_LOAD)
     return after != before
 
 
 def unknown_loads(figures: OutageModel, end: Cascade) -> list[Component]:
-    """Return the `strained` components that state a capacity, but whose load is not fully known."""
+    """Return the `strained` components that declare a capacity, but whose load is not fully known."""
     load = figures.capacity.load
     return [
         component
@@ -320,7 +332,7 @@ def unknown_loads(figures: OutageModel, end: Cascade) -> list[Component]:
 def if_hanging(figures: OutageModel, end: Cascade) -> Cascade:
     """Return the outcome if the lost parts hang, or `end` itself if that changes nothing.
 
-    If the loss is already a slow one, return the outcome if calls that state no timeout have none.
+    If the loss is already a slow one, return the outcome if calls that declare no timeout have none.
     """
     if end.loss.slow:
         return cascade(figures, end.loss, unstated=True) if delays_in(figures, end).unknown else end
@@ -329,30 +341,26 @@ def if_hanging(figures: OutageModel, end: Cascade) -> Cascade:
     contention = Contention(figures, end.loss, end.answers, end.refused)
     hanging = Hanging()
     occupancies = (*contention.occupancies(hanging).values(), *contention.networks(hanging).values())
-    fills = any(occupancy.is_full or occupancy.pools for occupancy in occupancies) or any(
-        contention.connections(hanging)
-    )
-    return cascade(figures, replace(end.loss, slow=True)) if fills else end
+    is_exhausted = any(occupancy.is_full or occupancy.pools for occupancy in occupancies)
+    if is_exhausted or any(contention.connections(hanging)):
+        return cascade(figures, replace(end.loss, slow=True))
+    return end
 
 
-def hanging_in(figures: OutageModel, state: Cascade) -> Hanging:
+def hanging_in(model: OutageModel, state: Cascade) -> Hanging:
     """Return what makes calls wait in this state: hung components and instances, and full pools."""
-    counts = (
-        (component, hung, figures.capacity.most_at_peak(component))
-        for component, hung in state.loss.instances
-        if state.loss.slow
-    )
-    shares = {
-        component: hung / count.value
-        for component, hung, count in counts
-        if isinstance(count, Known) and state.refused[component]
-    }
-    own_pools = by_call(pool for pool in state.full_pools.values() if pool.server is None)
-    return Hanging(state.loss.slow, shares, own_pools, state.unstated, state.full_servers)
+    hung_shares = {}
+    if state.loss.slow:
+        for component, hung in state.loss.instances:
+            count = model.capacity.most_at_peak(component)
+            if isinstance(count, Known) and state.refused[component]:
+                hung_shares[component] = hung / count.value
+    client_pools = by_call(pool for pool in state.full_pools.values() if pool.server is None)
+    return Hanging(state.loss.slow, hung_shares, client_pools, state.unstated, state.full_servers)
 
 
-def delays_in(figures: OutageModel, end: Cascade) -> Delays:
+def delays_in(model: OutageModel, end: Cascade) -> Delays:
     """Return how long the requests of any flow wait in this state."""
-    graph = figures.losses.graph
-    hanging = hanging_in(figures, end)
-    return Delays(end.answers, graph, figures.capacity, figures.retries, None, hanging=hanging)
+    graph = model.losses.graph
+    hanging = hanging_in(model, end)
+    return Delays(end.answers, graph, model.capacity, model.retries, None, hanging=hanging)

@@ -1,4 +1,4 @@
-"""Computes the demand on each service in one round of a cascade, and the slots and connections that it needs."""
+"""Computes the demand on each service in one round of a cascade, and the workers and connections that it needs."""
 
 from __future__ import annotations
 
@@ -46,7 +46,6 @@ from archlint.system.elements import (
     Network,
     Publish,
     Service,
-    given,
     present,
     stated,
 )
@@ -57,19 +56,19 @@ POOLS_IN_A_ROW = 8
 
 
 class Contention:
-    """The load and its use of slots and pools after a loss, given who answers and who refuses which share."""
+    """The load after a loss, and its use of workers and pools, given the requests that fail or are rejected."""
 
     def __init__(
-        self, figures: OutageModel, loss: Loss, answers: FailureRates, refused: Mapping[Component, float]
+        self, model: OutageModel, loss: Loss, answers: FailureRates, refused: Mapping[Component, float]
     ) -> None:
-        self._figures = figures
+        self._model = model
         self._loss = loss
         self._answers = answers
-        self._load = figures.capacity.load
-        tries = figures.amplification.relayed if loss.slow else figures.amplification.of_errors
-        self._traffic = ShiftedTraffic(self._load.systems, answers, tries, refused)
+        self._load = model.capacity.load
+        attempts = model.amplification.relayed if loss.slow else model.amplification.of_errors
+        self._traffic = ShiftedTraffic(self._load.systems, answers, attempts, refused)
         self._call_rates_cache: dict[Caller, tuple[dict[Call, float], dict[Route, float]]] = {}
-        self.now = shifted(self._load, answers, tries, refused)
+        self.now = shifted(self._load, answers, attempts, refused)
         self._refused = refused
 
     def offered(self, component: Component) -> Amount:
@@ -80,8 +79,8 @@ class Contention:
         """Return whether retries of failed requests add to the component's load."""
         if self.added.get(component, 0.0) <= 0:
             return False
-        first_tries = self._without_retries.arriving[component]
-        return exceeds(self.now.arriving[component].total.value, first_tries.total.value)
+        first_attempts = self._without_retries.arriving[component]
+        return exceeds(self.now.arriving[component].total.value, first_attempts.total.value)
 
     @cached_property
     def _without_retries(self) -> Solution:
@@ -89,7 +88,7 @@ class Contention:
 
     @cached_property
     def added(self) -> dict[Component, float]:
-        """Return the requests a second that each component gets on top of its usual load; negative for fewer."""
+        """Return the requests per second that each component gets on top of its usual load; negative for fewer."""
         healthy = self._load.solution
         changes = {}
         for component, arriving in self.now.arriving.items():
@@ -101,7 +100,7 @@ class Contention:
         return changes
 
     def occupancies(self, hanging: Hanging) -> dict[Service, Occupancy]:
-        """Return the use of slots and pools of each service that the loss may affect."""
+        """Return the use of workers and pools of each service that the loss may affect."""
         by_service: dict[Service, Occupancy] = {}
         # Repeat, because a full pool changes how long the callers above it wait.
         for _ in range(POOLS_IN_A_ROW if self._demands else 0):
@@ -118,24 +117,25 @@ class Contention:
     def connections(self, hanging: Hanging) -> Iterator[FullPool]:
         """Yield the calls for which a pooler or a store has too few connections after the loss, as full pools."""
         concerned = (*self._answers.callers, *self.added)
-        if not (
-            servers := [candidate for candidate in servers_used(concerned) if not self._answers.is_down(candidate)]
-        ):
+        servers = [server for server in servers_used(concerned) if not self._answers.is_down(server)]
+        if not servers:
             return
-        delays = self._delays(replace(hanging, pools={}, servers={}))  # who waits for a connection holds none
+        delays = self._delays(replace(hanging, pools={}, servers={}))  # a queued request holds no connection
         for server in servers:
             calls = (call for call in calls_sharing(server) if not self._answers.is_down(call.caller))
             uses = {call: self._connection_use(call, delays) for call in calls}
-            nodes = usual = stated(server.spec, "shards") or 1
             if isinstance(server, Network):
-                usual = serving_nodes(server)
+                healthy_nodes = serving_nodes(server)
                 nodes = serving_nodes(server, self._instances_left(server))
-            yield from short_of_connections(server, nodes, uses, self._instances_left, strained=nodes < usual)
+            else:
+                healthy_nodes = stated(server.spec, "shards") or 1
+                nodes = healthy_nodes
+            yield from short_of_connections(server, nodes, uses, self._instances_left, strained=nodes < healthy_nodes)
 
     def _connection_use(self, call: Call, delays: Delays) -> ConnectionUse:
         """Return the call's rate, and the connections that it keeps busy now and before the loss."""
         usual = self._load.of_call_at_least(call)
-        (rates, answered) = self._call_rates(call.caller)
+        rates, answered = self._call_rates(call.caller)
         busy = math.fsum(rate * hold_time(route) for route, rate in answered.items() if carrier(route) is call)
         before = usual.value * hold_time((call, call.targets[0])) if isinstance(usual, Known) else 0.0
         held_for_others = math.fsum(
@@ -148,14 +148,14 @@ class Contention:
 
     def _waiting_requests(self, call: Call, rate: float, delays: Delays) -> float:
         """Return how many requests wait for the call at the same time; 0 if a circuit breaker ends the wait."""
-        if not rate or can_trip(call, self._figures.capacity) is not False:
+        if not rate or can_trip(call, self._model.capacity) is not False:
             return 0.0
         return requests_making(call, rate) * min(mean(delays.of_admitted(call)), request_limit_on(call))
 
     def networks(self, hanging: Hanging, *, limited: bool = True) -> dict[Component, Occupancy]:
-        """Return the waiting requests in each network that states how many it can hold.
+        """Return the waiting requests in each network that declares how many it can hold.
 
-        With `limited=False`, return those of the networks that state no limit.
+        With `limited=False`, return those of the networks that declare no limit.
         """
         passed = (
             candidate for candidate in networks_before(self._answers.callers) if not self._answers.is_down(candidate)
@@ -167,40 +167,52 @@ class Contention:
         return {network: self._network_occupancy(network, delays, hanging) for network in networks}
 
     def _network_occupancy(self, network: Network, delays: Delays, hanging: Hanging) -> Occupancy:
+        """Return the requests in flight in a network, from the calls and flows that pass through it."""
         waiting_by_call = dict[Call, float]()
-        usual_slots = 0.0
-        for call in (call for call in calls_at(network) if call.spec.phase == "runtime"):
-            rate = 0.0 if self._answers.is_down(call.caller) else self._call_rates(call.caller)[0][call]
-            waiting_by_call[call], usual_slots = (
-                self._waiting_requests(call, rate, delays),
-                usual_slots + rate * hold_time((call, call.targets[0])),
-            )
+        healthy_in_flight = 0.0
+        for call in calls_at(network):
+            if call.spec.phase != "runtime":
+                continue
+            rate = 0.0
+            if not self._answers.is_down(call.caller):
+                rates, _ = self._call_rates(call.caller)
+                rate = rates[call]
+            waiting_by_call[call] = self._waiting_requests(call, rate, delays)
+            healthy_in_flight += rate * hold_time((call, call.targets[0]))
         for entry in dict.fromkeys(flow.entry for flow in network.system.flows.values() if flow.entry is not None):
             hangs = hanging.down and self._answers.is_down(entry)
-            for entry_call in (entry_call for entry_call in ways_in(entry).values() if network in entry_call.through):
+            for entry_call in ways_in(entry).values():
+                if network not in entry_call.through:
+                    continue
                 limit = min(PATIENCE, *map(longest_wait, entry_call.through))
-                for flow in (flow for flow in causes_of(entry_call).flows if flow.spec.peak):
+                for flow in causes_of(entry_call).flows:
+                    peak = flow.spec.peak
+                    if not peak:
+                        continue
                     wait = {limit: 1.0} if hangs else delays.for_flow(flow).wait(entry)
-                    seconds = math.fsum(min(time, limit) * share for time, share in wait.items())
-                    waiting_by_call[entry_call] = waiting_by_call.get(entry_call, 0.0) + given(flow.spec.peak) * seconds
-                    usual_slots += given(flow.spec.peak) * (usual_time(entry) or 0.0)
+                    mean_wait = math.fsum(min(time, limit) * share for time, share in wait.items())
+                    waiting_by_call[entry_call] = waiting_by_call.get(entry_call, 0.0) + peak * mean_wait
+                    healthy_in_flight += peak * (usual_time(entry) or 0.0)
         waiting = {call: count for call, count in waiting_by_call.items() if count}
-        return Occupancy(_concurrency_limit(network), waiting, usual_slots, ())
+        return Occupancy(_concurrency_limit(network), held=waiting, other=healthy_in_flight, pools=())
 
     def _instances_left(self, caller: Component) -> int | None:
         """Return the caller's number of instances after the loss, or None if that is unknown."""
         if isinstance(caller, Job):
             return caller.spec.replicas or 1
-        return instances_left(self._figures, self._loss, caller, strained=self._is_strained(caller))
+        return instances_left(self._model, self._loss, caller, strained=self._is_strained(caller))
 
     @cached_property
     def _demands(self) -> dict[Service, Demand]:
-        """Return the demand on each working service with slots or pools that the loss may affect."""
+        """Return the demand on each working service with workers or pools that the loss may affect."""
         concerned = dict.fromkeys((*self._answers.callers, *self.added))
-        services = (
-            component for component in concerned if isinstance(component, Service) and has_slots_or_pools(component)
-        )
-        return {service: demand for service in services if (demand := self._demand(service)) is not None}
+        demands = {}
+        for component in concerned:
+            if isinstance(component, Service) and has_slots_or_pools(component):
+                demand = self._demand(component)
+                if demand is not None:
+                    demands[component] = demand
+        return demands
 
     def _demand(self, service: Service) -> Demand | None:
         """Return the service's requests and call rates after the loss, or None if it has no working instance."""
@@ -214,14 +226,14 @@ class Contention:
 
     def _is_strained(self, caller: Component) -> bool:
         """Return whether the caller gets more load, or has fewer instances, after the loss."""
-        return self.added.get(caller, 0.0) > 0 or loses_instances(self._figures, self._loss, caller)
+        return self.added.get(caller, 0.0) > 0 or loses_instances(self._model, self._loss, caller)
 
     def _request_rate(self, caller: Component) -> float:
-        """Return the caller's requests a second after the loss."""
+        """Return the caller's requests per second after the loss."""
         return max(0.0, self._load.at_least(caller) + self.added.get(caller, 0.0))
 
     def _call_rates(self, caller: Caller) -> tuple[dict[Call, float], dict[Route, float]]:
-        """Return the rate of each of the caller's calls, and the rate of tries by call and target.
+        """Return the rate of each of the caller's calls, and the rate of attempts by call and target.
 
         These are `rates` and `answered` of the caller's `Demand`.
         """
@@ -232,22 +244,23 @@ class Contention:
         answered: dict[Route, float] = {}
         for call, rate in rates.items():
             for target, times in self._traffic.asked(call):
-                tries = rate * times * (self._share_not_counted_by_cache(call) if target in call.targets else 1.0)
-                answered[call, target] = answered.get((call, target), 0.0) + tries
+                attempts = rate * times * (self._share_not_counted_by_cache(call) if target in call.targets else 1.0)
+                answered[call, target] = answered.get((call, target), 0.0) + attempts
         self._call_rates_cache[caller] = rates, answered
         return rates, answered
 
     def _awaited_publish_rates(self, service: Service, requests: float) -> Iterator[tuple[Call, float]]:
-        """Yield each publish that requests wait for, as a call, with the requests a second that make it."""
+        """Yield each publish that requests wait for, as a call, with the requests per second that make it."""
         for edge in service.outgoing:
-            if isinstance(item := edge.item, Publish) and (call := self._figures.losses.graph.awaited_on(edge)):
-                yield (
-                    call,
-                    self._send_rate(item, requests) / max(1.0, item.spec.per_request or 1.0, item.spec.batch or 1),
-                )
+            publish = edge.item
+            if not isinstance(publish, Publish):
+                continue
+            if call := self._model.losses.graph.awaited_on(edge):
+                messages_per_request = max(1.0, publish.spec.per_request or 1.0, publish.spec.batch or 1)
+                yield call, self._send_rate(publish, requests) / messages_per_request
 
     def _send_rate(self, call: Call | Publish, requests: float) -> float:
-        """Return the rate of a call or publish before its owner refuses any requests, or 0 if it is unknown."""
+        """Return the rate of a call or publish before its owner rejects any requests, or 0 if it is unknown."""
         rate = self._traffic.constant_rate(call)
         if rate is None:
             return requests * (self._traffic.factor(call) or 0.0)
@@ -256,24 +269,26 @@ class Contention:
         return rate.value if periodic_rate(call) is not None else rate.value / self._traffic.serving(call.owner)
 
     def _share_not_counted_by_cache(self, call: Call) -> float:
-        """Return the share of the call that counts: 1, or only the part beyond misses if a cache before it is down.
+        """Return the share of a call to a store that isn't already counted as bypassing a failed cache.
 
-        The reads for a cache's misses are among the reads that pass the cache while it is down.
+        While a cache is down, all its reads go to the store, and they include the misses that this call stands for.
         """
         beyond = beyond_misses(call)
-        return beyond if beyond < 1 and any(map(self._answers.is_down, _caches_before(call))) else 1.0
+        if beyond < 1 and any(map(self._answers.is_down, _caches_before(call))):
+            return beyond
+        return 1.0
 
     def _mean_waits(self, hanging: Hanging) -> dict[Call, float]:
         """Return the mean wait in seconds of each call that waits. If flows differ, they are weighted by rate."""
-        figures = self._figures
+        model = self._model
         delays = self._delays(hanging)
         waits = {call: mean(wait) for call, wait in delays.of_call.items()}
         if any(seconds and restriction_of(call) for call, seconds in waits.items()):
             weighted: dict[Call, list[tuple[float, float]]] = {}
-            for system in figures.losses.systems.values():
-                for flow in (
-                    candidate for candidate in system.flows.values() if candidate.entry in self._answers.callers
-                ):
+            for system in model.losses.systems.values():
+                for flow in system.flows.values():
+                    if flow.entry not in self._answers.callers:
+                        continue
                     for call, wait in delays.for_flow(flow).of_call.items():
                         weighted.setdefault(call, []).append((float(flow.spec.peak or 1.0), mean(wait)))
             for call, pairs in weighted.items():
@@ -285,25 +300,25 @@ class Contention:
         return {call: seconds for call, seconds in waits.items() if seconds}
 
     def _delays(self, hanging: Hanging) -> Delays:
-        figures = self._figures
-        return Delays(self._answers, figures.losses.graph, figures.capacity, figures.retries, None, hanging=hanging)
+        model = self._model
+        return Delays(self._answers, model.losses.graph, model.capacity, model.retries, None, hanging=hanging)
 
     def _pooled_background_calls(self) -> Iterator[Call]:
-        """Yield the calls that hold no slot of their caller, but do hold connections of their pool."""
+        """Yield the calls that hold no worker of their caller, but do hold connections of their pool."""
         calls = (call for demand in self._demands.values() for call in demand.rates if call.spec.pool is not None)
-        return (call for call in calls if not holds_a_slot(call) and can_trip(call, self._figures.capacity) is False)
+        return (call for call in calls if not holds_a_slot(call) and can_trip(call, self._model.capacity) is False)
 
     def _calls_filling_bulkheads(self) -> Iterator[Call]:
-        """Yield the calls that fill their bulkhead. Most of their requests are refused, but the others hold slots."""
+        """Yield the calls that fill their bulkhead. It rejects most requests, but the rest hold workers."""
         calls = (call for service in self._demands for call in service.calls if holds_a_slot(call))
-        return (call for call in calls if fills_its_bulkhead(call, self._figures.capacity))
+        return (call for call in calls if fills_its_bulkhead(call, self._model.capacity))
 
 
 def has_slots_or_pools(service: Service) -> bool:
-    """Return whether the service states slots or a pool that waiting calls can fill."""
-    slots = getattr(service.spec.capacity, "concurrency", None)
-    waits = bool(service.calls or service.publishes)
-    return (waits and slots is not None) or any(call.spec.pool is not None for call in service.calls)
+    """Return whether the service declares a concurrency limit or a pool that waiting calls can exhaust."""
+    concurrency = getattr(service.spec.capacity, "concurrency", None)
+    has_dependencies = bool(service.calls or service.publishes)
+    return (has_dependencies and concurrency is not None) or any(call.spec.pool is not None for call in service.calls)
 
 
 def _concurrency_limit(network: Network) -> float | None:
@@ -321,7 +336,7 @@ def networks_before(components: Iterable[Component]) -> list[Network]:
 
 
 def can_fill(components: Collection[Component]) -> bool:
-    """Return whether waiting calls of these components can fill any stated slots, pool, server or network."""
+    """Return whether these components' waiting calls can exhaust any declared workers, pool, server or network."""
     has_own = any(isinstance(component, Service) and has_slots_or_pools(component) for component in components)
     return has_own or bool(servers_used(components)) or any(map(_concurrency_limit, networks_before(components)))
 

@@ -14,7 +14,7 @@ from archlint.analysis.timing.balancers import Balancer, balancer_of
 from archlint.analysis.timing.proxies import passes_on
 from archlint.analysis.values import Known
 from archlint.records import dataclass
-from archlint.system.elements import Call, Component, Flow, given
+from archlint.system.elements import Call, Component, Flow
 
 NOTICEABLE = 0.01
 """Ejection counts if all instances are out for at least this share of the time."""
@@ -24,7 +24,7 @@ NOTICEABLE = 0.01
 class Ejected:
     """A component whose balancer ejects all its instances for the share `refused` of the time.
 
-    `late` is the requests a second that take longer than the balancer waits.
+    `late` is the requests per second that take longer than the balancer waits.
     """
 
     component: Component
@@ -60,30 +60,33 @@ def ejected(component: Component, count: int, delays: Delays, load: Load) -> Ite
 def _late_request_rate(
     arrival: Flow | Call, component: Component, limit: float, delays_of: Callable[[Flow | None], Delays], load: Load
 ) -> float:
-    """Return the requests a second of a flow or call that wait at the component for longer than `limit`."""
+    """Return the requests per second of a flow or call that wait at the component for longer than `limit`."""
     if (
         isinstance(arrival, Call)
         and passes_on(arrival)
         and arrival.caller.entered_by
         and not arrival.caller.incoming_calls
     ):
+        # The caller only forwards its flows' requests, so add up those flows.
         flows = (flow for flow in arrival.caller.entered_by if request_makes(arrival, flow) is not False)
         return math.fsum(
             arrival.share(flow) * _late_request_rate(flow, component, limit, delays_of, load) for flow in flows
         )
     if isinstance(arrival, Flow):
         return (arrival.spec.peak or 0.0) * _share_waiting_longer(limit, delays_of(arrival).wait(component))
-    rate = calls.value if isinstance(calls := load.of_call(arrival), Known) else 0.0
-    flows = (
-        flow for flow in arrival.system.flows.values() if flow.spec.peak and request_makes(arrival, flow) is not False
-    )
-    flow_waits = ((given(flow.spec.peak), delays_of(flow).of_component.get(component)) for flow in flows)
-    waits = [(peak, wait) for peak, wait in flow_waits if wait is not None] or [(1.0, delays_of(None).wait(component))]
-    return (
-        rate
-        * math.fsum(peak * _share_waiting_longer(limit, wait) for peak, wait in waits)
-        / sum(peak for peak, _ in waits)
-    )
+    call_rate = load.of_call(arrival)
+    rate = call_rate.value if isinstance(call_rate, Known) else 0.0
+    # Weight each flow's wait by its peak rate.
+    waits: list[tuple[float, Wait]] = []
+    for flow in arrival.system.flows.values():
+        if flow.spec.peak and request_makes(arrival, flow) is not False:
+            wait = delays_of(flow).of_component.get(component)
+            if wait is not None:
+                waits.append((flow.spec.peak, wait))
+    if not waits:
+        waits = [(1.0, delays_of(None).wait(component))]
+    late_peak = math.fsum(peak * _share_waiting_longer(limit, wait) for peak, wait in waits)
+    return rate * late_peak / sum(peak for peak, _ in waits)
 
 
 def _share_waiting_longer(limit: float, wait: Wait) -> float:

@@ -50,7 +50,9 @@ class Use:
     @property
     def share(self) -> float:
         """Return the utilisation, load / capacity. It is infinite for a load without capacity."""
-        return self.load / self.capacity if self.capacity else float("inf") if self.load else 0.0
+        if self.capacity:
+            return self.load / self.capacity
+        return math.inf if self.load else 0.0
 
 
 def fullest_use(
@@ -65,6 +67,7 @@ def fullest_use(
         return None
     usage = fullest(usages)
     if isinstance(usage.element, Broker) and usage.unit == "B/s":
+        # Convert the broker's limit in bytes into messages per second.
         messages = sum(amounts(topic).total.value for topic in usage.element.topics.values())
         return Use(messages, messages / usage.used if usage.used else math.inf, field=usage.field)
     return Use(usage.peak, max(0.0, usage.available), taken=usage.taken, field=usage.field)
@@ -80,7 +83,7 @@ def use_of(component: Component, load: Amount, lost: Set[Domain], topologies: To
 
 
 def use_at_peak(component: Component, load: Load) -> Use | None:
-    """Return the component's peak load and capacity while all is well, or None if either is unknown.
+    """Return the component's peak load and capacity in normal operation, or None if either is unknown.
 
     Also return None for a pure consumer, because its messages can wait.
     """
@@ -91,5 +94,5 @@ def use_at_peak(component: Component, load: Load) -> Use | None:
 
 
 def serves_under_overload(component: Component) -> bool:
-    """Return whether the overloaded component answers what it can and refuses the rest, instead of failing."""
+    """Return whether the overloaded component answers what it can and rejects the rest, instead of failing."""
     return isinstance(component, External | Network) or refuses_excess(component)

@@ -1,7 +1,7 @@
 """Finds the minimal sets of one or two losses that stop a flow, and the share of time that they last.
 
 The single losses are those of `SingleFailures`: both follow the same requirements. A topic fails with its broker. A
-manifest does not state which requests make a call with a `share`, so the share that fails is a range.
+manifest doesn't say which requests make a call with a `share`, so the share that fails is a range.
 """
 
 from __future__ import annotations
@@ -67,8 +67,8 @@ class Stops:
     """The effect of a loss on an entry: at most `share` of its requests fail.
 
     `by` is the component that fails next, if moved load is the cause. `least` is the share that fails in any case, if
-    that is smaller. `uncovered` is the part of the loss's time in which no cached answer is left, or None if the length
-    of an outage is not stated. With `until_failover`, it is the part before a failover has ended. With
+    that is smaller. `uncovered` is the part of the loss's time in which no cached response is left, or None if the
+    length of an outage isn't set. With `until_failover`, it is the part before a failover has ended. With
     `reads_replicas`, it leaves out the time in which only the store's leader is missing.
     """
 
@@ -127,8 +127,10 @@ def failure_sets(figures: OutageModel, entries: Sequence[Flow | Component]) -> F
         _add_stops(stops_by_set, [entry], singles)
         if not is_complete:
             too_large.append(entry)
-    for _, (first, *same) in groupby(entries, key=lambda entry: id(pairs[entry])):  # they may share ten thousand
-        _add_stops(stops_by_set, [first, *same], pairs[first])
+    # Entries may share one mapping of ten thousand pairs, so process it once for all of them.
+    for _, group in groupby(entries, key=lambda entry: id(pairs[entry])):
+        sharing_pairs = list(group)
+        _add_stops(stops_by_set, sharing_pairs, pairs[sharing_pairs[0]])
     for store in figures.losses.read_groups:
         if stops := stops_by_set.get((store,)):
             part = sets.times.share_for_reads(store)
@@ -145,21 +147,21 @@ def failure_sets(figures: OutageModel, entries: Sequence[Flow | Component]) -> F
 
 
 def _for_reader(stop: Stops, part: float) -> Stops:
-    """Return the effect on an entry that only reads replicas, and so feels this `part` of a store's downtime."""
+    """Return the effect on an entry that only reads replicas, and so only sees this `part` of the downtime."""
     return replace(stop, uncovered=stop.uncovered and stop.uncovered * part, reads_replicas=True)
 
 
-def _add_failovers(figures: OutageModel, sets: MinimalSets, stops_by_set: dict[_LossSet, list[Stops]]) -> None:
-    """Let a loss count only until its failover ends, and add the places whose loss makes people fail over."""
-    for component in [component for component in figures.losses.components if (component,) in stops_by_set]:
+def _add_failovers(model: OutageModel, sets: MinimalSets, stops_by_set: dict[_LossSet, list[Stops]]) -> None:
+    """Count each loss only until its failover ends, and add the domains whose loss needs a manual failover."""
+    for component in [component for component in model.losses.components if (component,) in stops_by_set]:
         stops = stops_by_set[(component,)]
         targets = failover_targets(component)
-        for domain in _places_of_manual_failover(figures, component):
+        for domain in _places_of_manual_failover(model, component):
             if sets.fates.of(domain) is domain:
-                is_whole = figures.losses.shares(component)[domain].whole
+                is_whole = model.losses.shares(component)[domain].whole
                 waiting = [stop for stop in stops if is_whole or not stop.reads_replicas]
                 _add_further_stops(stops_by_set, (domain,), waiting, sets.times.until_failover(domain, component))
-        if not targets or figures.parts.includes_failover(component):
+        if not targets or model.parts.includes_failover(component):
             continue
         del stops_by_set[(component,)]
         _add_further_stops(stops_by_set, (component,), stops, sets.times.until_failover(component, component))
@@ -169,13 +171,13 @@ def _add_failovers(figures: OutageModel, sets: MinimalSets, stops_by_set: dict[_
             _add_further_stops(stops_by_set, pair, [stop for stop in stops if stop.entry not in stopped_alone], 1.0)
 
 
-def _places_of_manual_failover(figures: OutageModel, component: Component) -> Iterator[Domain]:
+def _places_of_manual_failover(model: OutageModel, component: Component) -> Iterator[Domain]:
     """Yield the domains after whose loss the component is down until people have switched to a copy or a standby."""
     if stated(component.spec, "failover.automatic") is not False:
         return
-    for domain in figures.losses.shares(component):
-        end = cascade(figures, loss_of((domain,)), follow=False)
-        is_switched = component in failing_over(figures, end) and not fails_over_within_region(component, domain.kind)
+    for domain in model.losses.shares(component):
+        end = cascade(model, loss_of((domain,)), follow=False)
+        is_switched = component in failing_over(model, end) and not fails_over_within_region(component, domain.kind)
         if end.answers.is_down(component) or is_switched:
             yield domain
 
@@ -183,9 +185,11 @@ def _places_of_manual_failover(figures: OutageModel, component: Component) -> It
 def _add_further_stops(
     stops_by_set: dict[_LossSet, list[Stops]], elements: _LossSet, stops: Iterable[Stops], part: float | None
 ) -> None:
-    """Add the stops for this `part` of the time of a loss, except for entries that the loss stops anyway."""
+    """Record these effects for the share `part` of a loss's duration, except on entries that it already affects."""
     known = {stop.entry for stop in stops_by_set.get(elements, ())}
-    for stop in (stop for stop in stops if stop.entry not in known):
+    for stop in stops:
+        if stop.entry in known:
+            continue
         uncovered = None if part is None or stop.uncovered is None else part * stop.uncovered
         stops_by_set[elements].append(replace(stop, uncovered=uncovered, until_failover=part != 1))
 
@@ -196,13 +200,16 @@ def _add_stops(
     """Add to `stops_by_set` the effect of each of the sets on each of the entries."""
     stops: dict[_Impact, list[Stops]] = {}
     for elements, impact in sets.items():
-        stops_by_set[elements] += stops.get(impact) or stops.setdefault(
-            impact, [_make_stops(entry, impact) for entry in entries]
-        )
+        if impact not in stops:
+            stops[impact] = [_make_stops(entry, impact) for entry in entries]
+        stops_by_set[elements] += stops[impact]
 
 
 def _make_stops(entry: Entry, impact: _Impact) -> Stops:
-    return Stops(entry, impact[0], None, *impact[1:]) if isinstance(impact, tuple) else Stops(entry, impact)
+    if not isinstance(impact, tuple):
+        return Stops(entry, impact)
+    share, least, uncovered = impact
+    return Stops(entry, share, least=least, uncovered=uncovered)
 
 
 def _with_shared_tuples(stops_by_set: Mapping[_LossSet, list[Stops]]) -> Iterator[tuple[_LossSet, tuple[Stops, ...]]]:
@@ -228,19 +235,19 @@ class MinimalSets:
         self._work = work
         self._cached = CachedAnswers(figures.losses)
         self._later: dict[float, Stopping] = {}
-        self._from = cache(partial(_impact_after, self.times))  # many entries ask the same
-        self._alone: Callable[[Element], _LossSet] = cache(lambda element: (element,))
+        self._cached_impact_after = cache(partial(_impact_after, self.times))
+        self._singleton: Callable[[Element], _LossSet] = cache(lambda element: (element,))
 
     def singles(self, entry: Entry) -> dict[Element, float]:
         """Return the elements whose loss alone stops requests of the entry at once, each with the largest share."""
         return self._single_losses(self._at_once, entry)
 
     def singles_later(self, entry: Entry) -> dict[Element, float]:
-        """Return the `singles` after all cached answers have expired, or nothing if the entry uses no such answers."""
+        """Return `singles` after all cached responses have expired, or nothing if the entry uses none."""
         return self._single_losses(self._stopping_after(math.inf), entry) if self._cached.ages(entry) else {}
 
     def singles_after_expiry(self, entry: Entry) -> dict[Element, AfterExpiry]:
-        """Return `singles_later`, each with the time at which the cached answers in front of it have expired."""
+        """Return `singles_later`, each with the time at which the cached responses in front of it have expired."""
         later = self.singles_later(entry)
         if not later:
             return {}
@@ -249,7 +256,7 @@ class MinimalSets:
         return {element: AfterExpiry(share, exposed_at.get(element, earliest)) for element, share in later.items()}
 
     def of(self, entry: Entry) -> _EntrySets:
-        """Return the single losses and pairs that stop the entry, at once or when cached answers expire.
+        """Return the single losses and pairs that stop the entry, at once or when cached responses expire.
 
         A large system is not solved for each `max_age`: a loss counts from the time at which requests first reach it.
         """
@@ -259,10 +266,11 @@ class MinimalSets:
         is_large = len(ages) * len(exposed_at) > self._work
         for age in ages[-1:] if is_large else ages:
             later = self._sets_at(self._stopping_after(age if age < ages[-1] else math.inf), entry)
-            since = (exposed_at, ages[0]) if is_large else ({}, age)
+            reached_at = exposed_at if is_large else {}
+            default_time = ages[0] if is_large else age
             sets = _EntrySets(
-                self._merge_later_sets(sets.singles, later.singles, *since),
-                self._merge_later_sets(sets.pairs, later.pairs, *since),
+                self._merge_later_sets(sets.singles, later.singles, reached_at, default_time),
+                self._merge_later_sets(sets.pairs, later.pairs, reached_at, default_time),
                 sets.is_complete and later.is_complete,
             )
         return sets
@@ -274,7 +282,7 @@ class MinimalSets:
         exposed_at: Mapping[Element, float],
         age: float,
     ) -> Mapping[_LossSet, _Impact]:
-        """Return the early sets, plus those that stop more requests once cached answers have expired.
+        """Return the early sets, plus those that stop more requests once cached responses have expired.
 
         `exposed_at` has the time at which requests reach each element. All other elements are reached at `age`.
         """
@@ -282,14 +290,17 @@ class MinimalSets:
             return early
         merged = dict(early)
         for elements, impact in later.items():
-            if (early_impact := merged.get(elements)) is not None and _full_impact(early_impact)[0] >= _full_impact(
-                impact
-            )[0]:
-                continue
+            early_impact = merged.get(elements)
+            if early_impact is not None:
+                early_share, _, _ = _full_impact(early_impact)
+                later_share, _, _ = _full_impact(impact)
+                if early_share >= later_share:
+                    continue
             since = exposed_at.get(elements[0], age)
             if len(elements) > 1:
                 since = max(since, exposed_at.get(elements[1], age))
-            if (stop := self._from(elements, impact, since)) is not None:
+            stop = self._cached_impact_after(elements, impact, since)
+            if stop is not None:
                 merged[elements] = stop if early_impact is None else _combine_impacts(_full_impact(early_impact), stop)
         return merged
 
@@ -305,7 +316,7 @@ class MinimalSets:
         """Return the single losses and pairs that stop the entry at the moment that `stopping` describes."""
         widest = stopping.singles(entry)
         pairs = stopping.pairs(entry, widest)
-        singles = dict(zip(map(self._alone, widest), widest.values(), strict=True))
+        singles = dict(zip(map(self._singleton, widest), widest.values(), strict=True))
         sets = _EntrySets(singles, pairs or {}, pairs is not None)
         if not self._needs_exact_shares(stopping, entry, len(sets.singles) + len(sets.pairs)):
             return sets
@@ -313,25 +324,26 @@ class MinimalSets:
         return _EntrySets(dict(exact(sets.singles)), dict(exact(sets.pairs)), sets.is_complete)
 
     def _needs_exact_shares(self, stopping: Stopping, entry: Entry, sets: int) -> bool:
-        """Return whether the widest path may not be the share that fails, and the budget allows computing that."""
+        """Return whether calls with a `share` make the widest path inexact, and the budget allows exact shares."""
         reached = {} if sets**2 > self._work else reach([start_of(entry)], stopping.figures.losses.graph)
         return any(share_of(edge, None) < 1 for component in reached for edge in component.outgoing)
 
     def _stopping_after(self, seconds: float) -> Stopping:
         """Return the solver for the moment `seconds` into an outage."""
         if seconds not in self._later:
-            figures = self._at_once.figures
-            later = replace(figures, losses=figures.losses.after(seconds), without={})
+            model = self._at_once.figures
+            later = replace(model, losses=model.losses.after(seconds), without={})
             self._later[seconds] = Stopping(later, self.fates)
         return self._later[seconds]
 
 
 def _exact_impacts(
-    figures: OutageModel, entry: Entry, sets: Mapping[_LossSet, _Impact]
+    model: OutageModel, entry: Entry, sets: Mapping[_LossSet, _Impact]
 ) -> Iterator[tuple[_LossSet, _Impact]]:
     """Yield each set that fails some requests of the entry, with the range of the share that fails."""
     for elements, widest in sets.items():
-        if (ends := failing_between(figures, entry, elements)).high > 0:
+        ends = failing_between(model, entry, elements)
+        if ends.high > 0:
             yield elements, (ends.high, ends.low if ends.low < ends.high else None, 1.0)
         elif len(elements) == 1 and isinstance(elements[0], Component) and failover_targets(elements[0]):
             yield elements, widest  # requests fail until the failover has ended
@@ -344,15 +356,15 @@ def _full_impact(impact: _Impact) -> _FullImpact:
 
 def _impact_after(times: LostTimes, elements: _LossSet, impact: _Impact, since: float) -> _FullImpact | None:
     """Return the impact of a set that counts only after `since` seconds; None if it almost never lasts so long."""
-    (share, least, _) = _full_impact(impact)
+    share, least, _ = _full_impact(impact)
     uncovered = times.longer_than(elements, since)
     return (share, least, uncovered) if uncovered is None or uncovered > RARE else None
 
 
 def _combine_impacts(first: _FullImpact, later: _FullImpact) -> _FullImpact:
     """Return one impact for a loss that fails some requests early in an outage, and more of them later."""
-    (early, _, early_uncovered) = first
-    (share, least, uncovered) = later
+    early, _, early_uncovered = first
+    share, least, uncovered = later
     if early_uncovered is None or uncovered is None:
         return first
     return share, least, (early * early_uncovered + (share - early) * uncovered) / share
@@ -365,9 +377,9 @@ def overloading(figures: OutageModel, entries: Sequence[Flow], fates: SharedFate
     return ((element, stop) for (element,), stops in stops_by_set.items() for stop in stops)
 
 
-def has_untried_overloads(figures: OutageModel, fates: SharedFate) -> bool:
+def has_untried_overloads(model: OutageModel, fates: SharedFate) -> bool:
     """Return whether the budget of `overloading` leaves out a domain, or a component whose load moves on."""
-    _, rest = _split_by_budget(figures, fates, WORK_BESIDE)
+    _, rest = _split_by_budget(model, fates, WORK_BESIDE)
     return any(isinstance(element, Domain) or _moves_load(element) for element in rest)
 
 
@@ -392,11 +404,11 @@ def failing_between(
     The ends differ because the same or different requests may make the calls with a `share`. `shared` caches results
     for other entries that ask for the same elements.
     """
-    usual = failing_without(figures, entry, elements)
-    if not 0 < usual < 1:
-        return Ends(usual, usual)
+    independent = failing_without(figures, entry, elements)
+    if not 0 < independent < 1:
+        return Ends(independent, independent)
     answers = figures.without[loss_of(elements)]
-    (start, flow) = start_of(entry)
+    start, flow = start_of(entry)
     stopped: _Stopped = dict(shared or {})
 
     @cache
@@ -421,15 +433,17 @@ def failing_between(
         )
         is_gone = answers.is_down(node) and answers.failing(node) >= 1
         stopped[node] = {None: (1.0, 1.0)} if is_gone else all_stopped(edge_shares)
-        below = (provider for providers, _ in needs(node) for provider in providers)
-        if shared is not None and node not in answers.differing and all(map(shared.__contains__, below)):
-            shared[node] = stopped[node]  # never a cycle: each entry cuts it at another place
-    least, most = stopped[start].get(None, (usual, usual))
-    return Ends(usual, usual) if most - least < RARE else Ends(min(least, usual), max(most, usual))
+        dependencies = (provider for providers, _ in needs(node) for provider in providers)
+        if shared is not None and node not in answers.differing and all(map(shared.__contains__, dependencies)):
+            shared[node] = stopped[node]  # never caches a cycle, which each entry cuts at a different point
+    least, most = stopped[start].get(None, (independent, independent))
+    if most - least < RARE:
+        return Ends(independent, independent)
+    return Ends(min(least, independent), max(most, independent))
 
 
 def _add_cascades(
-    figures: OutageModel,
+    model: OutageModel,
     entries: Sequence[Flow | Component],
     fates: SharedFate,
     stops_by_set: dict[_LossSet, list[Stops]],
@@ -438,23 +452,23 @@ def _add_cascades(
 ) -> bool:
     """Add the single losses that stop a flow by the load that they move. Return whether all losses were tried.
 
-    With `times`, the requests that fail once cached answers have expired count too.
+    With `times`, the requests that fail once cached responses have expired count too.
     """
-    tried, rest = _split_by_budget(figures, fates, work)
+    tried, rest = _split_by_budget(model, fates, work)
     for element in tried:
-        end = cascade(figures, loss_of((element,)))
+        end = cascade(model, loss_of((element,)))
         if not end.failed:
             continue
         stops = {stop.entry: stop for stop in stops_by_set.get((element,), ())}
         paths = FailingPaths(end.answers)
         shares = ((entry, end.answers.failing(entry)) for entry in entries)
         worse = {
-            entry: Stops(entry, share, _overload_behind(figures, end, paths, entry))
+            entry: Stops(entry, share, _overload_behind(model, end, paths, entry))
             for entry, share in shares
             if share > _immediate_share(stops.get(entry)) + 1e-6
         }
         if worse and times is not None:
-            worse |= {stop.entry: stop for stop in _after_expiry(figures, end, element, worse.values(), times)}
+            worse |= {stop.entry: stop for stop in _after_expiry(model, end, element, worse.values(), times)}
         if worse:
             stops_by_set[(element,)] = list((stops | worse).values())
             _drop_pairs_with(stops_by_set, element, worse)
@@ -462,14 +476,14 @@ def _add_cascades(
 
 
 def _after_expiry(
-    figures: OutageModel, end: Cascade, element: Element, stops: Iterable[Stops], times: LostTimes
+    model: OutageModel, end: Cascade, element: Element, stops: Iterable[Stops], times: LostTimes
 ) -> Iterator[Stops]:
-    """Yield the stops that grow when the cached answers in front of an overloaded component expire."""
-    age = max((age for _, age in cached_for(figures, end) if age < math.inf), default=0.0)
+    """Yield the effects that get worse when the cached responses in front of an overloaded component expire."""
+    age = max((age for _, age in cached_for(model, end) if age < math.inf), default=0.0)
     partial_stops = [stop for stop in stops if stop.share < 1]
     if not age or not partial_stops:
         return
-    later = cascade(figures, replace(end.loss, age=age)).answers
+    later = cascade(model, replace(end.loss, age=age)).answers
     for stop in partial_stops:
         share = later.failing(stop.entry)
         if share > stop.share and (impact := _impact_after(times, (element,), share, age)):
@@ -477,36 +491,36 @@ def _after_expiry(
             yield replace(stop, share=share, uncovered=uncovered)
 
 
-def _overload_behind(figures: OutageModel, end: Cascade, paths: FailingPaths, entry: Entry) -> Component:
-    """Return the overloaded component that stops the entry. Retries only follow a failure, so they aren't its cause."""
+def _overload_behind(model: OutageModel, end: Cascade, paths: FailingPaths, entry: Entry) -> Component:
+    """Return the overloaded component that takes down the entry, preferring one not overloaded by retries."""
     first, *others = end.failed
     if not others:
         return first
     overload = end.overloaded.get(paths.of(entry)[-1])
     if overload is not None and not overload.includes_retries:
         return overload.component
-    reached = {*reach([start_of(entry)], figures.losses.graph), *getattr(entry, "through", ())}
+    reached = {*reach([start_of(entry)], model.losses.graph), *getattr(entry, "through", ())}
     return next(filter(reached.__contains__, end.failed), first)
 
 
-def _split_by_budget(figures: OutageModel, fates: SharedFate, work: int) -> tuple[list[Element], list[Element]]:
+def _split_by_budget(model: OutageModel, fates: SharedFate, work: int) -> tuple[list[Element], list[Element]]:
     """Return the losses whose cascades fit the budget, and the others. Both are empty if nothing can overload."""
-    if not has_capacities(figures):
+    if not has_capacities(model):
         return [], []
     components = [
         component
-        for component in figures.losses.components
+        for component in model.losses.components
         if component.host is component and not isinstance(component, Outside)
     ]
     domains = dict.fromkeys(
         domain
         for component in components
-        for domain in figures.losses.shares(component)
+        for domain in model.losses.shares(component)
         if isinstance(fates.of(domain), Domain)
     )
     elements: list[Element] = [*domains, *sorted(components, key=lambda component: not _moves_load(component))]
-    room = work // max(1, len(components))
-    return elements[:room], elements[room:]
+    max_losses = work // max(1, len(components))
+    return elements[:max_losses], elements[max_losses:]
 
 
 def _immediate_share(stop: Stops | None) -> float:

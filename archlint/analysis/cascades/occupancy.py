@@ -1,7 +1,7 @@
-"""Solves the slots and pools of one service together, by Little's law for all that its requests do.
+"""Solves the workers and pools of one service together, by Little's law for all that its requests do.
 
-A request holds a slot for its own work, while a call waits, and while it waits for a connection. A pool passes
-connections / time held calls a second. If more come, they queue until each waits for its `acquire_timeout`. `impact`
+A request holds a worker for its own work, while a call waits, and while it waits for a connection. A pool passes
+connections / time held calls per second. If more come, they queue until each waits for its `acquire_timeout`. `impact`
 and the checks of slow dependencies and cold caches all use this module.
 """
 
@@ -35,9 +35,10 @@ Route: TypeAlias = tuple[Call, Component]
 class Demand:
     """The work that `count` instances of a service get. Rates are per second, for all instances together.
 
-    `rates` has the first tries of each call. `answered` has the tries that are answered in the usual time. `waits` has
-    the mean seconds that a request which makes the call waits beyond that time. `strained` means that each instance
-    gets more requests than usual. `only` limits it to some of the service's calls, if the others change nothing.
+    `rates` has the first attempts of each call. `answered` has the attempts that are answered in the usual time.
+    `waits` has the mean seconds that a request which makes the call waits beyond that time. `strained` means that each
+    instance gets more requests than usual. `only` limits it to some of the service's calls, if the others change
+    nothing.
     """
 
     service: Service
@@ -62,16 +63,16 @@ class Demand:
         return cls(service, count, load.at_least(service), rates, _rates_by_route(rates))
 
     def adding(self, route: Route, rate: float) -> Demand:
-        """Return this demand with `rate` more calls a second on the route."""
+        """Return this demand with `rate` more calls per second on the route."""
         return replace(self, answered={**self.answered, route: self.answered.get(route, 0.0) + rate})
 
 
 @dataclass(frozen=True, slots=True)
 class FullPool:
-    """The too small pool of `call`: `rate` calls a second need `demand` connections, and all instances have `size`.
+    """The too small pool of `call`: `rate` calls per second need `demand` connections, and all instances have `size`.
 
-    `wait` is the seconds that each call waits for a connection, and infinite if no limit is stated. `refused` is the
-    share that gets no connection, or none in time. With a `server` (a pooler or a store), the figures are for its
+    `wait` is the seconds that each call waits for a connection, and infinite if no limit is set. `refused` is the
+    share that gets no connection, or none in time. With a `server` (a pooler or a store), the values are for its
     connections and all its clients.
     """
 
@@ -86,15 +87,15 @@ class FullPool:
 
     @property
     def is_assumed(self) -> bool:
-        """Return whether the endless wait for a connection is only assumed, because no timeout is stated."""
+        """Return whether the endless wait for a connection is only assumed, because no timeout is set."""
         return self.server is None and stated(self.call.spec, "pool.acquire_timeout") is None
 
 
 @dataclass(frozen=True, slots=True)
 class Occupancy:
-    """The slots of all instances: `held` by calls that take longer than usual, and used by the `other` work.
+    """The workers of all instances: `held` by calls that take longer than usual, and used by the `other` work.
 
-    `slots` is None if the number of slots is not stated.
+    `slots` is None if the number of workers isn't set.
     """
 
     slots: float | None
@@ -104,49 +105,53 @@ class Occupancy:
 
     @property
     def waiting(self) -> float:
-        """Return the number of slots that requests hold while they wait for slow calls."""
+        """Return the number of workers that requests hold while they wait for slow calls."""
         return in_sequence(self.held)
 
     @property
     def needed(self) -> float:
-        """Return the number of slots that slow calls and the other work need together."""
+        """Return the number of workers that slow calls and the other work need together."""
         return self.waiting + self.other
 
     @property
     def is_full(self) -> bool:
-        """Return whether slow calls hold slots, and more slots are needed than exist."""
+        """Return whether slow calls hold workers, and more workers are needed than exist."""
         return bool(self.slots and self.held) and exceeds(self.needed, self.slots or 0.0)
 
 
 def occupancy(demand: Demand) -> Occupancy:
-    """Return the slots that the demand needs, and the pools that are too small for the demand."""
-    usual = _tries_in_flight(_rates_by_route(demand.rates))
-    busy = _tries_in_flight(demand.answered)
+    """Return the workers that the demand needs, and the pools that are too small for the demand."""
+    healthy = _attempts_in_flight(_rates_by_route(demand.rates))
+    busy = _attempts_in_flight(demand.answered)
     waiting = {call: _waiting_requests(call, seconds, demand) for call, seconds in demand.waits.items()}
-    slower = [
+    slow_calls = [
         call
         for call in dict.fromkeys((*demand.calls, *waiting))
-        if waiting.get(call) or exceeds(busy.get(call, 0.0), usual.get(call, 0.0))
+        if waiting.get(call) or exceeds(busy.get(call, 0.0), healthy.get(call, 0.0))
     ]
-    held_slots = {call: waiting.get(call, 0.0) + busy.get(call, 0.0) / max(1, call.spec.parallel) for call in slower}
+    held_workers = {
+        call: waiting.get(call, 0.0) + busy.get(call, 0.0) / max(1, call.spec.parallel) for call in slow_calls
+    }
     pools = []
-    for calls, pool in _full_pools(demand, waiting, slower):
+    for calls, pool in _full_pools(demand, waiting, slow_calls):
         pools.append(pool)
-        held_slots.update(dict.fromkeys(calls, 0.0))
-        held_slots[pool.call] = min(pool.size + pool.rate * pool.wait, _bulkhead_places(calls, demand.count))
-    held_slots = {call: slots for call, slots in held_slots.items() if call.follows_request}
-    replaced = in_sequence({call: usual.get(call, 0.0) / max(1, call.spec.parallel) for call in held_slots})
-    slots_per_instance = stated(demand.service.spec, "capacity.concurrency")
+        # A full pool holds one worker per connection, plus those queued for one. Count them once, at its busiest call.
+        held_workers.update(dict.fromkeys(calls, 0.0))
+        held_workers[pool.call] = min(pool.size + pool.rate * pool.wait, _bulkhead_places(calls, demand.count))
+    held_workers = {call: workers for call, workers in held_workers.items() if call.follows_request}
+    # The healthy duration of these calls is part of the service time, so don't count it twice.
+    counted_twice = in_sequence({call: healthy.get(call, 0.0) / max(1, call.spec.parallel) for call in held_workers})
+    workers_per_instance = stated(demand.service.spec, "capacity.concurrency")
     return Occupancy(
-        None if slots_per_instance is None else float(slots_per_instance) * demand.count,
-        {call: slots for call, slots in held_slots.items() if slots},
-        max(0.0, demand.requests * slot_time(demand.service) - replaced),
+        None if workers_per_instance is None else float(workers_per_instance) * demand.count,
+        {call: workers for call, workers in held_workers.items() if workers},
+        max(0.0, demand.requests * slot_time(demand.service) - counted_twice),
         tuple(pools),
     )
 
 
 def occupancy_if_hanging(healthy: Demand, waits: Mapping[Call, float]) -> Occupancy:
-    """Return the occupancy if the calls in `waits` get no answer, and all other calls are as in a healthy demand.
+    """Return the occupancy if the calls in `waits` get no response, and all other calls are as in a healthy demand.
 
     Only the calls that these can hold up are solved, so a service with many calls can ask this for each of them.
     """
@@ -183,7 +188,7 @@ def _pools_of(service: Service) -> _Pools:
 
 @once
 def slot_time(service: Service) -> float:
-    """Return the mean seconds for which a healthy request holds a slot, or 0 if nothing states that."""
+    """Return the mean seconds for which a healthy request holds a worker, or 0 if nothing declares that."""
     stated_time = stated(service.spec, slot_time_field(service))
     return float(stated_time or time_by_operations(service) or _time_by_flows(service))
 
@@ -191,12 +196,14 @@ def slot_time(service: Service) -> float:
 def _time_by_flows(service: Service) -> float:
     """Return the mean latency of the operations that the service's flows name, weighted by their peaks."""
     rates = [(flow.spec.peak or 0.0, service.operations.get(flow.spec.operation or "")) for flow in service.entered_by]
-    busy = sum(
+    in_flight: float = sum(
         rate * (stated(operation, "latency.mean") or stated(operation, "latency.p50") or 0.0)
         for rate, operation in rates
         if operation
     )
-    return busy and busy / sum(rate for rate, _ in rates)
+    if not in_flight:
+        return 0.0
+    return in_flight / sum(rate for rate, _ in rates)
 
 
 def carrier(route: Route) -> Call | None:
@@ -210,6 +217,7 @@ def carrier(route: Route) -> Call | None:
     siblings = [
         sibling for sibling in call.caller.calls if target in sibling.targets and sibling.spec.phase == "runtime"
     ]
+    # Prefer a call with the same kind of access, then one that declares a pool.
     return min(siblings, key=lambda sibling: (sibling.access != call.access, sibling.spec.pool is None), default=None)
 
 
@@ -224,10 +232,13 @@ def made_while_kept(call: Call) -> list[Call]:
 
 
 def hold_time(route: Route) -> float:
-    """Return the mean seconds for which a healthy try holds a connection, or 0 if nothing states that."""
+    """Return the mean seconds for which a healthy attempt holds a connection, or 0 if nothing declares that."""
     call = carrier(route)
     hold = None if call is None else present(stated(call.spec, "pool.hold"))
-    return float((usual_time(route[1]) or 0.0) if hold is None else hold)
+    if hold is not None:
+        return float(hold)
+    _, target = route
+    return float(usual_time(target) or 0.0)
 
 
 def _rates_by_route(rates: Mapping[Call, float]) -> dict[Route, float]:
@@ -235,8 +246,8 @@ def _rates_by_route(rates: Mapping[Call, float]) -> dict[Route, float]:
     return {(call, target): rate / len(call.targets) for call, rate in rates.items() for target in call.targets}
 
 
-def _tries_in_flight(rates: Mapping[Route, float]) -> dict[Call, float]:
-    """Return the mean number of tries in flight, by the call whose connections they use."""
+def _attempts_in_flight(rates: Mapping[Route, float]) -> dict[Call, float]:
+    """Return the mean number of attempts in flight, by the call whose connections they use."""
     in_flight: defaultdict[Call, float] = defaultdict(float)
     for route, rate in rates.items():
         in_flight[carrier(route) or route[0]] += rate * hold_time(route)
@@ -252,7 +263,7 @@ def _waiting_requests(call: Call, seconds: float, demand: Demand) -> float:
 def _bulkhead_places(calls: Collection[Call], count: int) -> float:
     """Return how many requests the bulkheads of these calls admit on `count` instances, or infinity.
 
-    A bulkhead that is as large as the slots limits nothing.
+    A bulkhead that admits as many requests as there are workers limits nothing.
     """
     return math.fsum(limit_in_flight(call) if limits_calls(call) else math.inf for call in calls) * count
 
@@ -262,18 +273,21 @@ def _full_pools(
 ) -> Iterator[tuple[list[Call], FullPool]]:
     """Yield each pool that the demand overfills, with the calls that share the pool.
 
-    A pool that is too small on any day is not reported here.
+    A pool that is too small even without a failure isn't reported here.
     """
-    slots = stated(demand.service.spec, "capacity.concurrency") or math.inf
+    workers = stated(demand.service.spec, "capacity.concurrency") or math.inf
     for calls in _pools_with_a_size(demand.calls):
         per_instance = connections_of_one(calls[0], stated(calls[0].spec, "pool.size"))
         siblings = dict.fromkeys(sibling for call in calls for sibling in made_while_kept(call))
         held_for_others = math.fsum(waiting.get(sibling, 0.0) for sibling in siblings)
-        if per_instance >= slots or not (demand.strained or held_for_others or any(call in slower for call in calls)):
+        if per_instance >= workers:
+            continue  # every worker can have its own connection
+        is_affected = demand.strained or held_for_others or any(call in slower for call in calls)
+        if not is_affected:
             continue
         routes = {route: rate for route, rate in demand.answered.items() if rate and carrier(route) in calls}
         hanging = _rates_by_route({call: demand.rates[call] for call in calls if waiting.get(call)})
-        busy = _tries_in_flight(routes)
+        busy = _attempts_in_flight(routes)
         used = {call: waiting.get(call, 0.0) + busy.get(call, 0.0) for call in calls}
         needed = math.fsum(used.values()) + held_for_others
         size = per_instance * demand.count
@@ -282,13 +296,14 @@ def _full_pools(
             routes = routes | hanging
             limit = stated(busiest.spec, "pool.acquire_timeout")
             wait = min(limit if isinstance(limit, float | int) else math.inf, request_limit_on(busiest))
-            refused = 1.0 if wait == _bulkhead_places(calls, demand.count) == math.inf else 1.0 - size / needed
-            yield calls, FullPool(busiest, tuple(routes), math.fsum(routes.values()), needed, size, wait, refused)
+            is_queue_unbounded = wait == _bulkhead_places(calls, demand.count) == math.inf
+            rejected = 1.0 if is_queue_unbounded else 1.0 - size / needed
+            yield calls, FullPool(busiest, tuple(routes), math.fsum(routes.values()), needed, size, wait, rejected)
 
 
 @once
 def _pools_with_a_size(calls_of_service: tuple[Call, ...]) -> list[list[Call]]:
-    """Return the calls, grouped by shared pool. Only pools with a size count, and its call is first."""
+    """Return the calls grouped by shared pool, for pools with a size. The call that sets the size comes first."""
     by_pool: dict[object, list[Call]] = {}
     for call in calls_of_service:
         if call.spec.phase == "runtime" and is_stated(call.spec.pool):

@@ -17,7 +17,7 @@ from archlint.system.elements import Cache, Call, Component
 
 @dataclass(frozen=True, slots=True)
 class Overloaded:
-    """A component that gets more load than it can serve. `before` is its load while all is well.
+    """A component that gets more load than it can serve. `before` is its load in normal operation.
 
     `use` is what overloaded it. `later` is the overload in the last round, if other failures have changed its load.
     """
@@ -35,20 +35,20 @@ class Overloaded:
 
 
 def with_last_loads(
-    figures: OutageModel,
+    model: OutageModel,
     loss: Loss,
     answers: FailureRates,
     refused: Mapping[Component, float],
     overloads: Mapping[Component, Overloaded],
 ) -> dict[Component, Overloaded]:
     """Return the overloads with their loads in the cascade's last round, so that all describe the same moment."""
-    load = figures.capacity.load
-    # These still receive and pass on requests, and only answer too late. A cache's readers then ask its store.
+    load = model.capacity.load
+    # A collapsed component still forwards requests but responds too late. A collapsed cache is bypassed instead.
     collapsed = {part for part, overload in overloads.items() if overload.refused >= 1}
     rejecting = {**refused, **{part: 0.0 for part in collapsed if not isinstance(part, Cache)}}
 
-    def amounts_with(tries: Callable[[Call], float]) -> Amounts:
-        now = shifted(load, answers, tries, rejecting, lambda part: part not in collapsed and answers.is_down(part))
+    def amounts_with(attempts: Callable[[Call], float]) -> Amounts:
+        now = shifted(load, answers, attempts, rejecting, lambda part: part not in collapsed and answers.is_down(part))
         return lambda part: offered(load.solution, part, now.arriving[part])
 
     first_attempts = amounts_with(lambda _: 1.0)
@@ -56,12 +56,12 @@ def with_last_loads(
     # Retries that overloaded nothing would only hide how much capacity is missing.
     counts_retries = any(overload.includes_retries for overload in overloads.values())
     if counts_retries:
-        amounts = amounts_with(figures.amplification.relayed if loss.slow else figures.amplification.of_errors)
+        amounts = amounts_with(model.amplification.relayed if loss.slow else model.amplification.of_errors)
     updated = dict(overloads)
     for component, overload in overloads.items():
-        use = use_after(figures, loss, component, amounts)
+        use = use_after(model, loss, component, amounts)
         if use is not None and _replaces(use, overload):
-            includes_retries = counts_retries and use != use_after(figures, loss, component, first_attempts)
+            includes_retries = counts_retries and use != use_after(model, loss, component, first_attempts)
             later = replace(overload, use=use, includes_retries=includes_retries)
             updated[component] = replace(overload, later=later)
     return updated

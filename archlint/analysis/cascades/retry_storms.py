@@ -1,4 +1,4 @@
-"""Judges what a retry storm does to the component that it reaches: nothing, much work, or a lasting overload."""
+"""Classifies a retry storm's effect on its target: harmless, a lot of extra work, or a lasting overload."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from archlint.records import dataclass
 from archlint.system.elements import NONE, Cache, Component, Datastore, Service, stated
 
 MUCH = 4.0
-"""The number of tries for one request above which a storm counts as "many tries"."""
+"""The number of attempts per request above which a storm gets the verdict `many tries`."""
 
 Verdict = Literal["trapped", "by chance", "many tries"]
 """The component does not recover, it recovers only by chance, or one request becomes very many."""
@@ -35,7 +35,7 @@ Verdict = Literal["trapped", "by chance", "many tries"]
 class Hit:
     """A retry storm at one of its targets.
 
-    `verdict` is None if it does no harm. `missing` are the fields that could show harm.
+    `verdict` is None if it is harmless. `missing` are the fields that could show harm.
     """
 
     target: Component
@@ -46,35 +46,36 @@ class Hit:
 
     @property
     def exposure(self) -> float:
-        """Return demand / capacity if the target does not recover, and otherwise the storm's tries / MUCH."""
+        """Return demand / capacity if the target does not recover, and otherwise the storm's attempts / MUCH."""
         if self.overload is not None and not self.overload.recovers:
             return quotient(self.overload.demand, self.overload.capacity)
         return self.storm.tries / MUCH
 
 
 def judge(target: Component, storm: Storm, amplification: Amplification) -> Hit:
-    """Return how much harm a retry storm does to a target.
+    """Return how harmful a retry storm is to a target.
 
-    It does none if work that was given up ends, if the queue is short, or if all tries are served with ease.
+    It is harmless if abandoned work is cancelled, the queue is short, or the target can easily serve all attempts.
     """
     if ends_given_up_work(storm.call) and _has_deadline_or_cancellation(storm, amplification):
         return Hit(target, storm, None)
-    many_tries: Verdict | None = "many tries" if storm.tries > MUCH else None
-    derived_overload = combine(Overload, *_overload_figures(target, amplification))
-    if adapts(storm.call) and not (
-        isinstance(derived_overload, Known) and overrun([storm.call], derived_overload.value.capacity)
-    ):
-        return Hit(target, storm, None)
+    verdict_by_count: Verdict | None = "many tries" if storm.tries > MUCH else None
+    derived_overload = combine(Overload, *_overload_inputs(target, amplification))
+    if adapts(storm.call):
+        is_overrun = isinstance(derived_overload, Known) and overrun([storm.call], derived_overload.value.capacity)
+        if not is_overrun:
+            return Hit(target, storm, None)
     if isinstance(derived_overload, Unknown):
-        is_decisive = many_tries is None and isinstance(target, Service | Datastore | Cache)
-        return Hit(target, storm, many_tries, missing=derived_overload.fields if is_decisive else ())
+        is_decisive = verdict_by_count is None and isinstance(target, Service | Datastore | Cache)
+        return Hit(target, storm, verdict_by_count, missing=derived_overload.fields if is_decisive else ())
     overload = derived_overload.value
+    # The target is saturated even without retries.
     if overload.load >= overload.capacity:
-        return Hit(target, storm, many_tries, overload)
+        return Hit(target, storm, verdict_by_count, overload)
     if overload.longest_wait <= overload.timeout or overload.demand <= BUSY * overload.capacity:
         return Hit(target, storm, None, overload)
     if overload.recovers:
-        return Hit(target, storm, many_tries, overload)
+        return Hit(target, storm, verdict_by_count, overload)
     return Hit(target, storm, "trapped" if overload.is_trapped else "by chance", overload)
 
 
@@ -83,28 +84,27 @@ def _has_deadline_or_cancellation(storm: Storm, amplification: Amplification) ->
     return storm.call.spec.cancellation is True or deadline != Known(math.inf, "derived")
 
 
-def _overload_figures(target: Component, amplification: Amplification) -> tuple[Derived[float], ...]:
-    """Return the fields of an Overload: first attempts, tries of each, capacity, longest wait and timeout."""
+def _overload_inputs(target: Component, amplification: Amplification) -> tuple[Derived[float], ...]:
+    """Return the arguments of `Overload`: load, attempts per request, capacity, longest wait and timeout."""
     load = amplification.capacity.load.requests(target)
-    tries = amplification.tries_at(target)
+    attempts = amplification.tries_at(target)
     server = with_capacity(target)
     if server is not target:  # its other stores keep their usual load
         store_load = load
         load = amplification.capacity.load.requests(server)
-        tries = combine(
-            lambda store_tries, store_rate, server_rate: (
-                1 + (store_tries - 1) * store_rate / server_rate if server_rate else store_tries
+        attempts = combine(
+            lambda store_attempts, store_rate, server_rate: (
+                1 + (store_attempts - 1) * store_rate / server_rate if server_rate else store_attempts
             ),
-            tries,
+            attempts,
             store_load,
             load,
         )
-    capacity, wait = (
-        _capacity_and_wait_of_service(target)
-        if isinstance(target, Service)
-        else _capacity_and_wait_of_store(server, amplification)
-    )
-    return load, tries, capacity, wait, amplification.shortest_timeout(target)
+    if isinstance(target, Service):
+        capacity, wait = _capacity_and_wait_of_service(target)
+    else:
+        capacity, wait = _capacity_and_wait_of_store(server, amplification)
+    return load, attempts, capacity, wait, amplification.shortest_timeout(target)
 
 
 def _capacity_and_wait_of_service(service: Service) -> tuple[Derived[float], Derived[float]]:
@@ -119,7 +119,7 @@ def _capacity_and_wait_of_service(service: Service) -> tuple[Derived[float], Der
 def queue_wait(service: Service, rate: Derived[float], capacity: Derived[float]) -> Derived[float]:
     """Return the longest that a request waits in the service's queue, in seconds.
 
-    The wait is 0 if excess load is refused at once, or if the newest request is served first.
+    The wait is 0 if excess load is rejected at once, or if the newest request is served first.
     """
     limit = rate_limit(service)
     if sheds_load(service) or stated(service.spec, "queue.order") == "lifo":
@@ -127,7 +127,7 @@ def queue_wait(service: Service, rate: Derived[float], capacity: Derived[float])
     if limit is not None and isinstance(capacity, Known) and limit <= capacity.value:
         return Known(0.0)
     wait = longest_wait(service, rate.value if isinstance(rate, Known) else 1.0)
-    if wait is None and (depth := stated(service.spec, "queue.depth")) is not None:  # its only stated bound
+    if wait is None and (depth := stated(service.spec, "queue.depth")) is not None:  # its only declared bound
         return combine(lambda per_replica: depth / per_replica if per_replica else math.inf, rate)
     if wait is None:
         return Unknown("queue.depth", "queue.timeout")

@@ -1,4 +1,4 @@
-"""Finds states that last only a while after a loss: failovers, replicas that must start, cached answers."""
+"""Finds the temporary states after a loss: failovers, replicas that are starting, and cached responses."""
 
 from __future__ import annotations
 
@@ -24,26 +24,30 @@ from archlint.system.elements import Caller, Component, Dependency, Service, sta
 def failing_over(figures: OutageModel, end: Cascade) -> Iterator[Component]:
     """Yield the components that lose their primary and have a copy left.
 
-    A primary without a stated place may be anywhere.
+    A primary without a declared place may be anywhere.
     """
     losses = figures.losses
     loss = end.loss
-    for store in end.answers.touched if loss.domains or loss.instances else ():
-        size = losses.redundancy(store)
-        has_primary = isinstance(size, Known) and (size.value.leader or (size.value.copies > 1 and has_standby(store)))
-        if standbys(store) and isinstance(count := figures.capacity.most_at_peak(store), Known):
-            has_primary = has_primary or dict(loss.instances).get(store, 0) >= count.value
-        if not has_primary or end.answers.is_down(store) or spreads_itself(store):
-            continue
-        lost_domains = (domain for domain in losses.shares(store) if domain in loss.domains)
-        if store in dict(loss.instances) or any(
-            primary_stands_in(store, domain, losses.topologies) for domain in lost_domains
-        ):
-            yield store
+    if loss.domains or loss.instances:
+        for store in end.answers.touched:
+            size = losses.redundancy(store)
+            can_fail_over = isinstance(size, Known) and (
+                size.value.leader or (size.value.copies > 1 and has_standby(store))
+            )
+            # Losing all active instances also triggers a failover, to the standbys.
+            if standbys(store) and isinstance(count := figures.capacity.most_at_peak(store), Known):
+                can_fail_over = can_fail_over or dict(loss.instances).get(store, 0) >= count.value
+            if not can_fail_over or end.answers.is_down(store) or spreads_itself(store):
+                continue
+            lost_domains = (domain for domain in losses.shares(store) if domain in loss.domains)
+            if store in dict(loss.instances) or any(
+                primary_stands_in(store, domain, losses.topologies) for domain in lost_domains
+            ):
+                yield store
 
 
 def cached_for(figures: OutageModel, end: Cascade) -> Iterator[tuple[Dependency, float]]:
-    """Yield the edges for which only cached answers are left, with the seconds that these last (`max_age`)."""
+    """Yield the edges for which only cached responses are left, with the seconds that these last (`max_age`)."""
     for edge, bridge in figures.losses.bridges.items():
         if not end.answers.is_down(edge.source) and end.answers.none_of(bridge.others):
             yield edge, bridge.max_age
@@ -64,16 +68,18 @@ def scaling_up(figures: OutageModel, end: Cascade) -> Iterator[tuple[Service, Us
                 yield service, use
 
 
-def shortages_in(figures: OutageModel, end: Cascade, latencies: Latencies, load: Load) -> Iterator[Shortage]:
+def shortages_in(model: OutageModel, end: Cascade, latencies: Latencies, load: Load) -> Iterator[Shortage]:
     """Yield the pools, consumers and the like that the loss overloads, or overloads further."""
-    scenario = scenario_of(figures, end.loss)
-    services: list[Caller] = [component for component in strained(figures, end) if isinstance(component, Service)]
+    scenario = scenario_of(model, end.loss)
+    services: list[Caller] = [component for component in strained(model, end) if isinstance(component, Service)]
     # A group is reported at its first member, whichever member loses instances.
     services += [first_in_group(consume).consumer for service in services for consume in service.consumes]
     for service in dict.fromkeys(services):
         usual = load.at_least(service)
         multiple = 1.0 + end.added.get(service, 0.0) / usual if usual else 1.0
-        for usage in (usage for usage in usages(service, load, latencies) if usage.resource != "rate"):
+        for usage in usages(service, load, latencies):
+            if usage.resource == "rate":
+                continue
             healthy, after = before_and_after(usage, load, scenario)
             if not after.consumes:
                 after = replace(after, peak=after.peak * multiple)
@@ -81,17 +87,17 @@ def shortages_in(figures: OutageModel, end: Cascade, latencies: Latencies, load:
                 yield Shortage(healthy, after)
 
 
-def fullest_after(figures: OutageModel, loss: Loss) -> tuple[float, Component] | None:
+def fullest_after(model: OutageModel, loss: Loss) -> tuple[float, Component] | None:
     """Return the highest share of a capacity that the peak uses after a loss, with its component; None without any.
 
     Autoscaling runs its maximum. Consumers count with the whole peak of their topic.
     """
-    load = figures.capacity.load
-    uses = uses_in(figures, cascade(figures, loss, follow=False))
+    load = model.capacity.load
+    uses = uses_in(model, cascade(model, loss, follow=False))
     shares = [(use.total_share, component) for component, use in uses.items() if use.load and component.kind != "topic"]
-    for component in figures.losses.components:
+    for component in model.losses.components:
         for consume in getattr(component, "consumes", ()):
-            group = consumer_usage(consume, load, scenario_of(figures, loss))
+            group = consumer_usage(consume, load, scenario_of(model, loss))
             if group is not None and group.limit and group.peak:
                 shares.append((group.used_at_peak, component))
     return max(shares, key=lambda pair: pair[0], default=None)

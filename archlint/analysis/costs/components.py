@@ -1,4 +1,4 @@
-"""Computes the cost of one component: its stated bill, or else its machines, data, usage and options."""
+"""Computes the cost of one component: its declared bill, or else its machines, data, usage and options."""
 
 from __future__ import annotations
 
@@ -34,15 +34,15 @@ def cost_of(component: Component, prices: PriceList, load: Load) -> ComponentCos
     billed = stated(component.spec, "cost")
     if billed is not None:
         return ComponentCost(component, (Charge("as billed", float(billed), float(billed)),))
-    if (server := server_of(component)) is not None:
+    server = server_of(component)
+    if server is not None:
         return ComponentCost(component, within=server)
     tariff = tariff_of(component, prices)
     host = _paid_host(component, tariff)
-    parts = (
-        _all_charges(component, tariff, load)
-        if host is None
-        else _charges_apart_from_host(component, host, tariff, load)
-    )
+    if host is None:
+        parts = _all_charges(component, tariff, load)
+    else:
+        parts = _charges_apart_from_host(component, host, tariff, load)
     return _cost_from_parts(component, parts, tariff, host)
 
 
@@ -63,12 +63,17 @@ def _cost_from_parts(
 
 def _paid_host(component: Component, tariff: Tariff) -> Component | None:
     """Return the host whose machines or bill already pay for the component, or None if it pays for itself."""
-    if (tariff.machine is not None and tariff.machine.technology) or "fargate" in tariff.words:
+    has_managed_machine = tariff.machine is not None and tariff.machine.technology
+    if has_managed_machine or "fargate" in tariff.words:
         return None
     hosts = [target for edge in component.outgoing if edge.kind == "runs_on" for target in edge.targets]
+    # A component that only reserves CPU and memory is assumed to run in its system's cluster.
     if not hosts and tariff.technology is None and named_machine(component) is None and size_of(component):
         hosts = _clusters(component.system, tariff.prices)
-    return next((host for host in hosts if _states_machines(host, tariff.prices)), None)
+    for host in hosts:
+        if _states_machines(host, tariff.prices):
+            return host
+    return None
 
 
 @lru_cache(maxsize=1)
@@ -90,17 +95,17 @@ def _excludes_machines(price: Price) -> bool:
 
 
 def _states_machines(component: Component, prices: PriceList) -> bool:
-    """Return whether the component states a cost, a machine type, or machines in `billing`."""
+    """Return whether the component declares a cost, a machine type, or machines in `billing`."""
     if stated(component.spec, "cost") is not None or named_machine(component) is not None:
         return True
-    return bool(stated(component.spec, "billing.total")) and lists_machines(
-        component.spec, tariff_of(component, prices), None
-    )
+    if not stated(component.spec, "billing.total"):
+        return False
+    return lists_machines(component.spec, tariff_of(component, prices), named=None)
 
 
 def _charges_apart_from_host(component: Component, host: Component, tariff: Tariff, load: Load) -> Iterator[CostTerm]:
     """Yield the storage and extras of a component whose machines are paid with its host."""
-    # Volumes are rented apart from a cluster's machines. A stated bill of the host is assumed to include them.
+    # Volumes are rented apart from a cluster's machines. A declared bill of the host is assumed to include them.
     if stated(host.spec, "cost") is None:
         host_tariff = tariff_of(host, tariff.prices)
         tariff = replace(tariff, provider=host_tariff.provider, technology=None, machine=None)
@@ -127,7 +132,7 @@ def _all_charges(component: Component, tariff: Tariff, load: Load) -> Iterator[C
 def _extra_charges(component: Component, tariff: Tariff, load: Load, is_listed: bool = False) -> Iterator[CostTerm]:
     """Yield the charges for options, backups and `billing` items, and the options without a price.
 
-    `is_listed` means that `billing` counts the component's capacity, so no setting has to state it.
+    `is_listed` means that `billing` counts the component's capacity, so no setting is needed for it.
     """
     options = option_charges(component, tariff, load)
     yield from (part for part in options if not is_listed or isinstance(part, Charge) or part.is_part)
@@ -140,8 +145,8 @@ def _extra_charges(component: Component, tariff: Tariff, load: Load, is_listed: 
 def _external_or_job_charges(component: Component, tariff: Tariff, load: Load) -> Iterator[CostTerm]:
     """Yield the charges of an external service or a job: usage at its provider's prices, and `billing` items."""
     prices = tariff.prices.sold_by(str(stated(component.spec, "provider") or component.name))
-    is_cloud = any(price.pays == "instance" for price in prices)
-    parts: list[CostTerm] = [] if is_cloud else list(usage_charges(component, prices, load))
+    sells_machines = any(price.pays == "instance" for price in prices)
+    parts: list[CostTerm] = [] if sells_machines else list(usage_charges(component, prices, load))
     parts += billed_charges(component.spec, tariff, instances(component, load))
     yield from parts or [Unpriced("no list price", "cost")]
 

@@ -49,6 +49,7 @@ def option_charges(component: Component, tariff: Tariff, load: Load) -> Iterator
                 yield Unpriced(f"{price.item} not set", f"settings.{price.by[0]}")
             continue
         most = max(least, tariff.setting(price.by_most) or least)
+        # A price that covers all replicas is paid once per region, and any other once per node.
         count = (regions_of(component),) * 2
         if not price.all_copies:
             nodes = instances(component, load)
@@ -56,15 +57,16 @@ def option_charges(component: Component, tariff: Tariff, load: Load) -> Iterator
                 yield Unpriced(f"{price.item} per node", nodes.fields[0], is_part=True)
                 continue
             count = nodes.value
-        least = max(0.0, least - price.included) * count[0]
-        most = max(0.0, most - price.included) * count[1]
+        min_count, max_count = count
+        least = max(0.0, least - price.included) * min_count
+        most = max(0.0, most - price.included) * max_count
         if most:
             usd = tariff.here(price).of_units
             yield Charge(f"{shown_count(least, most)} x {price.item}", usd(least), usd(most), source_of(price))
 
 
 def unpriced_options(component: Component, tariff: Tariff) -> Iterator[Unpriced]:
-    """Yield the stated settings and modes that are known to affect prices, but have no price in the tariff."""
+    """Yield the declared settings and modes that are known to affect prices, but have no price in the tariff."""
     settings = stated(component.spec, "settings") or {}
     price_settings = {
         key: value for key, value in settings.items() if word_of(key) in VARIANTS or word_of(key) in QUANTITIES
@@ -77,11 +79,10 @@ def unpriced_options(component: Component, tariff: Tariff) -> Iterator[Unpriced]
     counted_keys = {word_of(name) for price in tariff.listed for name in (*price.by, *price.by_most)
                if price.applies(tariff.words)}  # fmt: skip
     for key, value in price_settings.items():
-        is_priced = (
-            word_of(str(value)) in priced_words
-            if word_of(key) in VARIANTS
-            else word_of(key) in counted_keys or not value
-        )
+        if word_of(key) in VARIANTS:
+            is_priced = word_of(str(value)) in priced_words
+        else:
+            is_priced = word_of(key) in counted_keys or not value
         if not is_priced:
             yield Unpriced(f"{key} {value}", "cost", is_part=True)
     if mode in MODES and mode not in priced_words and software is not None:

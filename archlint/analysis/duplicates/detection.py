@@ -62,19 +62,19 @@ class Coverage(Enum):
     """What the manifest says of the protection against a duplicate."""
 
     ABSENT = auto()
-    """It states `none`."""
+    """It sets `none`."""
     NOT_STATED = auto()
     INSUFFICIENT = auto()
-    """What is stated does not cover this cause or this target."""
+    """What is declared does not cover this cause or this target."""
     DOWNSTREAM = auto()
     """The target is a broker, and all its consumers skip the duplicate."""
 
 
 @dataclass(frozen=True, slots=True)
 class RepeatedCall:
-    """A call that can write twice. With `is_question`, nothing stated shows a risk yet.
+    """A call that can write twice. With `is_question`, nothing declared shows a risk yet.
 
-    `shortfall` says why a stated protection does not count.
+    `shortfall` says why a declared protection does not count.
     """
 
     at: Call
@@ -90,10 +90,10 @@ class RepeatedMessage:
     """A message that can be handled twice.
 
     `writes` then count twice. Of these, `needs_key` are those that a saved ID cannot protect. `needs_dedupe` says
-    that other work is repeated too. `is_promised`: an objective needs the consumer.
+    that other work is repeated too. `is_promised`: an SLO needs the consumer.
 
-    `delivery_shortfall` says why the message comes again despite a stated protection, and `shortfall` why its work then
-    counts twice.
+    `delivery_shortfall` says why the message comes again despite a declared protection, and `shortfall` why its work
+    then counts twice.
     """
 
     at: Consume
@@ -115,7 +115,7 @@ Duplicate = RepeatedCall | RepeatedMessage
 def duplicates_of_call(call: Call, analyses: Analyses) -> list[RepeatedCall]:
     """Return one duplicate for each cause that repeats the call, and against which nothing protects it.
 
-    Without any, raises Unknown if a field that is not stated decides, NotApplicable if the call is never repeated.
+    Without any, raises Unknown if a field that isn't set decides, NotApplicable if the call is never repeated.
     """
     second_start = second_start_of(call, analyses)
     second_starts = [second_start] if second_start and _is_key_known(call) else []
@@ -152,7 +152,7 @@ def _first_unprotected(call: Call, groups: Iterable[Iterable[CallCause]], analys
 
 
 def may_change_something(call: Call) -> bool:
-    """Return whether the call may write, or is a read that alone causes a harmful write of its target."""
+    """Return whether the call may write, or is a read that is the only cause of a harmful write by its target."""
     if call.may_write:
         return True
     target = call.target
@@ -163,6 +163,7 @@ def may_change_something(call: Call) -> bool:
 
 
 def _causes_of(call: Call, analyses: Analyses) -> Iterator[CallCause]:
+    """Yield the fallbacks, retries, conflicts, resent requests and timers that can repeat the call's write."""
     resend = resend_of(call)
     if fallback := repeating_fallback(call):
         yield fallback
@@ -196,12 +197,14 @@ def _overlapping_deploys(call: Call) -> Iterator[Timer]:
 
 
 def _unreported_redelivery(call: Call, analyses: Analyses) -> RepeatedWork | None:
-    """Return the redelivery that repeats the call, unless its consumer or a repeated request has that duplicate."""
-    return None if is_exposed(call) or is_guarded(call) or resent_requests(call) else redelivery_behind(call, analyses)
+    """Return the redelivery that repeats the call, unless a guard stops it or another finding covers it."""
+    if is_exposed(call) or is_guarded(call) or resent_requests(call):
+        return None
+    return redelivery_behind(call, analyses)
 
 
 def _is_known_write(call: Call) -> bool:
-    """Return whether the call states that it writes, or its target is known to write for it."""
+    """Return whether the call declares that it writes, or its target is known to write for it."""
     if call.writes or call.spec.idempotency not in (None, "natural") or call.spec.duplicates == "harmful":
         return True
     return causes_only_unsafe_writes(call) or causes_write_at_vendor(call) or bool(unsafe_write_behind(call))
@@ -243,14 +246,14 @@ def _coverage_of_call(call: Call) -> Coverage:
 def duplicates_of_consume(consume: Consume, analyses: Analyses) -> Iterator[Duplicate]:
     """Yield what happens twice when the consumer handles a message again.
 
-    Raises NotApplicable if no message is delivered twice, Unknown if that is not stated.
+    Raises NotApplicable if no message is delivered twice, Unknown if that isn't set.
     """
     payments = _payments_of_jobs(consume)
     yield from (_repeated_payment(payment, consume) for payment in payments)
     if payments and not _states_other_harm_of_jobs(consume):
         return
     if runs_jobs(consume) and not all(map(runs_jobs, consume.consumer.consumes)):
-        return  # the manifest names the real queue, which is judged
+        return  # the manifest also declares the real queue, which is checked instead
     writes = [call for call in _writes_of(consume) if call not in payments]
     if consume.spec.dedupe in (None, NONE) or shortfall_of_dedupe(consume):
         duplicates = _duplicates_without_dedupe(consume, writes, analyses)
@@ -269,7 +272,7 @@ def _writes_of(consume: Consume) -> list[Call]:
     effects = exposed_effects_of(consume)
     writes = (call for call in effects if call.writes or call.spec.idempotency or harm_of_call(call) is Harm.HARMFUL)
     worst_first = sorted(writes, key=harm_of_call, reverse=True)
-    # Beside a write that does harm, one that is stated to do none is not worth naming.
+    # Only list harmless writes if there are no others.
     return [write for write in worst_first if harm_of_call(write) is not Harm.HARMLESS] or worst_first
 
 
@@ -279,7 +282,7 @@ def _states_no_key(call: Call) -> bool:
 
 def _duplicates_without_dedupe(consume: Consume, writes: list[Call], analyses: Analyses) -> Iterator[RepeatedMessage]:
     cause = repeat_of_message(consume, analyses)
-    # What a consumer does with a message may be more than its stated reads.
+    # A consumer that only declares reads may still have undeclared side effects.
     is_reader = only_reads(consume) and consume.spec.max_deliveries != 1
     # A message that is published again is a new one, however few deliveries each has.
     is_new_message = isinstance(cause, Restart | SecondCopy)
@@ -305,7 +308,7 @@ def _duplicates_without_dedupe(consume: Consume, writes: list[Call], analyses: A
 def _duplicates_despite_dedupe(consume: Consume, writes: list[Call], analyses: Analyses) -> Iterator[RepeatedMessage]:
     uncovered = _writes_not_covered_by_dedupe(consume, writes)
     if consume.spec.dedupe == "natural":
-        # It states that all the work can be repeated. Only a call that states the opposite counts.
+        # `natural` declares all the work idempotent, so only a call that declares otherwise counts.
         uncovered = [write for write in writes if _contradicts_repeatable_work(write, uncovered)]
     if not uncovered or tolerates_duplicates(consume, analyses):
         return
@@ -320,34 +323,47 @@ def _duplicates_despite_dedupe(consume: Consume, writes: list[Call], analyses: A
 
 
 def _contradicts_repeatable_work(write: Call, uncovered: list[Call]) -> bool:
+    """Return whether the write is known to be unsafe to repeat, although its consumer sets `dedupe: natural`."""
     if write.spec.idempotency is None:
         return write in uncovered and unsafe_write_behind(write) is not None
     return harm_of_call(write) is Harm.HARMFUL if stays_in_a_store(write) else write in uncovered
 
 
 def _writes_not_covered_by_dedupe(consume: Consume, writes: list[Call]) -> list[Call]:
-    """Return the writes that matter, and that a crash before the ID of the message is saved would repeat."""
-    # For a notice, saved IDs are all that can be done: few providers of mail take a key.
+    """Return the serious writes that would be repeated after a crash before the message ID is saved."""
+    # Notifications are left out: few email providers take an idempotency key, so saved IDs are the best option.
     serious = [write for write in writes if not harm_of_writes(consume, [write]).is_slight]
     return beyond_saved_ids([write for write in serious if not keys_downstream(write)])
 
 
 def _coverage_of_message(consume: Consume, writes: list[Call]) -> Coverage:
     without_key = [write for write in writes if _states_no_key(write)]
-    if consume.spec.dedupe == NONE or (without_key and harm_of_writes(consume, without_key) is Harm.HARMFUL):
+    if consume.spec.dedupe == NONE:
         return Coverage.ABSENT
-    is_refuted = shortfall_of_dedupe(consume) or any(write.spec.idempotency not in (None, NONE) for write in writes)
-    if is_refuted or (consume.spec.dedupe is not None and without_key):
+    if without_key and harm_of_writes(consume, without_key) is Harm.HARMFUL:
+        return Coverage.ABSENT
+    # These writes are unprotected, so any protection that is declared for them isn't enough.
+    if shortfall_of_dedupe(consume) or any(write.spec.idempotency not in (None, NONE) for write in writes):
+        return Coverage.INSUFFICIENT
+    if consume.spec.dedupe is not None and without_key:
         return Coverage.INSUFFICIENT
     return Coverage.NOT_STATED
 
 
 def _payments_of_jobs(consume: Consume) -> list[Call]:
-    """Return the calls without a key by which retried jobs move money. A draft states each job as an operation."""
-    if not runs_jobs(consume) or consume.spec.dedupe == "natural" or harm_of_message(consume) is not Harm.HARMFUL:
+    """Return the calls with no idempotency key by which retried background jobs move money."""
+    if not runs_jobs(consume) or consume.spec.dedupe == "natural":
         return []
-    calls = (call for call in exposed_effects_of(consume) if call.operation and call.spec.idempotency is None)
-    return [call for call in calls if call.writes and harm_of_call(call) is Harm.HARMFUL]
+    if harm_of_message(consume) is not Harm.HARMFUL:
+        return []
+    payments = []
+    for call in exposed_effects_of(consume):
+        # A draft declares each job as an operation.
+        if not call.operation or call.spec.idempotency is not None:
+            continue
+        if call.writes and harm_of_call(call) is Harm.HARMFUL:
+            payments.append(call)
+    return payments
 
 
 def _repeated_payment(call: Call, consume: Consume) -> RepeatedCall:
@@ -363,10 +379,10 @@ def _repeated_payment(call: Call, consume: Consume) -> RepeatedCall:
 
 
 def _states_other_harm_of_jobs(consume: Consume) -> bool:
-    """Return whether the manifest states a write or a harm for these jobs, other than payments."""
+    """Return whether the manifest declares a write or a harm for these jobs, other than payments."""
     if consume.spec.dedupe or is_stated_harmful(consume):
         return True
-    # A drafted worker has the addresses of its whole application, so a call alone shows nothing.
+    # An imported worker shares its whole application's configuration, so a call alone proves nothing.
     payments = _payments_of_jobs(consume)
     other_calls = (call for call in exposed_effects_of(consume) if call not in payments)
     return any(call.writes or harm_of_call(call) is not Harm.UNKNOWN for call in other_calls)

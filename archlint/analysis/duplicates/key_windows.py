@@ -43,7 +43,7 @@ Keyed = Call | Consume | Publish
 
 @dataclass(frozen=True, slots=True)
 class KeyWindow:
-    """A key is kept for so many `seconds`: by the `limit` of a provider, or as the manifest states.
+    """A key is kept for so many `seconds`: by the `limit` of a provider, or as the manifest declares.
 
     `default` names the default that the time is, if it is neither.
     """
@@ -73,7 +73,7 @@ def ttl_field(item: Keyed) -> str:
 
 
 def key_window(item: Keyed) -> KeyWindow | None:
-    """Return the shorter of the stated `ttl` and the provider's window, or None if neither is known."""
+    """Return the shorter of the `ttl` and the provider's key lifetime, or None if neither is known."""
     if isinstance(item, Publish):
         return _window_of_broker(item)
     ttl = stated(idempotency_of(item) if isinstance(item, Call) else item.spec.dedupe, "ttl")
@@ -84,7 +84,7 @@ def key_window(item: Keyed) -> KeyWindow | None:
 
 
 def _window_of_broker(publish: Publish) -> KeyWindow | None:
-    """Return how long the broker keeps a deduplication ID: as stated, within a hard limit; else by its default."""
+    """Return how long the broker keeps a deduplication ID: as declared, within a hard limit; else by its default."""
     if publish.topic is None or not is_deduplicated(publish):
         return None
     technology = known_technology(publish.topic.broker)
@@ -124,7 +124,9 @@ def _windows_of_publish(publish: Publish, analyses: Analyses) -> Iterator[Repeat
     yield from (_window_of_resends(request.flow) for request in resent_requests(publish))
     yield from _windows_of_restarts([publisher])
     yield from (RepeatWindow(analyses.retries.least_key_horizon(call)) for call in publisher.incoming_calls)
-    for consume in consumes_causing(publish) if may_follow_a_message(publish) else ():
+    if not may_follow_a_message(publish):
+        return
+    for consume in consumes_causing(publish):
         yield _own_window(consume, analyses)
 
 
@@ -150,10 +152,11 @@ def _outside_windows(item: Call | Consume) -> Iterator[RepeatWindow]:
 
 def _windows_of_fallback_queues(call: Call) -> Iterator[RepeatWindow]:
     """Yield how long a write that may have been done waits in the queue of a fallback, until it is sent again."""
-    for consume in (consume for queue in call.fallbacks for consume in consumes_of(queue)):
-        lag = consume.spec.peak_lag or seconds_of_allowed_lag(consume)
-        if lag and any(write.targets == call.targets for write in effects_of_message(consume)):
-            yield RepeatWindow(float(lag), queue=consume)
+    for queue in call.fallbacks:
+        for consume in consumes_of(queue):
+            lag = consume.spec.peak_lag or seconds_of_allowed_lag(consume)
+            if lag and any(write.targets == call.targets for write in effects_of_message(consume)):
+                yield RepeatWindow(float(lag), queue=consume)
 
 
 def _publishers(consume: Consume) -> list[Caller]:
@@ -174,7 +177,7 @@ def _calls_with_same_key(call: Call) -> list[Call]:
 
 
 def _window_of_resends(flow: Flow) -> RepeatWindow:
-    """Return the time that the sender of the flow waits between its first and its last try, as far as it is stated."""
+    """Return the declared time between the first and last attempt of the flow's sender."""
     policy = given(present(flow.spec.retries))
     if policy.base is None:
         return RepeatWindow(0.0, () if policy.backoff == NONE else ("flows.*.retries.base",))

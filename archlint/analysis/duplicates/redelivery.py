@@ -61,7 +61,7 @@ def acknowledges_late(consume: Consume) -> bool | None:
 
 
 def delivery_of(topic: Topic, analyses: HasMeasures) -> str | None:
-    """Return the stated `delivery` of a topic; None without one, or if the technology of its broker cannot give it."""
+    """Return the topic's `delivery`, or None if it isn't set or the broker's technology can't provide it."""
     delivery: str | None = topic.spec.delivery
     if delivery == "exactly-once" and does(topic, "has-no-exactly-once"):
         return None
@@ -71,15 +71,18 @@ def delivery_of(topic: Topic, analyses: HasMeasures) -> str | None:
 
 
 def delivered_again(topic: Topic | None, analyses: HasMeasures) -> str:
-    """Return the technology by whose default the topic delivers a message again; empty where that is stated.
+    """Return the technology that makes the topic redeliver by default, or "" if `delivery` says so.
 
-    Raises NotApplicable if no message is delivered twice, Unknown if that is not stated.
+    Raises NotApplicable if no message is delivered twice, Unknown if that isn't set.
     """
     return redelivering_technology(topic, None if topic is None else delivery_of(topic, analyses))
 
 
 def redelivering_technology(topic: Topic | None, delivery: str | None) -> str:
-    """Return what `delivered_again` returns, for a topic that is believed to have this `delivery`."""
+    """Return the technology that redelivers by default, or "" if `delivery` is declared as at-least-once.
+
+    Raises NotApplicable for any other `delivery`, and Unknown if it isn't set and no default is known.
+    """
     if delivery == "at-least-once":
         return ""
     if delivery is not None:
@@ -104,14 +107,14 @@ def redelivers_by_default(topic: Topic) -> bool:
 
 
 def _technology_redelivers(topic: Topic) -> bool:
-    # What only passes messages on retries a delivery that got no answer.
+    # A broker that only forwards messages retries a delivery that gets no response.
     return bool(does(topic, "delivers-again") or (does(topic, "passes-on") and mode_of(topic) != "fifo"))
 
 
 def repeat_of_message(consume: Consume, analyses: HasMeasures) -> MessageCause:
     """Return why the consumer handles a message again.
 
-    Raises NotApplicable if it never does, Unknown if that is not stated.
+    Raises NotApplicable if it never does, Unknown if that isn't set.
     """
     topic = consume.topic
     if topic is None:
@@ -123,7 +126,7 @@ def repeat_of_message(consume: Consume, analyses: HasMeasures) -> MessageCause:
     delivery = delivery_of(topic, analyses)
     if delivery == "at-least-once":
         return Redelivery()
-    if delivery == "at-most-once" and (field := _field_that_asks_again(consume)):
+    if delivery == "at-most-once" and (field := _field_requesting_redelivery(consume)):
         return Redelivery(refuted=CONSUMER_ASKS_AGAIN.shortfall(field=field))
     if topic.spec.delivery == "exactly-once" and _writes_beyond_broker(consume):
         # These are repeated whether the broker has that delivery or not, so no default is assumed.
@@ -149,42 +152,44 @@ def redelivery_behind(call: Call, analyses: HasMeasures) -> RepeatedWork | None:
     return None
 
 
-def _field_that_asks_again(consume: Consume) -> str:
-    """Return the stated field by which the consumer gets a message again that it has not finished, or ""."""
+def _field_requesting_redelivery(consume: Consume) -> str:
+    """Return the field that makes the consumer receive an unfinished message again, as text, or ""."""
     spec = consume.spec
     if spec.max_deliveries not in (None, 1):
         return f"`max_deliveries: {spec.max_deliveries}`"
     is_kept_until_commit = consume.topic is not None and redelivers_by_default(consume.topic)
-    return "`commit: after-work`" if spec.commit == "after-work" and is_kept_until_commit else ""
+    if spec.commit == "after-work" and is_kept_until_commit:
+        return "`commit: after-work`"
+    return ""
 
 
 def _impossible_delivery(topic: Topic) -> Shortfall | None:
-    """Return the shortfall of a `delivery` that `delivery_of` does not believe, or None if none is stated."""
+    """Return the shortfall for a declared `delivery` that the broker can't provide, or None if it isn't set."""
     delivery = topic.spec.delivery
     return None if delivery is None else BROKER_CANNOT.shortfall(technology=_technology_name(topic), delivery=delivery)
 
 
 def _unstated_redelivery(consume: Consume, topic: Topic, analyses: HasMeasures) -> Redelivery | None:
-    """Return the redelivery that follows from the broker or the consumer, or None if the queue forgets what it sent."""
+    """Return the redelivery that the broker or consumer implies, or None if the queue delivers at most once."""
     if not _technology_redelivers(topic) and consume.spec.max_deliveries not in (None, 1):
         return Redelivery()
     answer = answer_of(topic, "AtLeastOnceDelivery", "messages", analyses, consume.consumer)
-    if _forgets_sent_messages(topic, answer):
+    if _delivers_at_most_once(topic, answer):
         return None
     if redelivers_by_default(topic):
         default = f"at-least-once delivery, the default for {_kind_of_broker(topic)}"
         return Redelivery(default, _impossible_delivery(topic), is_default=True)
     if answer.given or acknowledges_late(consume):
         return Redelivery(f"'{topic.broker.label}' redelivers a message until it is acknowledged")
-    # A draft of job queues states `delivery` where the source retries the jobs.
+    # A draft of job queues sets `delivery` where the source retries the jobs.
     if does(consume.consumer, "delivers-again") and not runs_jobs(consume):
         return Redelivery(f"the default retry policy of {_technology_name(consume.consumer)}", is_default=True)
     raise Unknown(DELIVERY)
 
 
-def _forgets_sent_messages(topic: Topic, answer: Answer) -> bool:
+def _delivers_at_most_once(topic: Topic, answer: Answer) -> bool:
     """Return whether a queue never waits for an acknowledgement, as with auto-ack, QoS 0 or core NATS."""
-    # A log is not among them: it sends all again since the last saved position.
+    # This excludes logs, which redeliver everything after the last committed offset.
     return can_skip_acknowledgements(topic) and any(
         loss.key in (None, *ACKNOWLEDGEMENT_KEYS) and not loss.is_default for loss in answer.lost
     )
@@ -197,10 +202,10 @@ def _writes_beyond_broker(consume: Consume) -> bool:
 
 
 def _repeat_beside_broker(consume: Consume, topic: Topic) -> Restart | SecondCopy | None:
-    """Return what brings a message again although the broker delivers each only once."""
+    """Return what duplicates a message even if the broker delivers it only once, or None."""
     if restart := _restart_of_publisher(topic):
         return restart
-    # Many such consumers only fill their own memory, so a write or a harm must be stated.
+    # Broadcast and replaying consumers often only fill a local cache, so require a declared write or harm.
     if not is_stated_harmful(consume) and not any(call.writes for call in exposed_effects_of(consume)):
         return None
     return reads_twice(consume) or next(filter(None, map(_sent_again, topic.publishers)), None)
@@ -215,6 +220,7 @@ def reads_twice(consume: Consume) -> SecondCopy | None:
 
 
 def _sent_again(publish: Publish) -> SecondCopy | None:
+    """Return how the publisher or its outbox relay can publish a message twice, or None."""
     publisher = publish.publisher.label
     if is_deduplicated(publish):
         return None

@@ -30,6 +30,7 @@ class Diagram:
     def __init__(self, most: int) -> None:
         self._most = most
         self._most_steps = STEPS * most
+        # A node is (level, child if the variable fails, child if it works). The constants come after all variables.
         self._nodes: list[tuple[int, int, int]] = [(1 << 60, FALSE, FALSE), (1 << 60, TRUE, TRUE)]
         self._known: dict[tuple[int, int, int], int] = {}
         self._conjunctions: dict[int, int] = {}
@@ -67,11 +68,13 @@ class Diagram:
         if number is None:
             if len(self._nodes) >= self._most:
                 raise OverBudget
-            number = self._known[key] = len(self._nodes)
+            number = len(self._nodes)
+            self._known[key] = number
             self._nodes.append(key)
         return number
 
     def _conjunction(self, left: int, right: int) -> int:
+        """Return the AND of two functions, by splitting on their lowest variable (Bryant's apply algorithm)."""
         if left > right:
             left, right = right, left
         if left <= TRUE:  # the constants are the smallest numbers
@@ -81,8 +84,8 @@ class Diagram:
         key = left << 32 | right
         node = self._conjunctions.get(key)
         if node is None:
-            (level, low, high) = self._nodes[left]
-            (other_level, other_low, other_high) = self._nodes[right]
+            level, low, high = self._nodes[left]
+            other_level, other_low, other_high = self._nodes[right]
             if level == other_level:
                 low = self._conjunction(low, other_low)
                 high = self._conjunction(high, other_high)
@@ -93,12 +96,14 @@ class Diagram:
                 level = other_level
                 low = self._conjunction(left, other_low)
                 high = self._conjunction(left, other_high)
-            node = self._conjunctions[key] = self._node(level, low, high)
+            node = self._node(level, low, high)
+            self._conjunctions[key] = node
             if len(self._conjunctions) > self._most_steps:
                 raise OverBudget
         return node
 
     def _disjunction(self, left: int, right: int) -> int:
+        """Return the OR of two functions, by splitting on their lowest variable (Bryant's apply algorithm)."""
         if left > right:
             left, right = right, left
         if left <= TRUE:
@@ -108,8 +113,8 @@ class Diagram:
         key = left << 32 | right
         node = self._disjunctions.get(key)
         if node is None:
-            (level, low, high) = self._nodes[left]
-            (other_level, other_low, other_high) = self._nodes[right]
+            level, low, high = self._nodes[left]
+            other_level, other_low, other_high = self._nodes[right]
             if level == other_level:
                 low = self._disjunction(low, other_low)
                 high = self._disjunction(high, other_high)
@@ -120,7 +125,8 @@ class Diagram:
                 level = other_level
                 low = self._disjunction(left, other_low)
                 high = self._disjunction(left, other_high)
-            node = self._disjunctions[key] = self._node(level, low, high)
+            node = self._node(level, low, high)
+            self._disjunctions[key] = node
             if len(self._disjunctions) > self._most_steps:
                 raise OverBudget
         return node
@@ -133,7 +139,8 @@ class Diagram:
             node = stack.pop()
             if node not in used:
                 used.add(node)
-                stack.extend(self._nodes[node][1:])
+                _, low, high = self._nodes[node]
+                stack += (low, high)
         order = sorted(used)  # what a node leads to has a smaller number
         positions = {node: position for position, node in enumerate(order)}
         rows = [
@@ -163,7 +170,7 @@ class Compiled:
         slopes: dict[int, float] = {}
         for position in range(len(self.rows) - 1, -1, -1):
             level, low, high = self.rows[position]
-            weight = weights[position + 2]
+            weight = weights[position + 2]  # the constants FALSE and TRUE have no row
             slopes[level] = slopes.get(level, 0.0) + weight * (values[high] - values[low])
             weights[low] += weight * (1.0 - works[level])
             weights[high] += weight * works[level]

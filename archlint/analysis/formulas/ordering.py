@@ -36,7 +36,8 @@ def _best_order(count: int, sets: Sequence[Sequence[int]]) -> list[int]:
     for number, members in enumerate(sets):
         for node in members:
             sets_of_node[node].append(number)
-    order = best = list(range(count))
+    order = list(range(count))
+    best = order
     best_span, centres = _span_and_centres(order, sets)
     stale_rounds = 0
     for _ in range(ROUNDS):
@@ -44,7 +45,7 @@ def _best_order(count: int, sets: Sequence[Sequence[int]]) -> list[int]:
         order = _sorted_by_centres(order, centres, sets_of_node)
         if order == before:
             break
-        (span, centres) = _span_and_centres(order, sets)
+        span, centres = _span_and_centres(order, sets)
         stale_rounds = stale_rounds + 1
         if span < best_span:
             best, best_span, stale_rounds = order, span, 0
@@ -76,8 +77,8 @@ def _sorted_by_centres(
 
 def _span_and_centres(order: Sequence[int], sets: Sequence[Sequence[int]]) -> tuple[int, list[float]]:
     """Return the total distance between each set's first and last member, and each set's mean position."""
-    place = sorted(range(len(order)), key=order.__getitem__).__getitem__
-    places = [sorted(map(place, members)) for members in sets]
-    return sum([positions[-1] - positions[0] for positions in places]), [
-        sum(positions) / len(positions) for positions in places
-    ]
+    position_by_node = sorted(range(len(order)), key=order.__getitem__)  # the inverse permutation
+    positions_by_set = [sorted(map(position_by_node.__getitem__, members)) for members in sets]
+    total_span = sum([positions[-1] - positions[0] for positions in positions_by_set])
+    centres = [sum(positions) / len(positions) for positions in positions_by_set]
+    return total_span, centres

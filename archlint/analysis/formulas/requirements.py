@@ -170,7 +170,7 @@ class Requirements(Generic[N]):
 
         rank = {node: position for position, node in enumerate(postorder([entry], inner_dependencies))}
         if all(rank[dependency] <= position for node, position in rank.items() for dependency in below[node]):
-            return [[node] for node in rank]
+            return [[node] for node in rank]  # no cycles, so the postorder is enough
         used = Graph(below, ((node, dependency) for node, dependencies in below.items() for dependency in dependencies))
         return [sorted(nodes, key=rank.__getitem__) for nodes in strongly_connected_components(used)]
 
@@ -184,12 +184,13 @@ class Requirements(Generic[N]):
             masks[also_lost] = (1 << len(lost)) - 1
         for component in components:
             while sum([self._update_mask(node, masks) for node in component]) and len(component) > 1:
-                pass  # a circle: sweep again until nothing changes
+                pass  # a cycle: sweep again until nothing changes
         return [node for position, node in enumerate(lost) if masks[entry] >> position & 1]
 
     def _update_mask(self, node: N, masks: dict[N, int]) -> bool:
         """Add to the node's mask the losses that stop one of its groups, and return whether the mask changed."""
-        before = mask = masks.get(node, 0)
+        before = masks.get(node, 0)
+        mask = before
         for group in self._groups[node]:
             if len(group.alternatives) == 1:
                 mask |= masks.get(group.alternatives[0], 0)
@@ -203,6 +204,7 @@ def more_than(count: int, masks: Sequence[int]) -> int:
     """Return the bits that are set in more than `count` of the masks."""
     if count == len(masks) - 1:
         return reduce(and_, masks)
+    # Entry k has the bits that are set in more than k of the masks so far.
     at_least = [0] * (count + 1)
     for mask in masks:
         for level in range(count, 0, -1):

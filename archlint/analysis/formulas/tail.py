@@ -2,7 +2,7 @@
 
 Sources: J. Dean and L. A. Barroso, "The Tail at Scale", Communications of the ACM 56(2), 2013, for the fan-out. The
 bound of a sum is Boole's inequality: a sum exceeds the sum of some limits only where a part exceeds its own. It needs
-no independence, as convolution would; a manifest states points of a distribution, never the distribution.
+no independence, as convolution would; a manifest declares points of a distribution, never the distribution.
 
 Quantiles are fractions, times are in seconds. A "leaf" is one of several answers that a request waits for.
 """
@@ -18,7 +18,7 @@ from archlint.records import dataclass
 from archlint.system.elements import NONE, Call, Element, stated
 
 NAMES = {"p50": 0.5, "p90": 0.9, "p95": 0.95, "p99": 0.99, "p999": 0.999}
-"""The quantiles that a manifest can state, by the names of their fields."""
+"""The quantiles that a manifest can declare, by the names of their fields."""
 
 ROUNDING = 1e-12
 """Quantiles that differ by less are the same: 1 - (1 - 0.99) is not 0.99 in binary fractions."""
@@ -50,7 +50,9 @@ def quantile_from_mean(mean: float, longest: float, q: float) -> float:
     At most a share 1 - q of all times lies above the quantile, and none above `longest`, so the mean is no more
     than q x quantile + (1 - q) x longest.
     """
-    return 0.0 if longest == math.inf or q <= 0 else max(0.0, (mean - (1 - q) * longest) / q)
+    if longest == math.inf or q <= 0:
+        return 0.0
+    return max(0.0, (mean - (1 - q) * longest) / q)
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,16 +68,16 @@ class Quantiles:
     slowest: tuple[tuple[float, float], ...] | None = None
 
     def least(self, q: float) -> float:
-        """Return a lower bound of the q-quantile: the highest stated value at or below q, or else 0."""
+        """Return a lower bound of the q-quantile: the highest declared value at or below q, or else 0."""
         known = [value for p, value in self.points if p <= q + ROUNDING]
         return min(max(known, default=0.0), self.longest)
 
     def most(self, q: float) -> float:
-        """Return an upper bound of the q-quantile: the lowest stated value at or above q, or else `longest`."""
+        """Return an upper bound of the q-quantile: the lowest declared value at or above q, or else `longest`."""
         return min(self.stated_most(q), self.longest)
 
     def stated_most(self, q: float) -> float:
-        """Return the lowest stated value at or above the quantile q, or infinity. `longest` is ignored."""
+        """Return the lowest declared value at or above the quantile q, or infinity. `longest` is ignored."""
         points = self.points if self.slowest is None else self.slowest
         return min((value for p, value in points if p >= q - ROUNDING), default=math.inf)
 
@@ -115,10 +117,10 @@ def one_of(latencies: Sequence[Quantiles]) -> Quantiles:
     fastest = [(q, min(latency.least(q) for latency in latencies)) for q in stated]
     slowest = [(q, max(latency.stated_most(q) for latency in latencies)) for q in stated]
     return Quantiles(
-        tuple(point for point in fastest if point[1]),
+        tuple((q, seconds) for q, seconds in fastest if seconds),
         max((latency.longest for latency in latencies), default=math.inf),
         min((latency.mean for latency in latencies), default=0.0),
-        tuple(point for point in slowest if point[1] < math.inf),
+        tuple((q, seconds) for q, seconds in slowest if seconds < math.inf),
     )
 
 
@@ -134,7 +136,7 @@ class LatencyTerm:
     @property
     def rounds(self) -> int:
         """Return how many times in sequence a request waits for this part."""
-        return -(-self.count // (self.parallel or 1))
+        return -(-self.count // (self.parallel or 1))  # ceiling division
 
     def least(self, q: float) -> float:
         """Return a lower bound of the q-quantile of the time that all requests spend on this part.
@@ -157,7 +159,7 @@ class LatencyTerm:
         return max(slowest, *added) if added else slowest
 
     def stated_most(self, tail: float) -> float:
-        """Return the same upper bound as `most`, but infinity unless a stated quantile supports it.
+        """Return the time that at most the share `tail` of requests exceeds, or infinity without a declared quantile.
 
         A timeout can only shorten the bound.
         """
@@ -178,15 +180,18 @@ def _slow_rounds(rounds: int, slow: float, q: float) -> int:
     low, high = 0, rounds
     while low < high:
         middle = (low + high + 1) // 2
-        low, high = (middle, high) if at_least_of(middle, rounds, slow) >= 1 - q - ROUNDING else (low, middle - 1)
+        if at_least_of(middle, rounds, slow) >= 1 - q - ROUNDING:
+            low = middle
+        else:
+            high = middle - 1
     return low
 
 
 @once
 def quantiles_of(element: Element, field: str = "latency") -> Quantiles:
-    """Return the quantiles and the mean of the latency that an element states.
+    """Return the quantiles and the mean of the latency that an element declares.
 
-    A measured p99 counts if no other p99 is stated.
+    A measured p99 counts if no other p99 is set.
     """
     latency = stated(element.spec, field)
     known = dict[float, float]()
@@ -238,7 +243,7 @@ CUT = 0.001
 def slowest_healthy(latency: Quantiles) -> float:
     """Return the seconds within which all but CUT of the answers come.
 
-    The tail beyond the stated figures is assumed to be exponential.
+    The tail beyond the declared values is assumed to be exponential.
     """
     if not latency.points:
         return latency.mean * -math.log(CUT)

@@ -1,6 +1,6 @@
-"""Computes the probability that an objective is met over its window.
+"""Computes the probability that an SLO is met over its window.
 
-An average that equals the objective breaks the objective in many windows.
+An average that equals the SLO breaks the SLO in many windows.
 Failures come at random (Poisson), and each lasts a random time (exponential). With one mean repair time, the time lost
 in a window is a sum of n exponential times with the probability of n failures, which has a closed form. With several
 kinds of failures the sum has a simple Laplace transform, which is inverted by a series. Source: J. Abate, W. Whitt,
@@ -54,6 +54,7 @@ def chance_kept(kinds: Sequence[Failing], window: float, budget: float) -> float
     if budget <= 0:
         return math.exp(-count)
     if count > MANY and (len(kinds) == 1 or max(kind.cost for kind in kinds) < budget / STEPS):
+        # With this many failures, their total time is about normally distributed.
         mean = window * math.fsum(kind.rate * kind.cost for kind in kinds)
         spread = math.sqrt(2 * window * math.fsum(kind.rate * kind.cost**2 for kind in kinds))
         return math.erfc((mean - budget) / spread / math.sqrt(2)) / 2
@@ -83,7 +84,7 @@ def _chance_with_one_kind(count: float, room: float) -> float:
     return min(1.0, total)
 
 
-@lru_cache(maxsize=256)  # flows that need the same ask the same
+@lru_cache(maxsize=256)  # flows with the same dependencies repeat the same arguments
 def _chance_with_many_kinds(kinds: tuple[Failing, ...], window: float, budget: float) -> float:
     """Return the probability that failures of several kinds fit into the budget, by Laplace inversion."""
     # Times are fractions of the budget here.

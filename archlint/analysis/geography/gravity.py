@@ -48,7 +48,7 @@ Shares: TypeAlias = Mapping[str, float]
 
 
 def transfer_cost(rate: float, size: float, price: float) -> float:
-    """Return the USD a month for `rate` transfers a second of `size` bytes each, at `price` per GB."""
+    """Return the USD a month for `rate` transfers per second of `size` bytes each, at `price` per GB."""
     return rate * size / GB * price * MONTH
 
 
@@ -59,7 +59,7 @@ def sequential_time(calls: float, parallel: int, rtt: float) -> float:
 
 @dataclass(frozen=True, slots=True)
 class Objective:
-    """A p99 latency objective in seconds, and the flow or component that promises it."""
+    """A p99 latency target in seconds, and the flow or component that declares it."""
 
     seconds: float
     by: Flow | Component
@@ -92,7 +92,9 @@ class Geography:
         links: dict[frozenset[str], Any] = {}
         for system in self.systems.values():
             topology = system.manifest.topology
-            for link in (topology.links or ()) if topology is not None else ():
+            if topology is None:
+                continue
+            for link in topology.links or ():
                 links.setdefault(frozenset(link.between), link)
         return links
 
@@ -146,18 +148,25 @@ class Geography:
     @cached_property
     def _regions_with_zone_prices(self) -> set[str | None]:
         """Return the regions that have a priced link inside them. None is for places in no known region."""
-        priced = (ends for ends, link in self._links.items() if link.price is not None)
-        return {regions.pop() for ends in priced if len(regions := set(map(self.region, ends))) == 1}
+        priced_regions: set[str | None] = set()
+        for ends, link in self._links.items():
+            if link.price is not None:
+                regions = set(map(self.region, ends))
+                if len(regions) == 1:
+                    priced_regions.update(regions)
+        return priced_regions
 
     def region(self, place: str | None) -> str | None:
         """Return the region of a zone, or a region itself, or None if no topology has the place."""
         return None if place is None else self._region_by_place.get(place)
 
     def rtt(self, one: str, other: str) -> float | None:
-        """Return the round trip between two regions in seconds: 0 within one region, None if no link states it."""
+        """Return the round trip between two regions in seconds: 0 within one region, None if no link declares it."""
         ends = frozenset((one, other))
         link = self._links.get(ends) or self._links_by_region.get(ends)
-        return 0.0 if one == other else None if link is None else link.rtt
+        if one == other:
+            return 0.0
+        return None if link is None else link.rtt
 
     @cached_property
     def _links_by_region(self) -> dict[frozenset[str], Any]:
@@ -167,14 +176,16 @@ class Geography:
         }
 
     def price(self, one: str, other: str) -> float | None:
-        """Return the USD per GB between two regions or zones: 0 within one place, None if no link states it."""
+        """Return the USD per GB between two regions or zones: 0 within one place, None if no link declares it."""
         ends = frozenset((one, other))
         link = self._links.get(ends) or self._links_by_region.get(ends)
-        return 0.0 if one == other else None if link is None else link.price
+        if one == other:
+            return 0.0
+        return None if link is None else link.price
 
     @once
     def zones(self, component: Component) -> Shares:
-        """Return the share of the component's instances in each of its stated zones."""
+        """Return the share of the component's instances in each of its declared zones."""
         names = stated(component.spec, "zones")
         host = served_at(component.host) if names is None else component
         names = stated(host.spec, "zones")
@@ -207,8 +218,8 @@ class Geography:
         target = served_at(target)
         if not isinstance(target, Datastore) or stated(target.spec, "primary") is None:
             return None
-        reads = call.reads and reads_from(call, target) != "primary"
-        return None if reads else str(stated(target.spec, "primary"))
+        may_read_replica = call.reads and reads_from(call, target) != "primary"
+        return None if may_read_replica else str(stated(target.spec, "primary"))
 
     def answering(self, call: Call, target: Component) -> Shares:
         """Return the regions that can answer a call to the target, with their shares."""
@@ -216,39 +227,42 @@ class Geography:
         return {home: 1.0} if home is not None else self.regions(target)
 
     def nearest(self, origin: str, places: Iterable[str]) -> float | None:
-        """Return the shortest round trip in seconds from `origin` to any of the regions; None if one is not stated."""
+        """Return the shortest round trip in seconds from `origin` to any of the regions; None if one isn't set."""
         times = [self.rtt(origin, place) for place in places]
         if 0.0 in times:
             return 0.0
-        return None if not times or None in times else min(time for time in times if time is not None)
+        if not times or None in times:
+            return None
+        return min(time for time in times if time is not None)
 
     def objective_of(self, call: Call) -> Objective | None:
-        """Return the strictest p99 objective of the requests that make the call, or None if they have none.
+        """Return the strictest p99 SLO of the requests that make the call, or None if they have none.
 
-        If only some operations or flows make the call, only their objectives count.
+        If only some operations or flows make the call, only their SLOs count.
         """
         if not is_in_request(call):
             return None
         if not restriction_of(call):
             return self.objectives.get(call.caller)
-        promised = [(SloScope.objective(flow), flow) for flow in flows_making(call)]
-        candidates = [Objective(float(slo.latency_p99), flow) for slo, flow in promised if slo and slo.latency_p99]
+        flow_slos = [(SloScope.objective(flow), flow) for flow in flows_making(call)]
+        candidates = [Objective(float(slo.latency_p99), flow) for slo, flow in flow_slos if slo and slo.latency_p99]
         caller_p99 = stated(call.caller.spec, "slo.latency_p99")
-        candidates += [Objective(float(caller_p99), call.caller)] if isinstance(caller_p99, float | int) else []
+        if isinstance(caller_p99, float | int):
+            candidates += [Objective(float(caller_p99), call.caller)]
         return min(candidates, key=lambda objective: objective.seconds, default=None)
 
     @cached_property
     def objectives(self) -> dict[Component, Objective]:
-        """Return each component's strictest p99 objective: its own, or that of a flow which waits for it."""
+        """Return each component's strictest p99 SLO: its own, or that of a flow which waits for it."""
         scope = SloScope(self.systems)
-        promised = {
+        p99_by_flow = {
             flow: seconds for flow in scope.flows if (seconds := given(scope.objective(flow)).latency_p99) is not None
         }
-        needed = scope.graph.needed_by(sorted(promised, key=promised.__getitem__), follows=_is_waited_for)
+        needed = scope.graph.needed_by(sorted(p99_by_flow, key=p99_by_flow.__getitem__), follows=_is_waited_for)
         strictest = {
-            component: Objective(promised[promiser], promiser)
-            for component, promiser in needed.items()
-            if isinstance(promiser, Flow)
+            component: Objective(p99_by_flow[entry], entry)
+            for component, entry in needed.items()
+            if isinstance(entry, Flow)
         }
         for system in self.systems.values():
             for component in system.components.values():
@@ -275,12 +289,12 @@ def is_in_request(call: Call) -> bool:
 
 
 def _zone_list(names: Any) -> list[str]:
-    """Return the stated zones as a list, which is empty for None or `none`."""
+    """Return the declared zones as a list, which is empty for None or `none`."""
     return [] if names is None or names == NONE else list(names)
 
 
 def _member_shares(members: list[Any], place: str) -> Shares:
-    """Return the share of replication members in each "zone" or "region"; empty if a member states none."""
+    """Return the share of replication members in each "zone" or "region"; empty if a member declares none."""
     counts: dict[str, int] = {}
     for member in members:
         name = getattr(member, place)
@@ -325,7 +339,7 @@ def commit_time(geography: Geography, leader: str, held: Mapping[str, int], quor
     """Return the round trip in seconds from the leader to the farthest copy that a quorum needs.
 
     That is the (quorum - 1)th nearest other copy. `held` has the number of copies by region. Return None if the time of
-    a link is not stated.
+    a link isn't set.
     """
     times: list[tuple[float, int]] = []
     for region, count in held.items():
@@ -334,8 +348,9 @@ def commit_time(geography: Geography, leader: str, held: Mapping[str, int], quor
             return None
         times.append((time, count))
     reached, longest = 0, 0.0
-    for time, count in sorted(times) if quorum > 0 else ():
-        if reached < quorum and count:
-            reached = reached + count
-            longest = time
+    if quorum > 0:
+        for time, count in sorted(times):
+            if reached < quorum and count:
+                reached = reached + count
+                longest = time
     return longest

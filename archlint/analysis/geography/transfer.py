@@ -50,10 +50,10 @@ BY_ZONE = frozenset({"fetch-from-follower", "topology-aware-routing", "zone-awar
 
 @dataclass(frozen=True, slots=True)
 class Transfer:
-    """The data that one call or message moves: `rate` transfers a second of `size` bytes each.
+    """The data that one call or message moves: `rate` transfers per second of `size` bytes each.
 
     `price` is the average in USD per GB. `field` of the element `at` decides whether the data crosses at all. `source`
-    names the price list, if the manifest states no price.
+    names the price list, if the manifest declares no price.
     """
 
     at: Element
@@ -99,7 +99,9 @@ def replicated_by(transfer: Transfer) -> Component | None:
         element = served_at(element.target)
     elif isinstance(element, Publish):
         element = element.topic
-    return element if isinstance(element, Component) and transfer.what == _replication_label(element) else None
+    if isinstance(element, Component) and transfer.what == _replication_label(element):
+        return element
+    return None
 
 
 def _replication_label(component: Component) -> str:
@@ -135,7 +137,7 @@ class Transfers:
         return TrafficMap(self.systems, on_average=True)
 
     def has_zone_prices(self, system: System) -> bool:
-        """Return whether any stated or list price is known for the system's traffic between zones."""
+        """Return whether any declared or list price is known for the system's traffic between zones."""
         return self.geography.prices_zones_of(system) or any(
             self._list_price((part,)) is not None and len(self.geography.zones(part)) > 1
             for part in system.components.values()
@@ -162,11 +164,13 @@ class Transfers:
                 yield from self._topic_replication_transfers(publish, publish.topic, scope)
         for consume in system.consumes:
             yield from self._consume_transfers(consume, scope)
-        for store in system.datastores.values() if scope == "region" else ():
+        if scope != "region":
+            return
+        for store in system.datastores.values():
             yield from self._growth_transfers(store)
 
     def _growth_transfers(self, store: Datastore) -> Iterator[Transfer | Unknown]:
-        """Yield the replication of the store's growth to other regions, if no write states its size.
+        """Yield the replication of the store's growth to other regions, if no write declares its size.
 
         The copies get at least the data that is added.
         """
@@ -174,6 +178,7 @@ class Transfers:
         if not store.spec.growth or any(call.writes and call.spec.payload is not None for call in calls):
             return
         label = _replication_label(store)
+        # `growth` is already in bytes per second, so it counts as one transfer of that size per second.
         sizes = {"growth": store.spec.growth}
         yield from self._priced_transfers(
             store, "growth", label, self._crossings_to_copies(store, "region"), Known(1.0), sizes, ()
@@ -230,11 +235,8 @@ class Transfers:
         leader = leader if leader in places else next(iter(places), None)
         if leader is None:
             return []
-        copies = (
-            dict(places)
-            if store.spec.replication is not None and stated(store.spec, "replication.mode") != "none"
-            else {}
-        )
+        is_replicated = store.spec.replication is not None and stated(store.spec, "replication.mode") != "none"
+        copies = dict(places) if is_replicated else {}
         for edge in store.incoming:
             if edge.kind == "replica_of":
                 copies.update(self._shares_in_scope(edge.source, scope))
@@ -388,11 +390,12 @@ class Transfers:
         return same_region if scope == "zone" else not same_region
 
     def mean_of_call(self, call: Call) -> Known[float] | Unknown:
-        """Return the mean calls a second over 30 days."""
+        """Return the mean calls per second over 30 days."""
         periodic = periodic_rate(call)
         if periodic is not None:
             return periodic
-        if (flow_rate := self._mean_traffic.constant_rate(call)) is not None:
+        flow_rate = self._mean_traffic.constant_rate(call)
+        if flow_rate is not None:
             if isinstance(flow_rate, Known):
                 return flow_rate
             if not call.operation:
@@ -401,11 +404,11 @@ class Transfers:
         return Unknown("share") if factor is None else _scaled_rate(self.mean_of(call.caller), factor)
 
     def mean_of(self, caller: Component) -> Known[float] | Unknown:
-        """Return the component's mean requests a second over 30 days."""
+        """Return the component's mean requests per second over 30 days."""
         return self.load.mean_of(caller)
 
     def mean_of_publish(self, publish: Publish) -> Known[float] | Unknown:
-        """Return the mean messages a second over 30 days."""
+        """Return the mean messages per second over 30 days."""
         if publish.spec.mean is not None:
             return Known(float(publish.spec.mean))
         if publish.spec.rate is None and (flow_rate := self._mean_traffic.constant_rate(publish)) is not None:
@@ -420,7 +423,9 @@ def _scaled_rate(mean: Known[float] | Unknown, factor: float) -> Known[float] | 
 
 def _message_size(publish: Publish) -> float | None:
     size: float | None = publish.spec.size
-    return publish.topic.spec.message_size if size is None and publish.topic is not None else size
+    if size is None and publish.topic is not None:
+        return publish.topic.spec.message_size
+    return size
 
 
 def _billed_for_replication(store: Component) -> tuple[Component, ...]:
@@ -428,4 +433,6 @@ def _billed_for_replication(store: Component) -> tuple[Component, ...]:
 
     A managed store includes replication in its price.
     """
-    return (store,) if known_technology(store) is not None and not is_managed(store) else ()
+    if known_technology(store) is not None and not is_managed(store):
+        return (store,)
+    return ()

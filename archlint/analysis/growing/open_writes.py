@@ -16,7 +16,10 @@ from archlint.system.elements import Component, Element
 
 
 class OpenWrites(NamedTuple):
-    """Requests without an access arrive at a `rate`, of which at `most` may write. The `field` of `at` would say it."""
+    """Requests with no declared access arrive at `rate`, and at most `most` per second can be writes.
+
+    Setting `field` on the element `at` would say how many are.
+    """
 
     at: Element
     field: str
@@ -40,7 +43,7 @@ def open_writes(store: Component, measures: Measures) -> OpenWrites | None:
 
 
 def _write_limits(store: Component, rate: float, measures: Measures) -> Iterator[float]:
-    """Yield the further writes a second that fill the stated capacity, a documented limit, or the hottest key."""
+    """Yield the further writes per second that fill the declared capacity, a documented limit, or the hottest key."""
     load = measures.load
     writes = load.access_at_least(store, "writes")
     reads = load.access_at_least(store, "reads")
@@ -52,6 +55,7 @@ def _write_limits(store: Component, rate: float, measures: Measures) -> Iterator
     for measure in ("write_rate", "write_units"):
         bounds = measures.limits_on(store, measure)
         yield from (bound.usable - writes for bound in bounds if bound.limit.kind != "tested")
-    if (key := hot_key(store)) is not None and key.share:
+    key = hot_key(store)
+    if key is not None and key.share:
         lanes = (lane for lane in lanes_of_keys(store, measures) if lane.is_of_writes and lane.unit == "/s")
         yield from (lane.limit / key.share - lane.load for lane in lanes)

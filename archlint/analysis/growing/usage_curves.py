@@ -1,4 +1,4 @@
-"""Computes the use of pools, slots, memory and consumers at any load multiple, with the replicas that run then."""
+"""Computes the use of pools, workers, memory and consumers at any load multiple, with the replicas that run then."""
 
 from __future__ import annotations
 
@@ -62,6 +62,7 @@ def usage_curves(
     steps = replica_steps(component, growing) if cases else []
     for today, loss in cases:
         at = partial(usage_at, today)
+        # Use the faster formula if demand is proportional to requests at both ends of the range.
         if today.growth and all(_is_proportional_to_requests(today, at(end, None)) for end in (LEAST, growing.top)):
             use = _utilisation_by_requests(today, today.growth, growing, loss)
         else:
@@ -77,7 +78,7 @@ def _is_reduced_by_zone_loss(usage: Usage, growing: GrowingAnalyses) -> bool:
 
 
 def _has_steps(usage: Usage) -> bool:
-    """Return whether the resource grows with autoscaling, or is made of consumers. LAW130 has the whole rate."""
+    """Return whether the resource is a consumer group or grows with autoscaling. LAW130 covers the request rate."""
     return (usage.growth is not None and usage.resource != "rate") or bool(usage.consumes)
 
 

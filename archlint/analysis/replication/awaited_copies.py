@@ -46,7 +46,9 @@ def copies_that_writes_need(store: Component) -> AwaitedCopies | None:
     settings = _settings_of(store)
     if runs(store, "mongodb"):
         return _awaited_by_write_concerns(store)
-    if not settings or (word_in(settings, *_SEMI_SYNC_TIMEOUT) and replication_mode(store) != "semi-sync"):
+    if not settings:
+        return None
+    if word_in(settings, *_SEMI_SYNC_TIMEOUT) and replication_mode(store) != "semi-sync":
         return None
     return copies_needed_with(store, settings)
 
@@ -58,7 +60,8 @@ def copies_needed_with(store: Component, settings: Settings) -> AwaitedCopies | 
         return AwaitedCopies(int(concern), "w")
     if concern == "majority":
         return _majority_despite_arbiters(store, "w: majority")
-    if (replicas := word_in(settings, "min-replicas-to-write", "min-slaves-to-write")).isdecimal():
+    replicas = word_in(settings, "min-replicas-to-write", "min-slaves-to-write")
+    if replicas.isdecimal():
         return AwaitedCopies(1 + int(replicas), "min-replicas-to-write")
     return _awaited_by_semi_sync(store, settings) or _awaited_by_postgresql(settings)
 
@@ -104,7 +107,7 @@ def _settings_of(component: Component) -> Settings:
 
 
 def _awaited_by_write_concerns(store: Component) -> AwaitedCopies | None:
-    """Return the most copies that the replica set's write concern, or that of one of its writers, waits for."""
+    """Return the most replicas that any write concern waits for, whether the replica set's or a writer's."""
     writers = (call.caller for call in store.incoming_calls if call.may_write)
     concerns = [settings for settings in map(_settings_of, (store, *writers)) if word_in(settings, *_WRITE_CONCERN)]
     if not concerns and stated(store.spec, "replication.mode") == "quorum":

@@ -25,7 +25,7 @@ MAJORITIES = frozenset({"QUORUM", "LOCAL_QUORUM", "EACH_QUORUM", "SERIAL", "LOCA
 
 
 class Level(NamedTuple):
-    """A consistency level: the copies that an access needs, the field that states the level, and its name."""
+    """A consistency level: the copies that an access needs, the field that declares the level, and its name."""
 
     copies: int
     field: str
@@ -33,15 +33,13 @@ class Level(NamedTuple):
 
 
 def stated_levels(store: Datastore, analyses: HasMeasures | None) -> dict[str, tuple[str, str]]:
-    """Return the name of the stated consistency level and its field, for "read" and for "write".
+    """Return the name of the declared consistency level and its field, for "read" and for "write".
 
     Without `analyses`, the drivers of its callers are not read. Raise Unknown if a setting has a name that is no level.
     """
     levels: dict[str, tuple[str, str]] = {}
     for access, keys in (("read", READ_KEYS), ("write", WRITE_KEYS)):
-        store_setting = next(
-            (setting for key in keys if (setting := named_setting(store, key))), None
-        )  # a read's is not a write's
+        store_setting = named_setting(store, *keys)
         setting = store_setting or (None if analyses is None else _common_driver_level(store, access, analyses))
         if setting is None:
             continue
@@ -67,21 +65,22 @@ def _common_driver_level(store: Datastore, access: str, analyses: HasMeasures) -
         for call in calls
     ]
     values = {_level_name(setting) for setting in settings if setting is not None}
-    return settings[0] if settings and None not in settings and len(values) == 1 else None
+    if settings and None not in settings and len(values) == 1:
+        return settings[0]
+    return None
 
 
 def level_of(store: Datastore, access: str, words: dict[str, tuple[str, str]], factor: int) -> Level | None:
-    """Return how many of `factor` copies a "read" or a "write" asks, or None if that is not stated.
+    """Return how many of `factor` replicas a "read" or a "write" needs, or None if that isn't set.
 
-    `words` is the result of `stated_levels`. Without a level there, the store's stated quorum counts.
+    `words` is the result of `stated_levels`. Without a level there, the store's declared quorum counts.
     """
     if access in words:
         name, field = words[access]
         copies = COUNTED.get(name, factor if name == "ALL" else majority(factor))
         return Level(copies, field, name)
     quorum = stated(store.spec, f"replication.{access}_quorum")
-    return (
-        Level(quorum, f"replication.{access}_quorum", f"{quorum} {'copy' if quorum == 1 else 'copies'}")
-        if isinstance(quorum, int)
-        else None
-    )
+    if not isinstance(quorum, int):
+        return None
+    noun = "copy" if quorum == 1 else "copies"
+    return Level(quorum, f"replication.{access}_quorum", f"{quorum} {noun}")

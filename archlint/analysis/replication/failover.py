@@ -30,14 +30,14 @@ def provider_fails_over(component: Component) -> bool:
 
 
 def fails_over_itself(component: Component) -> bool:
-    """Return whether a lost leader is replaced automatically, without a stated `failover`. Never for one node."""
+    """Return whether a lost leader is replaced automatically, without a declared `failover`. Never for one node."""
     nodes = least_instances(component)
     has_others = not isinstance(nodes, Known) or nodes.value > 1
     return has_others and (provider_fails_over(component) or behaves(component, "fails-over"))
 
 
 def is_automatic(component: Component) -> bool | None:
-    """Return whether the component's failover needs nobody, or None if that is not known.
+    """Return whether the component fails over automatically, or None if that is not known.
 
     A failover that failed its last test counts as manual.
     """
@@ -52,7 +52,7 @@ def is_automatic(component: Component) -> bool | None:
 def has_two_failovers(component: Component) -> bool:
     """Return whether nodes of one region replace each other automatically, and `failover` describes a wider switch.
 
-    That is stated as `failover.within_region`, or the technology does it.
+    That is declared as `failover.within_region`, or the technology does it.
     """
     failover = stated(component.spec, "failover")
     if failover in (None, NONE):
@@ -62,11 +62,12 @@ def has_two_failovers(component: Component) -> bool:
         if not (stated(failover, "to") or is_manual_move) or not fails_over_itself(component):
             return False
     nodes = least_instances(component)
+    # An in-region failover needs a region with at least two nodes.
     return not isinstance(nodes, Known) or nodes.value > max(1, _count_regions(component))
 
 
 def fails_over_within_region(component: Component, lost: str) -> bool:
-    """Return whether the inner of two failovers ends a loss of this kind, such as "instance" or "zone"."""
+    """Return whether the component has two failovers, and the in-region one covers this loss, such as "zone"."""
     if not has_two_failovers(component) or lost in _BEYOND_REGION:
         return False
     return lost != "zone" or len(zones(component)) != 1

@@ -21,14 +21,14 @@ if TYPE_CHECKING:
     from archlint.analysis.timing.critical_path import Path
 
 _TimeLimit = tuple[float, str, str, float]
-"""The last four fields of a `StrongWrite`."""
+"""The `limit`, `limited_by`, `quantile` and `in_a_row` fields of a `StrongWrite`."""
 
 
 @dataclass(frozen=True, slots=True)
 class StrongWrite:
     """The network time of a write and the time that its call may take, in seconds.
 
-    `limited_by` is "timeout", or the name of the element that has a latency objective at the `quantile`. `in_a_row`
+    `limited_by` is "timeout", or the name of the element that has a latency SLO at the `quantile`. `in_a_row`
     writes must fit into that limit.
     """
 
@@ -77,7 +77,7 @@ class StrongWrites:
         limit = _tightest_time_limit(call, self._geography, self._objectives)
         if isinstance(quorum, Unknown) and self._standbys:
             quorum = Known(1)
-        missing = [name for figure in (quorum, limit) if isinstance(figure, Unknown) for name in figure.fields]
+        missing = [name for value in (quorum, limit) if isinstance(value, Unknown) for name in value.fields]
         if not self._leaders:
             missing.append("zones")
         if call.access is None:
@@ -96,7 +96,7 @@ class StrongWrites:
     def _write_from_slowest_origin(
         self, call: Call, origins: Mapping[str, float], quorum: int, limit: _TimeLimit
     ) -> StrongWrite | Unknown | None:
-        """Return the write from the slowest origin. Without a stated primary, each origin gets its best leader."""
+        """Return the write from the slowest origin. Without a declared primary, each origin gets its best leader."""
         worst: StrongWrite | None = None
         for origin in origins:
             writes = [self._write_through_leader(call, origin, leader, quorum, limit) for leader in self._leaders]
@@ -133,7 +133,7 @@ def waits_for_regions(path: Path, q: float, geography: Geography, objectives: Ob
 def _tightest_time_limit(
     call: Call, geography: Geography, objectives: Objectives | None
 ) -> Known[_TimeLimit] | Unknown:
-    """Return the tightest of the call's timeout and the latency objectives of its caller."""
+    """Return the tightest of the call's timeout and the latency SLOs of its caller."""
     limits: list[_TimeLimit] = []
     in_a_row = max(1.0, sequential_time(call.spec.per_request, call.spec.parallel, 1.0))
     if call.has_timeout:
@@ -147,4 +147,11 @@ def _tightest_time_limit(
     caller_objective = geography.objective_of(call)
     if caller_objective is not None:
         limits.append((caller_objective.seconds, caller_objective.by.name, "p99", in_a_row))
-    return Known(min(limits, key=lambda limit: (limit[0] / limit[3], limit))) if limits else Unknown("timeout")
+    if not limits:
+        return Unknown("timeout")
+
+    def time_per_write(limit: _TimeLimit) -> tuple[float, _TimeLimit]:
+        seconds, _, _, writes = limit
+        return seconds / writes, limit
+
+    return Known(min(limits, key=time_per_write))

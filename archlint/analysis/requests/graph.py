@@ -41,8 +41,8 @@ class SameFlows:
     def __init__(self) -> None:
         self._bits = Bits[Dependency]()
         self._below = Closures[Component](_edges_to_providers, self._flow_specific_edge_bits)
-        self._for_some: dict[Component, int] = {}
-        self._naming: dict[str, int] = {}
+        self._flow_specific_bits: dict[Component, int] = {}
+        self._edge_bits_by_name: dict[str, int] = {}
         self._first: dict[tuple[Component, System | None, int], Flow] = {}
 
     def first(self, flow: Flow, component: Component) -> Flow:
@@ -50,10 +50,11 @@ class SameFlows:
 
         This holds for flows that do not enter at the component.
         """
-        if component not in self._for_some:
-            self._for_some[component] = self._below.of([component])
-        named = self._for_some[component] & self._naming.get(flow.name, 0)
-        system = flow.system if self._for_some[component] else None  # below it, all requests take the same edges
+        if component not in self._flow_specific_bits:
+            self._flow_specific_bits[component] = self._below.of([component])
+        named = self._flow_specific_bits[component] & self._edge_bits_by_name.get(flow.name, 0)
+        # Without flow-specific edges below the component, even flows of different systems are equivalent.
+        system = flow.system if self._flow_specific_bits[component] else None
         return self._first.setdefault((component, system, named), flow)
 
     def _flow_specific_edge_bits(self, component: Component) -> int:
@@ -61,7 +62,7 @@ class SameFlows:
         edges = [edge for edge in component.outgoing if restriction_of(edge.item)]
         for edge in edges:
             for name in restriction_of(edge.item):
-                self._naming[name] = self._naming.get(name, 0) | self._bits.of(edge)
+                self._edge_bits_by_name[name] = self._edge_bits_by_name.get(name, 0) | self._bits.of(edge)
         return self._bits.of(*edges)
 
 
@@ -85,12 +86,14 @@ class Dependants:
 
 
 def _edges_to_dependants(needed: Component) -> Edges[Component]:
-    """Yield a free edge to each component whose requests fail directly with `needed`."""
-    return ((1.0, edge.source) for edge in _edges_leading_to(needed) if needed in needed_providers(edge, False, False))
+    """Yield an edge of weight 1 to each component whose requests fail directly with `needed`."""
+    for edge in _edges_leading_to(needed):
+        if needed in needed_providers(edge, with_timers=False, with_alternatives=False):
+            yield 1.0, edge.source
 
 
 def _edges_to_providers(component: Component) -> Edges[Component]:
-    """Yield a free edge to each component that may serve an edge of this one, fallbacks included."""
+    """Yield an edge of weight 1 to each component that may serve an edge of this one, fallbacks included."""
     return ((1.0, provider) for edge in component.outgoing for provider in providers(edge, edge.fallbacks))
 
 
@@ -133,16 +136,17 @@ class RequestGraph:
         `besides`, and only takes edges that `follows` accepts.
         """
         starts = list(entries)
-        needed = self._needed
+        providers_of = self._needed
         needed_for: dict[Component, Entry] = {}
         seen: set[tuple[Component, Flow | None]] = set()
         for entry in starts:
             flow = entry if isinstance(entry, Flow) else None
             to_visit = [(first, True) for first in _arrival_points(entry)]
             for component, entered in to_visit:
-                representative = (
-                    flow if flow is None or entered or len(starts) == 1 else self.same.first(flow, component)
-                )
+                # Flows that take the same edges below a component only need to visit it once.
+                representative = flow
+                if flow is not None and not entered and len(starts) > 1:
+                    representative = self.same.first(flow, component)
                 if component in besides or (component, representative) in seen:
                     continue
                 if flow is None or not entered:
@@ -150,7 +154,7 @@ class RequestGraph:
                 needed_for.setdefault(component, entry)
                 edges = filter(follows, self.out_of(component, flow, entered=entered))
                 to_visit += [
-                    (target, False) for edge in edges for target in needed(edge, with_timers, with_alternatives)
+                    (target, False) for edge in edges for target in providers_of(edge, with_timers, with_alternatives)
                 ]
         return needed_for
 
@@ -163,7 +167,8 @@ class RequestGraph:
         use an alternative instead.
         """
         causes = {component: component for component in components}
-        for needed in (to_visit := list(causes)):
+        to_visit = list(causes)
+        for needed in to_visit:
             for edge in _edges_leading_to(needed):
                 if edge.source not in causes and needed in self._needed(edge, False, with_alternatives):
                     causes[edge.source] = causes[needed]
@@ -178,7 +183,8 @@ class RequestGraph:
         A component goes down if any of its requests has no alternative left.
         """
         stopped = set(components)
-        for lost in (to_visit := list(stopped)):
+        to_visit = list(stopped)
+        for lost in to_visit:
             for edge in _edges_needing(lost):
                 if edge.source not in stopped and self._is_cut(edge, stopped) and follows(edge):
                     stopped.add(edge.source)
@@ -190,7 +196,7 @@ class RequestGraph:
         flows = list(flows)
         lost = set(components)
         if not any(lost.isdisjoint(_arrival_points(flow)) for flow in flows):
-            return flows  # without a walk through all their callers
+            return flows  # every flow enters at a lost component, so no traversal is needed
         stopped_for_some = self.stopped_by(components)
         stopped_for_all = self.stopped_by(components, lambda edge: not restriction_of(edge.item))
 
@@ -222,8 +228,9 @@ class RequestGraph:
         return [edge for edge in edges if is_on_path(edge, flow, entered=entered)]
 
     def awaited_on(self, edge: Dependency) -> Call | None:
-        """Return the edge's call or, for a publish that a request waits for, its implied call (always the same)."""
-        if not isinstance(publish := edge.item, Publish):
+        """Return the edge's call, or the implied call to the broker for a publish that requests wait for."""
+        publish = edge.item
+        if not isinstance(publish, Publish):
             return edge.call
         if publish not in self._to_brokers:
             self._to_brokers[publish] = to_broker(publish, unstated=True)
@@ -231,15 +238,21 @@ class RequestGraph:
 
     def calls_of(self, component: Component, flow: Flow | None, *, entered: bool) -> list[Call]:
         """Return the component's calls that a request of the flow may wait for, the implied ones last."""
-        edges = self.out_of(component, flow, entered=entered)
-        calls = [call for edge in edges if (call := edge.call) is not None and call.follows_request]
-        implied = component.implied_waits if isinstance(component, Caller) else ()
-        return calls + [
-            call for call in implied if flow is None or request_makes(call, flow, entered=entered) is not False
-        ]
+        calls = []
+        for edge in self.out_of(component, flow, entered=entered):
+            call = edge.call
+            if call is not None and call.follows_request:
+                calls.append(call)
+        if isinstance(component, Caller):
+            calls += [
+                implied
+                for implied in component.implied_waits
+                if flow is None or request_makes(implied, flow, entered=entered) is not False
+            ]
+        return calls
 
     def asked(self, component: Component, flow: Flow | None, *, entered: bool) -> list[tuple[float, Component]]:
-        """Return the components that the flow's requests reach next while all is well, each after its share."""
+        """Return (share, component) for each component that the flow's requests reach next while all is healthy."""
         if flow is not None and not self.are_for_all(component):
             return self._next(component, flow, entered=entered)
         if component not in self._asked:
@@ -247,7 +260,7 @@ class RequestGraph:
         return self._asked[component]
 
     def needs_of(self, component: Component) -> set[tuple[Element, Component]]:
-        """Return the components that any request needs next while all is well, each after the item that needs it."""
+        """Return (item, target) for each dependency that the component's requests use while all is healthy."""
         return {(edge.item, target) for edge in component.outgoing for target in _healthy_targets(edge)}
 
     def asked_by_all(self, component: Component) -> list[tuple[float, Component]] | None:
@@ -291,7 +304,8 @@ def needed_providers(edge: Dependency, with_timers: bool, with_alternatives: boo
     if with_alternatives:
         needed = alternatives(edge, with_timers=with_timers)
     else:
-        needed = () if (provider := only_provider(edge, with_timers=with_timers)) is None else (provider,)
+        provider = only_provider(edge, with_timers=with_timers)
+        needed = () if provider is None else (provider,)
     return needed if needed and share_of(edge, None) else ()
 
 
@@ -312,11 +326,12 @@ def _edges_needing(component: Component) -> Iterator[Dependency]:
 
 
 def _index_edges_by_flow(component: Component) -> dict[str | None, list[int]]:
-    """Return the positions of the component's edges by the flows that alone take them; under None, all others."""
+    """Return the positions of the component's flow-specific edges by flow name, and all others under None."""
     positions: dict[str | None, list[int]] = {}
     for position, edge in enumerate(component.outgoing):
         names = set(restriction_of(edge.item))
-        for name in names if names and names.isdisjoint(component.operations) else [None]:
+        names_only_flows = names and names.isdisjoint(component.operations)
+        for name in names if names_only_flows else [None]:
             positions.setdefault(name, []).append(position)
     return positions
 
@@ -329,7 +344,8 @@ def reach(sources: Iterable[tuple[Component, Flow | None]], graph: RequestGraph)
     for component, flow in sources:
         best.setdefault(component, Reached(component, flow, 1.0))
         queue.append((-1.0, len(queue), component))
-    count = len(queue)
+    tie_breaker = len(queue)
+    # Dijkstra's algorithm, largest share first. Shares are negated because `heapq` is a min-heap.
     while queue:
         negative_share, _, component = heapq.heappop(queue)
         current = best[component]
@@ -340,17 +356,18 @@ def reach(sources: Iterable[tuple[Component, Flow | None]], graph: RequestGraph)
             share = current.share * edge_share
             if target not in best or share > best[target].share:
                 best[target] = Reached(current.entry, current.flow, share)
-                count += 1
-                heapq.heappush(queue, (-share, count, target))
+                tie_breaker += 1
+                heapq.heappush(queue, (-share, tie_breaker, target))
     return best
 
 
 def _healthy_targets(edge: Dependency) -> Iterable[Component]:
-    """Return the components that requests reach along the edge while all is well: a cache, not its store."""
+    """Return the components that requests reach along the edge in normal operation: a cache, not its store."""
     options = alternatives(edge)
     served_by = edge.served_by
     if options is served_by:
         return options
+    # The store behind a cache is only reached directly once the cache has failed.
     cached = [store for target in served_by for store in _stores_behind(target)]
     return [target for target in options if target in served_by or (target in edge.fallbacks and target not in cached)]
 

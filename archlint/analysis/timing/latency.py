@@ -1,4 +1,4 @@
-"""Computes request latency: as components state it, as callers see it, and along a critical path."""
+"""Computes request latency: as components declare it, as callers see it, and along a critical path."""
 
 from __future__ import annotations
 
@@ -34,18 +34,18 @@ class Latencies:
         self._seen_by_caller: dict[Call, Quantiles] = {}
 
     def quantiles(self, component: Component) -> Quantiles:
-        """Return the latency that the component states."""
+        """Return the latency that the component declares."""
         if component not in self._quantiles:
             self._quantiles[component] = quantiles_of(component)
         return self._quantiles[component]
 
     @cached_property
     def as_promised(self) -> Latencies:
-        """Return these latencies if each component that states none is as slow as its `slo` or `sla` allows."""
-        return _PromisedLatencies(self.systems, self.retries, self._between_regions)
+        """Return these latencies if each component that declares none is as slow as its `slo` or `sla` allows."""
+        return _LatenciesAtSlo(self.systems, self.retries, self._between_regions)
 
     def at_entry(self, flow: Flow) -> Quantiles:
-        """Return the latency that the entry states for the flow's operation, or else for all its requests."""
+        """Return the latency that the entry declares for the flow's operation, or else for all its requests."""
         if flow.entry is None:
             return Quantiles()
         if flow.spec.operation is not None:
@@ -72,18 +72,18 @@ class Latencies:
         return latency.no_longer_than(limit)
 
     def timed_out(self, call: Call) -> float | None:
-        """Return the least share of the call's requests in which every try times out. Tries are independent.
+        """Return the minimum share of the call's requests in which all attempts time out, if these are independent.
 
         Return None if only a mean latency above the timeout shows that many do.
         """
         limit = try_limit(call)
-        tries = tries_of_slow(call)
+        attempts = tries_of_slow(call)
         latency = one_of([self.quantiles(target) for target in call.targets])
-        if not isinstance(limit, Known) or not isinstance(tries, Known):
+        if not isinstance(limit, Known) or not isinstance(attempts, Known):
             return 0.0
         if not latency.points and exceeds(latency.mean, limit.value):
             return None
-        return slow_share(math.pow(latency.exceeding(limit.value), tries.value), leaves(call))
+        return slow_share(math.pow(latency.exceeding(limit.value), attempts.value), leaves(call))
 
     def bounds(self, promiser: Flow | Component, q: float, promised: float) -> LatencyBounds:
         return LatencyBounds(self, promiser, q, promised)
@@ -106,14 +106,16 @@ class Latencies:
     def _transit(self, call: Call) -> Transit:
         """Return what the call spends on its way: the round trip between regions, and the proxies."""
         seconds = self._between_regions(call)
-        return Transit(seconds, self.of_proxies(call.through)) if seconds or call.through else DIRECT
+        if seconds or call.through:
+            return Transit(seconds, self.of_proxies(call.through))
+        return DIRECT
 
     def of_proxies(self, networks: Iterable[Component]) -> tuple[Quantiles, ...]:
-        """Return the stated latency of each of the networks."""
+        """Return the declared latency of each of the networks."""
         return tuple(map(self.quantiles, networks))
 
     def mean_of_others(self, call: Call) -> float:
-        """Return the mean time that a request waits for the caller's other calls, as far as it is known."""
+        """Return the known mean seconds that a request making this call spends on the caller's other calls."""
         total = 0.0
         for sibling in call.caller.calls:
             in_parallel = call.spec.stage is not None and sibling.spec.stage == call.spec.stage
@@ -123,14 +125,14 @@ class Latencies:
 
 
 class LatencyBounds:
-    """What is known of the latency of a flow or service at the quantile `q`, against the `promised` seconds.
+    """Bounds on a flow's or service's latency at the quantile `q`, to compare with a target of `promised` seconds.
 
-    LAW063 reports the first of these figures that is too high. `slo` shows `least` and `most`.
+    LAW063 reports the first of these values that is too high. `slo` shows `least` and `most`.
     """
 
     def __init__(self, latencies: Latencies, promiser: Flow | Component, q: float, promised: float) -> None:
         self._q = q
-        self._promised = promised
+        self._target = promised
         self._networks: dict[Component, Quantiles] = {}
         if isinstance(promiser, Flow):
             self.path = given(latencies.path(promiser))
@@ -142,7 +144,7 @@ class LatencyBounds:
 
     @property
     def largest_part(self) -> float:
-        """Return the least seconds of the entry, or of the slowest call alone."""
+        """Return a lower bound in seconds: the entry's latency or the slowest single call's, whichever is larger."""
         return max(self._entry.least(self._q), self.path.least(self._q))
 
     @property
@@ -154,7 +156,7 @@ class LatencyBounds:
 
     @property
     def least_by_network(self) -> dict[Component, float]:
-        """Return the least seconds of each network before the entry."""
+        """Return the minimum latency of each network in front of the entry, in seconds."""
         return {network: latency.least(self._q) for network, latency in self._networks.items()}
 
     @property
@@ -164,17 +166,17 @@ class LatencyBounds:
 
     @property
     def most_at_entry(self) -> float:
-        """Return the most seconds by the latency that the entry states, which includes its calls; else infinity."""
+        """Return the upper bound in seconds from the entry's declared latency (calls included), or infinity."""
         return self._entry.most(self._q)
 
     @property
     def is_kept_at_entry(self) -> bool:
-        """Return whether the entry states a latency within the promise. No sum of its calls counts then."""
-        return not exceeds(self.most_at_entry, self._promised)
+        """Return whether the entry's declared latency meets the target. If so, the sum of its calls is ignored."""
+        return not exceeds(self.most_at_entry, self._target)
 
     @property
     def least_by_mean(self) -> float:
-        """Return the least seconds that the mean times of all calls allow."""
+        """Return the lower bound in seconds that follows from the calls' mean latencies."""
         return 0.0 if self.is_kept_at_entry else self.path.least_by_mean(self._q)
 
     @property
@@ -184,8 +186,8 @@ class LatencyBounds:
 
     @property
     def most_of_calls(self) -> float:
-        """Return the seconds if each call is at its own quantile; infinity if one states none."""
-        # A timeout is no latency.
+        """Return the seconds if each call is at its own quantile; infinity if one declares none."""
+        # A call of unknown latency only has a timeout, which doesn't count as a latency.
         return math.inf if self.path.has_open_ends else self.path.if_slow_together(self._q)
 
     @property
@@ -194,28 +196,28 @@ class LatencyBounds:
 
     @property
     def mean(self) -> float:
-        """Return the mean seconds of the entry, or of its calls if these take longer and it states no quantile."""
+        """Return the mean seconds of the entry, or of its calls if these take longer and it declares no quantile."""
         return max(self.mean_at_entry, self.path.mean if self.most_at_entry == math.inf else 0.0)
 
     @property
     def most(self) -> float:
-        """Return the most seconds, with the networks before the entry; infinity without a bound."""
+        """Return the upper bound in seconds, including the networks in front of the entry, or infinity."""
         most = self.most_at_entry
         if most == math.inf and self.path.leaves:
             most = self.most_of_calls
         return max(most, self.mean) + self.in_networks
 
 
-class _PromisedLatencies(Latencies):
+class _LatenciesAtSlo(Latencies):
     def quantiles(self, component: Component) -> Quantiles:
-        """Return the component's stated latency or, if it states none, the latency of its `slo` or `sla`."""
+        """Return the component's declared latency or, if it declares none, the latency of its `slo` or `sla`."""
         measured = super().quantiles(component)
         if measured.points:
             return measured
-        promises = (
+        targets = (
             (q, present(stated(component.spec, f"slo.latency_{name}")) or stated(component.spec, f"sla.latency_{name}"))
             for name, q in NAMES.items()
         )
         return Quantiles(
-            tuple((q, float(time)) for q, time in promises if isinstance(time, float | int)), mean=measured.mean
+            tuple((q, float(time)) for q, time in targets if isinstance(time, float | int)), mean=measured.mean
         )

@@ -1,4 +1,4 @@
-"""Finds what balancers, gateways and other proxies do by default, if a manifest states nothing else."""
+"""Finds what balancers, gateways and other proxies do by default, if a manifest declares nothing else."""
 
 from __future__ import annotations
 
@@ -16,12 +16,18 @@ def annotation(network: Component, targets: Iterable[Component], key: str | None
     An example is `nginx.org/proxy-read-timeout`.
     """
     annotations = [
-        pair for target in targets for pair in (getattr(target.spec, "settings", None) or {}).items() if "/" in pair[0]
+        (name, value)
+        for target in targets
+        for name, value in (getattr(target.spec, "settings", None) or {}).items()
+        if "/" in name
     ]
     technology = known_technology(network) if annotations and key else None
     if technology is None:
         return None
-    return next((pair for pair in annotations if getattr(technology.key_named(pair[0]), "key", None) == key), None)
+    for name, value in annotations:
+        if getattr(technology.key_named(name), "key", None) == key:
+            return name, value
+    return None
 
 
 def annotated_wait(network: Component, targets: Iterable[Component]) -> float | None:
@@ -29,7 +35,8 @@ def annotated_wait(network: Component, targets: Iterable[Component]) -> float | 
     pair = annotation(network, targets, "proxy_read_timeout")
     if pair is None:
         return None
-    text = str(pair[1])
+    _, value = pair
+    text = str(value)
     try:
         return float(text) if text.isdecimal() else parse_quantity(text, "duration")
     except UnitError:
@@ -37,7 +44,7 @@ def annotated_wait(network: Component, targets: Iterable[Component]) -> float | 
 
 
 def default_wait(call: Call) -> tuple[float, Component]:
-    """Return the seconds after which a proxy without a stated `timeout` ends a try of the call, and that proxy.
+    """Return the seconds after which a proxy without a declared `timeout` ends an attempt of the call, and that proxy.
 
     Without such a proxy, return infinity and the caller.
     """
@@ -56,15 +63,17 @@ def passes_on(call: Call) -> bool:
 
 
 def longest_wait(network: Component) -> float:
-    """Return the seconds after which a network ends a request, as stated or by default; infinite if never."""
+    """Return the seconds after which a network ends a request, as declared or by default; infinite if never."""
     timeout = stated(network.spec, "timeout")
     if isinstance(timeout, int | float):
         return float(timeout) or math.inf
-    return _technology_timeout(network) if isinstance(network, Network) or is_proxy(network) else math.inf
+    if isinstance(network, Network) or is_proxy(network):
+        return _technology_timeout(network)
+    return math.inf
 
 
 def _technology_timeout(network: Component) -> float:
-    """Return the seconds that the proxy's technology waits for an answer by default, in its slowest mode.
+    """Return the seconds that the proxy's technology waits for a response by default, in its slowest mode.
 
     The result is infinite if a setting that is not understood may have changed that default.
     """
@@ -73,29 +82,28 @@ def _technology_timeout(network: Component) -> float:
         return math.inf
     limits = limits_in_plan(network, "upstream_wait")
     idle = stated(network.spec, "idle_timeout")
-    raised = stated(network.spec, "limits") or {}
+    overrides = stated(network.spec, "limits") or {}
     if idle is not None and any(limit.id == "idle_timeout" for limit in limits):
         return idle if isinstance(idle, float) else math.inf
     if _configures_a_timeout(network):
         return math.inf
     return max(
-        (float(raised.get(limit.id, raised.get(limit.name, limit.amount))) for limit in limits), default=math.inf
+        (float(overrides.get(limit.id, overrides.get(limit.name, limit.amount))) for limit in limits), default=math.inf
     )
 
 
 def idle_timeout(network: Component) -> float | str | None:
-    """Return the network's stated idle timeout, or the default of a provider's balancer, or None.
+    """Return the network's declared idle timeout, or the default of a provider's balancer, or None.
 
     Other proxies have no single default: theirs differs for each side.
     """
     stated_timeout: float | str | None = stated(network.spec, "idle_timeout")
-    if (
-        stated_timeout is not None
-        or not isinstance(network, Network)
-        or network.spec.limits
-        or _configures_a_timeout(network)
-    ):
+    if stated_timeout is not None:
         return stated_timeout
+    if not isinstance(network, Network):
+        return None
+    if network.spec.limits or _configures_a_timeout(network):
+        return None  # the default may have been changed
     managed = does(network, "spreads-over-zones") or does(network, "forwards-connections")
     technology = known_technology(network) if managed else None
     defaults = () if technology is None else technology.defaults

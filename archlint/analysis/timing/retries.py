@@ -45,39 +45,47 @@ class Retries:
 
         An unknown propagated deadline is ignored, so the result is then an upper bound.
         """
-        tries = attempts(call)
-        one_try = try_limit(call)
+        attempt_count = attempts(call)
+        attempt_timeout = try_limit(call)
         cap = self.cap(call)
         limit = cap.value if isinstance(cap, Known) else math.inf
-        full = combine(longest_duration, tries, one_try, waits(call))
-        if isinstance(full, Known):
-            return Known(min(full.value, limit), "derived", full.sources)
-        least = combine(lambda count, time: longest_duration(count, time, 0.0), tries, one_try)
-        if isinstance(least, Known) and least.value >= limit:
-            return Known(limit, "derived", least.sources)
-        return full
+        with_backoff = combine(longest_duration, attempt_count, attempt_timeout, waits(call))
+        if isinstance(with_backoff, Known):
+            return Known(min(with_backoff.value, limit), "derived", with_backoff.sources)
+        # The backoff isn't needed if the attempts alone reach the limit.
+        without_backoff = combine(
+            lambda count, time: longest_duration(count, time, 0.0), attempt_count, attempt_timeout
+        )
+        if isinstance(without_backoff, Known) and without_backoff.value >= limit:
+            return Known(limit, "derived", without_backoff.sources)
+        return with_backoff
 
     def least_horizon(self, call: Call) -> float:
-        """Return a lower bound of the horizon, in which unstated timeouts and waits, and endless tries, count as 0."""
+        """Return a lower bound of the horizon, counting unset or infinite timeouts and unset waits as 0."""
         whole = self._repeat_horizon(call)
         if isinstance(whole, Known):
             return whole.value
-        tries = _known_or_zero(attempts(call)) or 1.0
-        one_try = limit if (limit := _known_or_zero(try_limit(call))) < math.inf else 0.0
-        return longest_duration(tries, one_try, _known_or_zero(waits(call)), _known_or_zero(self.cap(call)))
+        attempt_count = _known_or_zero(attempts(call)) or 1.0
+        limit = _known_or_zero(try_limit(call))
+        attempt_timeout = limit if limit < math.inf else 0.0
+        return longest_duration(
+            attempt_count, attempt_timeout, _known_or_zero(waits(call)), _known_or_zero(self.cap(call))
+        )
 
     @once
     def _repeat_horizon(self, call: Call) -> Derived[float]:
-        """Return the time over which the call can be sent again."""
+        """Return the seconds over which the call can be retried."""
         horizon = self.horizon(call)
-        # A try that never ends is not sent again, so only the waits count.
+        # An attempt that never ends is not sent again, so only the waits count.
         if _known_or_zero(horizon) == math.inf:
-            return combine(lambda tries: longest_duration(tries, 0.0, _known_or_zero(waits(call))), attempts(call))
+            return combine(
+                lambda attempt_count: longest_duration(attempt_count, 0.0, _known_or_zero(waits(call))), attempts(call)
+            )
         return horizon
 
     @once
     def cap(self, call: Call) -> Derived[float]:
-        """Return the time limit for all tries together: a total timeout, or the end of the caller's request.
+        """Return the time limit for all attempts together: a total timeout, or the end of the caller's request.
 
         The limit is infinite if there is none, and unknown if a propagated deadline is unknown.
         """
@@ -92,15 +100,16 @@ class Retries:
         if caller.consumes:  # nobody waits for a message
             return Known(request_limit_on(call), "derived")
         incoming = caller.incoming_calls if restriction_of(call) else ()
-        limits = [self._try_deadline(outer) for outer in incoming if may_cause(outer, call)]
+        limits = [self._attempt_deadline(outer) for outer in incoming if may_cause(outer, call)]
+        # Every incoming call may cause this one, so the caller's overall deadline applies.
         if len(limits) == len(incoming):
             return self.caller_deadline(caller)
         if not limits or any(isinstance(limit, Unknown) for limit in limits):
             return NO_TIMEOUT
         return Known(min(max(map(_known_or_zero, limits)), request_limit(caller)), "derived")
 
-    def _try_deadline(self, call: Call) -> Derived[float]:
-        """Return how long the caller waits for one try: its timeout, or its own deadline if that is propagated."""
+    def _attempt_deadline(self, call: Call) -> Derived[float]:
+        """Return how long the caller waits for one attempt: its timeout, or its own deadline if that is propagated."""
         timeout = Known(math.inf) if call.spec.asynchronous else try_limit(call)
         if not has_deadline(call):
             return timeout
@@ -108,9 +117,9 @@ class Retries:
         return combine(min, timeout, inherited) if isinstance(timeout, Known) else inherited
 
     def caller_deadline(self, component: Component) -> Derived[float]:
-        """Return the longest time that a caller waits for an answer of the component.
+        """Return the longest time that a caller waits for a response of the component.
 
-        This is the largest time limit of a try among its callers, each capped by the deadline that its own caller
+        This is the largest time limit of an attempt among its callers, each capped by the deadline that its own caller
         propagates. It is infinite if nobody waits: for clients, jobs, messages and asynchronous calls.
         """
         return self._caller_deadlines.get(component, NO_TIMEOUT)
@@ -129,7 +138,7 @@ class Retries:
         return self._key_horizons.get(call) or Unknown("idempotency.key")
 
     def least_key_horizon(self, call: Call) -> float:
-        """Return the part of `key_horizon` that the manifest states, in seconds."""
+        """Return the part of `key_horizon` that the manifest declares, in seconds."""
         horizon = self._least_key_horizons.get(call)
         return horizon.value if isinstance(horizon, Known) else 0.0
 
@@ -160,8 +169,9 @@ class Retries:
                 if key is None:
                     continue
                 graph.add_edge(call, call if restriction_of(call) else (call.caller, key))
-                for outer in self._calls_passing_key(call) if restriction_of(call) else ():
-                    graph.add_edge(call, _CallOnly(outer))
+                if restriction_of(call):
+                    for outer in self._calls_passing_key(call):
+                        graph.add_edge(call, _CallOnly(outer))
                 for target in call.targets:
                     graph.add_edge((target, key), call)
         return [
@@ -197,7 +207,7 @@ class Retries:
         return combine(lambda horizon, times: horizon + max(times), self._repeat_horizon(node), gather(redeliveries))
 
     def _least_own_horizon(self, node: object) -> Derived[float]:
-        """Return a lower bound of `_own_horizon`, in which the parts that are not stated count as 0."""
+        """Return a lower bound of `_own_horizon`, in which the parts that aren't set count as 0."""
         if not isinstance(node, Call):
             return Known(0.0)
         longest_redelivery = max(
@@ -211,7 +221,7 @@ def _known_or_zero(time: Derived[float]) -> float:
 
 
 def key_of(call: Call) -> str | None:
-    """Return the name of the call's idempotency key, or None if it states none."""
+    """Return the name of the call's idempotency key, or None if it declares none."""
     return getattr(call.spec.idempotency, "key", None)
 
 

@@ -1,4 +1,4 @@
-"""Reads the timeout and retries of one call: its tries, the time limit of each, and the waits between them."""
+"""Reads the timeout and retries of one call: its attempts, the time limit of each, and the waits between them."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ AMBIGUOUS = frozenset({"any", "timeout", "5xx", "reset"})
 `429` are answers: nothing was done."""
 
 AFTER_A_WHOLE_TRY = frozenset({"any", "timeout"})
-"""Failures that a slow target causes, each after the time limit of a try."""
+"""Failures that a slow target causes, each after the time limit of an attempt."""
 
 ONE_TRY = Known(1.0)
 NO_ATTEMPTS = Unknown("retries.attempts")
@@ -36,13 +36,13 @@ DECORRELATED = 3.0
 """Growth of the largest wait under decorrelated jitter: each is drawn from base to three times the last."""
 
 LONG_WAIT = 30.0
-"""From this many seconds between tries, a caller that keeps trying adds little load."""
+"""From this many seconds between attempts, a caller that keeps trying adds little load."""
 
 
 def longest_waits(
     attempts: float, backoff: str, base: float, longest: float | None = None, jitter: str | None = None
 ) -> float:
-    """Return the largest sum of the waits between `attempts` tries, in the unit of `base`.
+    """Return the largest sum of the backoff waits for this many `attempts`, in the unit of `base`.
 
     The waits are base, base, base (fixed), base, 2 base, 3 base (linear) or base, 2 base, 4 base
     (exponential), none above `longest`. Full and equal jitter only shorten a wait, so the largest counts.
@@ -66,18 +66,20 @@ def _capped_geometric_sum(terms: float, first: float, ratio: float, cap: float) 
     """Return first + first x ratio + ..., with each term at most `cap`, in closed form: `terms` may be huge."""
     if first >= cap:
         return terms * cap
-    rises = math.ceil((math.log(cap) - math.log(first)) / math.log(ratio)) if cap < math.inf else math.inf
-    growing = min(terms, rises)
-    if growing * math.log(ratio) > 700:  # beyond what a float holds
+    terms_until_cap = math.ceil((math.log(cap) - math.log(first)) / math.log(ratio)) if cap < math.inf else math.inf
+    uncapped_terms = min(terms, terms_until_cap)
+    if uncapped_terms * math.log(ratio) > 700:  # beyond what a float holds
         return terms * cap
-    return first * (math.pow(ratio, growing) - 1) / (ratio - 1) + _sum_of_capped_terms(terms - growing, cap)
+    return first * (math.pow(ratio, uncapped_terms) - 1) / (ratio - 1) + _sum_of_capped_terms(
+        terms - uncapped_terms, cap
+    )
 
 
 def _capped_arithmetic_sum(terms: float, step: float, cap: float) -> float:
     """Return step + 2 step + ..., with each of the `terms` at most `cap`."""
-    rises = cap / step
-    growing = terms if rises >= terms else float(math.floor(rises))
-    return step * growing * (growing + 1) / 2 + _sum_of_capped_terms(terms - growing, cap)
+    terms_until_cap = cap / step
+    uncapped_terms = terms if terms_until_cap >= terms else float(math.floor(terms_until_cap))
+    return step * uncapped_terms * (uncapped_terms + 1) / 2 + _sum_of_capped_terms(terms - uncapped_terms, cap)
 
 
 def _sum_of_capped_terms(terms: float, cap: float) -> float:
@@ -86,21 +88,23 @@ def _sum_of_capped_terms(terms: float, cap: float) -> float:
 
 
 def longest_duration(attempts: float, one_try: float, waits: float, deadline: float = math.inf) -> float:
-    """Return attempts x the time of a try + the waits, capped by a deadline that ends the call."""
+    """Return attempts x the time of an attempt + the waits, capped by a deadline that ends the call."""
     total = math.inf if attempts == math.inf else attempts * one_try + waits
     return min(total, deadline)
 
 
 def is_retried(call: Call) -> bool:
-    """Return whether the manifest states retries of the call. A policy without `attempts` counts as retries."""
+    """Return whether the manifest declares retries of the call. A policy without `attempts` counts as retries."""
     policy = call.spec.retries
     return policy is not None and policy != NONE and (policy.attempts != 1 or bool(layers_below(call)))
 
 
 def layers_below(call: Call) -> Sequence[RetryLayerSpec]:
-    """Return the lower retry layers that repeat each try of the caller, within its timeout."""
+    """Return the lower retry layers that repeat each attempt of the caller, within its timeout."""
     policy = present(call.spec.retries)
-    return [layer for layer in policy.layers if layer.attempts > 1] if policy is not None and policy.layers else ()
+    if policy is not None and policy.layers:
+        return [layer for layer in policy.layers if layer.attempts > 1]
+    return ()
 
 
 def retried_on(call: Call) -> Sequence[str]:
@@ -130,38 +134,38 @@ def backs_off(call: Call) -> bool:
 
 
 def gets_rare(call: Call) -> bool:
-    """Return whether the waits between the call's tries grow to `LONG_WAIT`."""
+    """Return whether the waits between the call's attempts grow to `LONG_WAIT`."""
     return _widest_wait(call) >= LONG_WAIT
 
 
 def _widest_wait(call: Call) -> float:
     """Return the `max` of an exponential backoff in seconds, or the sum of its waits if that is smaller.
 
-    Return 0 if neither is stated, or the call does not back off.
+    Return 0 if neither is set, or the call does not back off.
     """
     policy = call.spec.retries
     longest = stated(policy, "max")
-    tries = stated(policy, "attempts")
+    attempt_count = stated(policy, "attempts")
     bounds = [longest] if isinstance(longest, float | int) else []
-    if isinstance(tries, int) and stated(policy, "base"):
-        bounds.append(total_wait(policy, tries))
+    if isinstance(attempt_count, int) and stated(policy, "base"):
+        bounds.append(total_wait(policy, attempt_count))
     return min(bounds, default=0.0) if backs_off(call) else 0.0
 
 
 def thins_out(call: Call, needed: float) -> bool:
-    """Return whether callers that fail together retry spread over the `needed` seconds to serve them all."""
+    """Return whether backoff and jitter spread simultaneous retries over the `needed` seconds to serve them all."""
     return _widest_wait(call) >= max(LONG_WAIT, needed) and stated(call.spec, "retries.jitter") not in (None, NONE)
 
 
 def total_wait(policy: Any, count: int) -> float:
-    """Return the largest total seconds of the waits between `count` tries, or 0 if no wait is stated."""
+    """Return the largest total seconds of the waits between `count` attempts, or 0 if no wait is set."""
     if policy.backoff in (None, "none") or policy.base is None:
         return 0.0
     return longest_waits(count, policy.backoff, policy.base, policy.max, policy.jitter)
 
 
 def attempts(call: Call) -> Derived[float]:
-    """Return the call's total tries, including the first: 1 for `retries: none`, infinite if unlimited."""
+    """Return the call's total attempts, including the first: 1 for `retries: none`, infinite if unlimited."""
     policy = call.spec.retries
     if policy == NONE:
         return ONE_TRY
@@ -173,9 +177,9 @@ def attempts(call: Call) -> Derived[float]:
 
 @once
 def try_limit(call: Call) -> Derived[float]:
-    """Return the seconds after which one try ends: by the caller's timeout, or earlier by a network's.
+    """Return the seconds after which one attempt ends: by the caller's timeout, or earlier by a network's.
 
-    Infinite if the timeout is stated to be absent and no network states one.
+    Infinite if the timeout is declared to be absent and no network declares one.
     """
     caller_limit = own_limit(call)
     network_limit = path_limit(call)
@@ -185,38 +189,39 @@ def try_limit(call: Call) -> Derived[float]:
 
 
 def longest_try(call: Call) -> Derived[float]:
-    """Return the longest that the caller waits for one try: `try_limit`, capped by the defaults of proxies.
+    """Return the longest that the caller waits for one attempt: `try_limit`, capped by the defaults of proxies.
 
-    A balancer that retries timeouts makes the caller wait for all its tries.
+    A balancer that retries timeouts makes the caller wait for all its attempts.
     """
     limit = try_limit(call)
     if not call.through or not isinstance(limit, Known):
         return limit
-    per_try = min(limit.value, default_wait(call)[0])
+    proxy_timeout, _ = default_wait(call)
+    per_attempt = min(limit.value, proxy_timeout)
     balancer = balancer_of(call)
-    if balancer is None or per_try < balancer.timeout:
-        return _cached_known(per_try)
+    if balancer is None or per_attempt < balancer.timeout:
+        return _cached_known(per_attempt)
     outer = (longest_wait(network) for network in call.through if network is not balancer.network)
-    return _cached_known(min(per_try * tries_on_the_path(call, ("timeout",)), call.timeout or math.inf, *outer))
+    return _cached_known(min(per_attempt * tries_on_the_path(call, ("timeout",)), call.timeout or math.inf, *outer))
 
 
 def given_up_after(call: Call) -> tuple[float, Component] | None:
-    """Return the seconds after which a try is abandoned, and the component that ends it; None if unknown."""
+    """Return the seconds after which an attempt is abandoned, and the component that ends it; None if unknown."""
     limit = try_limit(call)
-    by_default = default_wait(call)
-    if isinstance(limit, Known) and limit.value <= by_default[0]:
+    proxy_timeout, proxy = default_wait(call)
+    if isinstance(limit, Known) and limit.value <= proxy_timeout:
         return limit.value, first_to_give_up(call)
-    return by_default if by_default[0] < math.inf else None
+    return (proxy_timeout, proxy) if proxy_timeout < math.inf else None
 
 
 def own_limit(call: Call) -> Derived[float]:
-    """Return the seconds after which the caller itself gives up one try."""
+    """Return the seconds after which the caller itself gives up one attempt."""
     timeout = call.timeout
     return Unknown("timeout") if timeout is None else _cached_known(timeout)
 
 
 def request_limit(component: Component) -> float:
-    """Return the seconds after which a service itself ends a request, or infinity if it states no such limit."""
+    """Return the seconds after which a service itself ends a request, or infinity if it declares no such limit."""
     limit = present(component.spec.timeout) if isinstance(component, Service) else None
     return limit or math.inf
 
@@ -248,7 +253,7 @@ def limit_on_call(call: Call) -> float:
 
 
 def path_limit(call: Call) -> float:
-    """Return the seconds after which a network on the call's path ends a request, or infinity if none states it."""
+    """Return the seconds after which a network on the call's path ends a request, or infinity if none declares it."""
     if not call.through:
         return math.inf
     limits = (stated(network.spec, "timeout") for network in call.through)
@@ -256,7 +261,7 @@ def path_limit(call: Call) -> float:
 
 
 def first_to_give_up(call: Call) -> Component:
-    """Return the component that ends a try: the caller, or a network on the path with a shorter time limit."""
+    """Return the component that ends an attempt: the caller, or a network on the path with a shorter time limit."""
     limit = path_limit(call)
     caller_limit = own_limit(call)
     if limit == math.inf or (isinstance(caller_limit, Known) and caller_limit.value <= limit):
@@ -271,17 +276,17 @@ def _cached_known(value: float) -> Known[float]:
 
 @once
 def waits(call: Call) -> Derived[float]:
-    """Return the largest sum of the waits between the tries of a call, in seconds."""
-    tries = attempts(call)
+    """Return the largest sum of the waits between the attempts of a call, in seconds."""
+    attempt_count = attempts(call)
     policy = call.spec.retries
-    if policy is None or policy == NONE or policy.backoff == NONE or tries == ONE_TRY:
+    if policy is None or policy == NONE or policy.backoff == NONE or attempt_count == ONE_TRY:
         return Known(0.0)
     missing = [name for name in ("backoff", "base") if getattr(policy, name) is None]
     if missing:
         return Unknown(*(f"retries.{name}" for name in missing))
     backoff = given(policy.backoff)
     base = given(policy.base)
-    return combine(lambda count: longest_waits(count, backoff, base, policy.max, policy.jitter), tries)
+    return combine(lambda count: longest_waits(count, backoff, base, policy.max, policy.jitter), attempt_count)
 
 
 def has_deadline(call: Call) -> bool:

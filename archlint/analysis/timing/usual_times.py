@@ -1,4 +1,4 @@
-"""Finds how long a request usually takes, from whichever figure a component states."""
+"""Finds how long a request usually takes, from whichever value a component declares."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from archlint.system.elements import Call, Caller, Component, Service, given, st
 
 @once
 def usual_time(component: Component) -> float | None:
-    """Return a lower bound of a request's mean seconds: the largest of the stated service time, mean and p50.
+    """Return a lower bound of a request's mean seconds: the largest of the declared service time, mean and p50.
 
-    The mean is usually above the median, and never below the service time. Return None if none of them is stated.
+    The mean is usually above the median, and never below the service time. Return None if none of them is set.
     """
     latency = getattr(component.spec, "latency", None)
     times = [stated(component.spec, "capacity.service_time"), *((latency.mean, latency.p50) if latency else ())]
@@ -23,12 +23,22 @@ def usual_time(component: Component) -> float | None:
 
 
 def time_in_calls(caller: Caller) -> float:
-    """Return the least mean seconds for which a request waits for its calls, and for theirs if no time is stated."""
+    """Return a lower bound of the mean seconds that a request waits for its calls.
+
+    A target that declares no latency counts with the time of its own calls.
+    """
     times = _times_in_calls()
     if caller not in times:
-        new = postorder([caller], lambda source: [target for target in _without_time(source) if target not in times])
-        edges = ((source, target) for source in new for target in _without_time(source) if target not in times)
-        for members in strongly_connected_components(Graph(new, edges)):
+        unsolved = postorder(
+            [caller], lambda source: [target for target in _targets_without_latency(source) if target not in times]
+        )
+        edges = (
+            (source, target)
+            for source in unsolved
+            for target in _targets_without_latency(source)
+            if target not in times
+        )
+        for members in strongly_connected_components(Graph(unsolved, edges)):
             # Services that call each other do not count each other's time.
             times.update({member: _time_of_calls(member, times) for member in members})
     return times[caller]
@@ -46,13 +56,14 @@ def _awaited_calls(caller: Caller) -> list[Call]:
     ]
 
 
-def _without_time(caller: Caller) -> list[Caller]:
+def _targets_without_latency(caller: Caller) -> list[Caller]:
     """Return the services that the caller waits for, and whose time follows only from their own calls."""
     services = (call.target for call in _awaited_calls(caller) if isinstance(call.target, Service))
     return [service for service in services if usual_time(service) is None and not service.consumes]
 
 
 def _time_of_calls(caller: Caller, known: Mapping[Component, float]) -> float:
+    """Return the mean seconds of the caller's calls. `known` has the times of services that declare no latency."""
     times = {}
     for call in _awaited_calls(caller):
         target = given(call.target)
@@ -64,14 +75,14 @@ def _time_of_calls(caller: Caller, known: Mapping[Component, float]) -> float:
 
 
 def slot_time_field(service: Component) -> str:
-    """Return the field that states how long a request holds a slot, or the preferred field if none does."""
+    """Return the field that declares how long a request holds a worker, or the preferred field if none does."""
     # The median comes last, because slow requests put the mean above it.
     fields = ("capacity.service_time", "latency.mean", "latency.p50")
     return next((field for field in fields if stated(service.spec, field) is not None), fields[0])
 
 
 def time_by_operations(service: Component) -> float:
-    """Return the mean seconds of a request, from the operations that state their share and their latency."""
+    """Return the mean seconds of a request, from the operations that declare their share and their latency."""
     operations = service.operations.values()
     times = (
         (operation.share, stated(operation, "latency.mean") or stated(operation, "latency.p50"))
