@@ -132,7 +132,9 @@ class _Architecture:
     def _system_name(self) -> str | None:
         """Return the name of the only node of type `system`, or None."""
         systems = [node for node in self._part["nodes"].each() if node["node-type"].text() == "system"]
-        return slug(systems[0]["name"].text() or "") or None if len(systems) == 1 else None
+        if len(systems) != 1:
+            return None
+        return slug(systems[0]["name"].text() or "") or None
 
     def _draft_node(self, node: Part) -> None:
         """Add a node as a component, unless it is a data asset or only groups other nodes."""
@@ -154,7 +156,7 @@ class _Architecture:
         if bare_kind in _SECTIONS:
             section = _SECTIONS[bare_kind]
             if section == "externals" and node["unique-id"].text() not in self._called:
-                section = "clients"  # somebody else's that only calls in
+                section = "clients"  # an external system that only makes calls
             fits_section = known is not None and (known.section == section or section == "datastores")
             return (known.section, known.technology) if known is not None and fits_section else (section, None)
         if bare_kind == "service" and is_program(node["name"].text()):
@@ -176,10 +178,15 @@ class _Architecture:
         parts = [part for part in self._parts_of(id) if part not in seen]
         if not parts:
             return [id]
-        inner = {target for _, source, target in self._stated_relations if source in parts}
+        called_internally = {target for _, source, target in self._stated_relations if source in parts}
         kinds = {node["unique-id"].text(): node["node-type"].text() for node in self._part["nodes"].each()}
-        open_to_others = [part for part in parts if part not in inner and kinds.get(part) != "database"] or parts[:1]
-        return [entry for part in open_to_others for entry in self._entry_nodes(part, (*seen, id))]
+        entry_parts = [part for part in parts if part not in called_internally and kinds.get(part) != "database"]
+        if not entry_parts:
+            entry_parts = [parts[0]]
+        entries = []
+        for part in entry_parts:
+            entries += self._entry_nodes(part, (*seen, id))
+        return entries
 
     def _relations(self) -> Iterator[tuple[Part, str, str]]:
         """Yield each relationship with its caller and callee. A composite node is replaced by its entry nodes."""
@@ -202,7 +209,10 @@ def _ends(relation: Part, kind: str) -> list[tuple[str, str]]:
     first = fields.first("source", "actor", "container")
     others = list(fields["nodes"].each()) or [fields["destination"]]
     if is_flat and kind == "deployed-in" and fields["source"]:
-        first, others = others[0], [first]  # the source is deployed in the destination
+        # The source is deployed in the destination, so the destination is the container.
+        container = others[0]
+        others = [first]
+        first = container
     pairs = (((first["node"] or first).text(), (other["node"] or other).text()) for other in others)
     return [(source, target) for source, target in pairs if source and target]
 

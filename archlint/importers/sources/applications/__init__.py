@@ -73,29 +73,27 @@ _STORES = ("datastores", "caches", "brokers")
 def state_applications(draft: Draft, repositories: Sequence[Repository]) -> None:
     """State what each workload's own code and configuration show about it.
 
-    Call this after all sources, because a library's figures belong to the calls that they have found.
+    Call this after all sources, because a library's settings apply to the calls that the sources have found.
     """
-    first = {program.component: program for program in reversed(draft.production.programs)}
+    first_by_component = {program.component: program for program in reversed(draft.production.programs)}
     waiting = [
-        program for program in reversed(first.values()) if _section_of_program(program, draft) in ("services", "jobs")
+        program
+        for program in reversed(first_by_component.values())
+        if _section_of_program(program, draft) in ("services", "jobs")
     ]
-    waiting.sort(
-        key=lambda program: _section_of_program(program, draft) == "jobs"
-    )  # they use the stores that services show
+    # Jobs go last, because they use the datastores that are found for services.
+    waiting.sort(key=lambda program: _section_of_program(program, draft) == "jobs")
     targets = Targets(draft)
     payments = Payments(draft)
-    _state_heaps(list(first.values()), draft)
+    _state_heaps(list(first_by_component.values()), draft)
     for repository in repositories:
-        for program in first.values():
+        for program in first_by_component.values():
             store = draft.find(program.component)
             if store and store.section in _STORES and _is_in_repository(program.origin.file, repository):
                 state_version(store, program, repository)
                 state_verdicts(store, unread_by_image(program, draft.production.programs))
-        files_inside = {
-            file
-            for file in {waiting_program.origin.file for waiting_program in waiting}
-            if _is_in_repository(file, repository)
-        }
+        waiting_files = {program.origin.file for program in waiting}
+        files_inside = {file for file in waiting_files if _is_in_repository(file, repository)}
         programs_here = [program for program in waiting if program.origin.file in files_inside]
         waiting = [program for program in waiting if program.origin.file not in files_inside]
         services = [program for program in programs_here if _section_of_program(program, draft) == "services"]
@@ -125,7 +123,7 @@ def _state_sidecars(component: Component, program: Program, folders: Folders, fi
 def _state_ineffective_settings(component: Component, application: Application) -> None:
     """State the variables and commands that have no effect, and drop those variables from the image's.
 
-    Call this before the image's variables are stated.
+    Call this before the image's variables are added to the draft.
     """
     variables = application.program.environment.variables.items()
     for verdict in unread_by_program(application.words, application.environment):
@@ -139,15 +137,15 @@ def _state_ineffective_settings(component: Component, application: Application) 
 
 def _state_heaps(programs: Sequence[Program], draft: Draft) -> None:
     """State each workload's memory settings from its variables, unless it has some already."""
-    images: dict[Value, set[str]] = {}
+    images_by_value: dict[Value, set[str]] = {}
     for program in programs:
         for value in program.environment.variables.values():
-            images.setdefault(value, set()).add(program.image)
+            images_by_value.setdefault(value, set()).add(program.image)
     for program in programs:
         variables = program.environment.variables.items()
         component = draft.find(program.component)
         # A variable that other images get from the same place may be meant for them.
-        exclusive = {name: (value.text, value.origin) for name, value in variables if len(images[value]) == 1}
+        exclusive = {name: (value.text, value.origin) for name, value in variables if len(images_by_value[value]) == 1}
         if component is not None and not any(component.stated(f"settings.{key}") for key in MEMORY_KEYS):
             state_memory(component, (), exclusive)
 

@@ -36,11 +36,11 @@ class Application:
         self.image = Image(program.image)
         if self._dockerfile is not None and source is not None:
             self.image = read_image(self._dockerfile, source.target, arguments)
-        stated = program.environment
-        self.of_image = _effective_image_variables(self.image, stated)
-        environment = Environment(self.of_image | dict(stated.variables), stated.hidden)
+        deployed = program.environment
+        self.of_image = _effective_image_variables(self.image, deployed)
+        environment = Environment(self.of_image | dict(deployed.variables), deployed.hidden)
         start = Start(self.file, sh_is_dash=self.image.sh_is_dash)
-        command = start.lasting(self._start_words(), environment)
+        command = start.main_command(self._start_words(), environment)
         self.commands = [started for started in start.commands if started.is_certain]
         self.words = command.words if command else ()
         self.behind_shell = start.behind_shell(command) if command else None
@@ -63,9 +63,14 @@ class Application:
         if program.entrypoint is not None:
             return (*program.entrypoint, *(program.command or ()))
         command = image.command if program.command is None else program.command
-        if command is None and self.source is not None and (procfile := self.file("Procfile")) and not self._dockerfile:
-            lines = [(offset, line) for offset, line in procfile.lines() if line.startswith("web:")]
-            return by_shell(Value(lines[0][1][4:], procfile.origin(lines[0][0]))) if lines else ()
+        if command is None and self.source is not None:
+            procfile = self.file("Procfile")
+            if procfile and not self._dockerfile:
+                for offset, line in procfile.lines():
+                    if line.startswith("web:"):
+                        return by_shell(Value(line.removeprefix("web:"), procfile.origin(offset)))
+                return ()
+        # The entrypoint of this base image is `node`.
         if image.entrypoint is None and command and "distroless/nodejs" in image.base:
             return (Value("node", command[0].origin), *command)
         return (*(image.entrypoint or ()), *(command or ()))
@@ -77,14 +82,10 @@ class Application:
             dependencies.language_of(path) for folder in folders for path in self._files.folder.files_in(folder)
         }
         name = program_name(self.words)
-        of_program = (
-            language.name
-            for language in languages().values()
-            if any(fnmatchcase(name, pattern) for pattern in language.programs)
-        )
-        return next(of_program, None) or next(
-            (language for language in dependencies.LANGUAGES if language in with_dependencies), None
-        )
+        for language in languages().values():
+            if any(fnmatchcase(name, pattern) for pattern in language.programs):
+                return language.name
+        return next((candidate for candidate in dependencies.LANGUAGES if candidate in with_dependencies), None)
 
     @property
     def starts_its_code(self) -> bool:
@@ -113,25 +114,33 @@ class Application:
         """Return the file at a path in the container, or None. A relative path starts at the working folder."""
         absolute = posixpath.normpath(posixpath.join(self.image.folder, path))
         for mount in reversed(self.program.mounts):
-            is_same = not path.startswith("/") and self.source is None and mount.target.endswith(f"/{path}")
-            if text := self._file_from_mount(mount, mount.target if is_same else absolute):
+            # Without the source, the working folder is unknown, so a relative path matches by suffix.
+            matches_by_suffix = not path.startswith("/") and self.source is None and mount.target.endswith(f"/{path}")
+            if text := self._file_from_mount(mount, mount.target if matches_by_suffix else absolute):
                 return text
         if self.source is None or UNKNOWN_TEXT in path:
             return None
         for source, target in reversed(self.image.copies):
             if text := self._file_from_copy(self.source.context, source, target, absolute):
                 return text
-        steps = posixpath.normpath(path).strip("/").split("/")
-        endings = ("/".join(steps[start:]) for start in range(len(steps) if path.startswith("/") else 1))
-        places = (self.source.folder, self.source.context)
-        return next((text for end in endings for place in places if (text := self._files.at(place, end))), None)
+        # Search the source folders, dropping the leading folders of an absolute path one at a time.
+        segments = posixpath.normpath(path).strip("/").split("/")
+        suffix_count = len(segments) if path.startswith("/") else 1
+        for start in range(suffix_count):
+            for folder in (self.source.folder, self.source.context):
+                if text := self._files.at(folder, "/".join(segments[start:])):
+                    return text
+        return None
 
     def _file_from_mount(self, mount: Mount, path: str) -> Text | None:
         """Return the file that a mount provides at a container path, or None."""
         target = posixpath.normpath(mount.target)
         if not isinstance(mount.source, str):
             text = Text.inside(path, mount.source)
-            return text if path == target or (not text.is_known and posixpath.dirname(path) == target) else None
+            if path == target:
+                return text
+            is_in_unread_folder = not text.is_known and posixpath.dirname(path) == target
+            return text if is_in_unread_folder else None
         if path != target and not path.startswith(f"{target}/"):
             return None
         file = self._files.at(self._folder_of(mount.origin), mount.source + path.removeprefix(target))
@@ -159,9 +168,8 @@ class Application:
             paths += self._container_paths(context, source, target, into_folder=True)
         for mount in self.program.mounts:
             if isinstance(mount.source, str):
-                paths += self._container_paths(self._folder_of(mount.origin), mount.source, mount.target) or [
-                    mount.target
-                ]
+                mounted = self._container_paths(self._folder_of(mount.origin), mount.source, mount.target)
+                paths += mounted or [mount.target]
             else:
                 paths.append(mount.target)
         return {path: text for path in paths if (text := self.file(path))}
@@ -192,11 +200,11 @@ class Application:
 
 
 _MAX_FILES_PER_FOLDER = 200
-_FIGURE = re.compile(r"^\d+$|(?:^|\s)-\S*\d")
+_TUNABLE_NUMBER = re.compile(r"^\d+$|(?:^|\s)-\S*\d")
 """A number, or options with a number. Deployments tune these, unlike the paths and modes of an image."""
 
 
-def _effective_image_variables(image: Image, stated: Environment) -> dict[str, Value]:
+def _effective_image_variables(image: Image, deployed: Environment) -> dict[str, Value]:
     """Return the image's variables that the deployment does not override.
 
     If the deployment has an unread file of variables, numeric values are dropped too, since it may override them.
@@ -204,7 +212,7 @@ def _effective_image_variables(image: Image, stated: Environment) -> dict[str, V
     return {
         name: value
         for name, value in image.variables.items()
-        if name not in stated.variables and not (stated.hidden == "file" and _FIGURE.search(value.text))
+        if name not in deployed.variables and not (deployed.hidden == "file" and _TUNABLE_NUMBER.search(value.text))
     }
 
 

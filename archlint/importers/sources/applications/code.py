@@ -61,21 +61,19 @@ class Code:
         folders = [self.folder]
         paths = list[str]()
         for folder in folders:
-            own_paths = [
-                path
-                for path in self.files.folder.below(folder)
-                if _is_production_code(path[len(folder) + bool(folder) :])
-            ]
+            prefix_length = len(f"{folder}/") if folder else 0
+            own_paths = [path for path in self.files.folder.below(folder) if _is_production_code(path[prefix_length:])]
             paths += own_paths
-            for path in (path for path in own_paths if path.endswith(".csproj")):
+            for path in own_paths:
+                if not path.endswith(".csproj"):
+                    continue
                 for project in _PROJECT.findall(self.files.text(path).text):
                     project_path = self.files.folder.resolve(posixpath.dirname(path), project)
-                    if (
-                        project_path
-                        and project_path not in paths
-                        and (project_folder := posixpath.dirname(project_path)) not in folders
-                    ):
-                        folders.append(project_folder)
+                    if not project_path or project_path in paths:
+                        continue
+                    project_folder = posixpath.dirname(project_path)
+                    if project_folder not in folders:
+                        folders.append(project_folder)  # the outer loop visits it later
         return list(dict.fromkeys(paths))
 
     @cached_property
@@ -127,7 +125,9 @@ class Code:
 def _is_production_code(path: str) -> bool:
     """Return whether a path is the application's own code, not a test, an example or vendored code."""
     # Java packages may have any names, so only the folders above them count.
-    outer, _, _ = f"/{path}".partition("/src/main/")
-    *folders, _ = outer.split("/") if outer == f"/{path}" else [*outer.split("/"), ""]
+    outer, java_root, _ = f"/{path}".partition("/src/main/")
+    folders = outer.split("/")
+    if not java_root:
+        folders.pop()  # the file name
     is_excluded = purpose_of("/".join(folders)) is not None or not _NOT_SERVED.isdisjoint(folders)
     return not is_excluded and not _TEST.search(posixpath.basename(path))

@@ -99,11 +99,15 @@ def _merge_branches(commands: list[Command]) -> list[Command]:
 
 def _common_environment(environments: Sequence[Environment]) -> Environment:
     """Return the variables of several branches. One is unknown if the branches disagree on it."""
-    variables = {name: value for environment in environments for name, value in environment.variables.items()}
+    variables: dict[str, Value] = {}
+    for environment in environments:
+        variables.update(environment.variables)
     for name, value in variables.items():
-        in_branches = (environment.variables.get(name) for environment in environments)
-        if any(other is None or other.text != value.text for other in in_branches):
-            variables[name] = Value(UNKNOWN_TEXT, value.origin)
+        for environment in environments:
+            in_branch = environment.variables.get(name)
+            if in_branch is None or in_branch.text != value.text:
+                variables[name] = Value(UNKNOWN_TEXT, value.origin)
+                break
     hidden = {environment.hidden for environment in environments}
     return Environment(variables, hidden.pop() if len(hidden) == 1 else "file")
 
@@ -120,17 +124,22 @@ class Start:
         self._passes_signals = False
         self._scripts = 0
         self.commands: list[Command] = []
-        """All that the start runs, in their order."""
+        """Every command that runs at startup, in order."""
 
-    def lasting(self, words: Sequence[Value], environment: Environment) -> Command | None:
+    def main_command(self, words: Sequence[Value], environment: Environment) -> Command | None:
         """Follow the start command, and return the last server that it starts, or else its last command.
 
         Return None if that depends on an unknown condition.
         """
-        commands = self.commands = _merge_branches(list(self._follow(Command(tuple(words), environment), 0)))
-        last = [command for command in commands if _is_server(command)] or commands[-1:]
-        doubtful = {tuple(word.text for word in command.words) for command in last if not command.is_certain}
-        return last[-1] if last and last[-1].is_certain and not doubtful else None
+        self.commands = _merge_branches(list(self._follow(Command(tuple(words), environment), 0)))
+        if not self.commands:
+            return None
+        servers = [command for command in self.commands if _is_server(command)]
+        candidates = servers or [self.commands[-1]]
+        for command in candidates:
+            if not command.is_certain:
+                return None
+        return candidates[-1]
 
     def behind_shell(self, main: Command) -> Origin | None:
         """Return the place of the shell that keeps the stop signal from a command, or None if the signal may arrive."""
@@ -188,13 +197,17 @@ class Start:
             if words[index - 1].text.startswith("-") and words[index - 1].text.endswith("c"):
                 # With `"$0" "$@"`, the first argument is not lost as the name of the shell.
                 script, uses_name = _NAME_AND_ARGUMENTS.subn('"$@"', operands[0].text)
-                return Text.inside("", replace(operands[0], text=script)), words[index + 2 - bool(uses_name) :]
+                first_argument = index + 1 if uses_name else index + 2
+                return Text.inside("", replace(operands[0], text=script)), words[first_argument:]
             file = self._find(operands[0].text)
             return (file, words[index + 1 :]) if file is not None else None
-        file = self._find(words[0].text) if words and ("/" in words[0].text or "." in name or "entry" in name) else None
-        shebang = file.text[:100].partition("\n")[0].split() if file is not None else []
+        may_be_script = words and ("/" in words[0].text or "." in name or "entry" in name)
+        file = self._find(words[0].text) if may_be_script else None
+        if file is None:
+            return None
+        shebang = file.text[:100].partition("\n")[0].split()
         is_shell = name.endswith(".sh") or any(posixpath.basename(word) in _SHELLS for word in shebang)
-        return (file, words[1:]) if file is not None and is_shell else None
+        return (file, words[1:]) if is_shell else None
 
     def _supervisor_script(self, words: Sequence[Value]) -> tuple[Text, tuple[Value, ...]] | None:
         """Return the command of supervisord's only program as a script, or None if it has several besides nginx."""
@@ -216,7 +229,10 @@ class Start:
         if len(servers) != 1:
             return None
         self._passes_signals = True
-        return Text.inside("", replace(servers[0], text="nginx &\n" * (len(commands) > 1) + servers[0].text)), ()
+        script = servers[0].text
+        if len(commands) > 1:  # the other programs are nginx
+            script = "nginx &\n" + script
+        return Text.inside("", replace(servers[0], text=script)), ()
 
     def _package_json_script(self, names: list[str]) -> tuple[Text, tuple[Value, ...]] | None:
         """Return the script in `package.json` with the first of these names, without arguments, or None."""

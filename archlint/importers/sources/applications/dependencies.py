@@ -58,14 +58,15 @@ def _regex_reader(pattern: re.Pattern[str]) -> Callable[[str], Requirements]:
 
 def _read_package_json(text: str) -> Requirements:
     section = _NPM_SECTION.search(text)
-    yield from (
-        ((match[1], match[2], match.start(1)) for match in _NPM.finditer(text, *section.span())) if section else ()
-    )
+    if section:
+        for match in _NPM.finditer(text, *section.span()):
+            yield match[1], match[2], match.start(1)
 
 
 def _read_pom(text: str) -> Requirements:
     """Yield the artifacts of a `pom.xml`, without tests, build plugins, managed versions, profiles and exclusions."""
     offset = 0
+    # Replace the ignored sections with spaces, so that offsets stay valid.
     while ignored := _MAVEN_IGNORED.search(text, offset):
         offset = text.find(f"</{ignored[1]}>" if ignored[1] else "-->", ignored.end())
         offset = len(text) if offset < 0 else offset
@@ -126,8 +127,13 @@ def packages_in(files: list[Text]) -> dict[str, Package]:
     packages: dict[str, Package] = {}
     for file in files:
         kind = _language_and_reader(file.name)
-        for name, constraint, offset in kind[1](file.code) if kind else ():
-            name = name.lower().replace("_", "-") if kind and kind[0] == "python" else name.lower()
+        if kind is None:
+            continue
+        language, read_requirements = kind
+        for written_name, constraint, offset in read_requirements(file.code):
+            name = written_name.lower()
+            if language == "python":
+                name = name.replace("_", "-")
             package = Package(_release_line(constraint), file, offset)
             if name not in packages or len(package.version or "") > len(packages[name].version or ""):
                 packages[name] = package

@@ -77,17 +77,14 @@ def read_image(text: Text, target: str | None, build_arguments: Mapping[str, Val
             )
             operands = [part for part in words if not part.startswith("--")] or [""]
             if word == "FROM":
-                parent = stages.get(
-                    operands[0].lower(), Image(operands[0], Value(rest, text.origin(*instruction.span(2))))
-                )
-                image = stages[operands[-1].lower()] = replace(parent, variables=dict(parent.variables))
+                base_image = Image(operands[0], Value(rest, text.origin(*instruction.span(2))))
+                parent = stages.get(operands[0].lower(), base_image)
+                image = replace(parent, variables=dict(parent.variables))
+                stages[operands[-1].lower()] = image
             elif word == "ARG":
-                stated = {name: value for name, value in _parse_assignments(words, text, instruction) if value.text}
-                arguments |= stated | {
-                    name: build_arguments[name]
-                    for name, _ in _parse_assignments(words, text, instruction)
-                    if name in build_arguments
-                }
+                declared = list(_parse_assignments(words, text, instruction))
+                arguments |= {name: default for name, default in declared if default.text}
+                arguments |= {name: build_arguments[name] for name, _ in declared if name in build_arguments}
             elif word == "ENV":
                 pairs = words if "=" in operands[0] else [f"{operands[0]}={' '.join(words[1:])}"]
                 image.variables |= _parse_assignments(pairs, text, instruction)
@@ -103,11 +100,22 @@ def _production_stage(stages: dict[str, Image]) -> Image | None:
 
     A pipeline then builds another stage. Without such a stage, return an empty image.
     """
-    started = [name for name, image in reversed(stages.items()) if image.command or image.entrypoint]
-    deployed = [name for name in started if ":" in name or not any(word in name for word in _FOR_DEVELOPERS)]
-    if started[:1] == deployed[:1]:
+    runnable = [name for name, image in reversed(stages.items()) if image.command or image.entrypoint]
+    if not runnable:
         return None
-    return stages[min(deployed, key=lambda name: "prod" not in name)] if deployed else Image()
+    deployable = []
+    for name in runnable:
+        is_unnamed = ":" in name  # a stage without `AS` is listed under its base image
+        if is_unnamed or not any(word in name for word in _FOR_DEVELOPERS):
+            deployable.append(name)
+    if not deployable:
+        return Image()
+    if deployable[0] == runnable[0]:
+        return None
+    for name in deployable:
+        if "prod" in name:
+            return stages[name]
+    return stages[deployable[0]]
 
 
 def _parse_assignments(words: list[str], text: Text, instruction: re.Match[str]) -> Iterator[tuple[str, Value]]:

@@ -74,7 +74,7 @@ class Figure:
     usual: str = ""
     per_core: float | None = None
     is_read: bool = False
-    """Whether the value stands at `origin` as it is: it is no default, and follows from no others."""
+    """Whether the value is written at `origin`, rather than being a default or derived from other values."""
 
 
 class Figures:
@@ -86,17 +86,23 @@ class Figures:
 
     @cached_property
     def by_field(self) -> dict[str, Figure]:
-        """Return a figure for each manifest field, from the first applicable setting with a value.
+        """Return the value for each manifest field, from the first applicable setting that has one.
 
-        If no setting has a value, the figure holds a doubt.
+        If no setting has a value, the result's `doubt` says why.
         """
-        figures: dict[str, Figure] = {}
-        for setting in self.use.library.settings if self.applies is not False else ():
-            figure = self._figure(setting) if setting.gives not in (None, "address") else None
-            earlier = figures.get(setting.gives or "")
-            if figure is not None and (earlier is None or (earlier.value is None and figure.value is not None)):
-                figures[setting.gives or ""] = figure
-        return figures
+        if self.applies is False:
+            return {}
+        values: dict[str, Figure] = {}
+        for setting in self.use.library.settings:
+            if setting.gives is None or setting.gives == "address":
+                continue
+            resolved = self._resolve(setting)
+            if resolved is None:
+                continue
+            earlier = values.get(setting.gives)
+            if earlier is None or (earlier.value is None and resolved.value is not None):
+                values[setting.gives] = resolved
+        return values
 
     @cached_property
     def applies(self) -> bool | None:
@@ -114,37 +120,35 @@ class Figures:
         values = (value for look_up in self._lookups if (value := look_up(setting)) is not None)
         return next((value for value in values if value.text), None)
 
-    def _figure(self, setting: Setting) -> Figure | None:
-        """Return the figure of a setting: its configured value, its default or a doubt.
-
-        Return None if there is none.
-        """
+    def _resolve(self, setting: Setting) -> Figure | None:
+        """Return a setting's configured value, its default, or why it is unknown. Return None if it doesn't apply."""
         holds = self._any_condition_holds(setting.when)
         if holds is False:
             return None
         use = self.use
-        stated = self._configured_value(setting)
+        configured = self._configured_value(setting)
         defaults = setting.defaults_for(use.version)
         default_text = " or ".join(
             str(converted) for text in defaults if (converted := _to_manifest_value(text, setting)) is not None
         )
         if holds is None or self.applies is None:
             return Figure(setting, None, use.origin, Doubt("some of its settings aren't in these files"), default_text)
-        if stated is not None and setting.words.get(stated.text) == "per-core":
-            return Figure(setting, None, stated.origin, per_core=1)
-        if stated is not None and stated.text.endswith(CORES):
-            factor = stated.text.removesuffix(CORES) or "1"
-            return Figure(setting, None, stated.origin, per_core=float(factor) if _NUMBER.fullmatch(factor) else None)
-        if stated is not None and not stated.is_known:
-            return Figure(
-                setting, None, stated.origin, Doubt(f"the value of `{setting.name}` isn't in these files"), default_text
-            )
-        if stated is not None and (overriding_file := self._overriding_source(setting)):
-            return Figure(setting, None, stated.origin, Doubt(f"{overriding_file} may override `{setting.name}`"))
-        if stated is not None:
-            return Figure(
-                setting, _to_manifest_value(stated.text, setting), stated.origin, is_read=not stated.origin.basis
-            )
+        if configured is not None:
+            if setting.words.get(configured.text) == "per-core":
+                return Figure(setting, None, configured.origin, per_core=1)
+            if configured.text.endswith(CORES):
+                factor = configured.text.removesuffix(CORES) or "1"
+                per_core = float(factor) if _NUMBER.fullmatch(factor) else None
+                return Figure(setting, None, configured.origin, per_core=per_core)
+            if not configured.is_known:
+                reason = f"the value of `{setting.name}` isn't in these files"
+                return Figure(setting, None, configured.origin, Doubt(reason), default_text)
+            if overriding_file := self._overriding_source(setting):
+                return Figure(
+                    setting, None, configured.origin, Doubt(f"{overriding_file} may override `{setting.name}`")
+                )
+            value = _to_manifest_value(configured.text, setting)
+            return Figure(setting, value, configured.origin, is_read=not configured.origin.basis)
         if not defaults and setting.per_core is None:
             return None
         if doubt := self._why_default_is_uncertain(setting, defaults):
@@ -153,7 +157,7 @@ class Figures:
         if use.library.calls == "python-sites" and value == "none":
             return Figure(setting, value, use.origin.noted(f"`{setting.name}` is not set"))
         is_common = str(setting.gives).startswith(use.library.common)
-        origin = use.origin.based_on(f"default of {use.library.name}{COMMON * is_common}")
+        origin = use.origin.based_on(f"default of {use.library.name}{COMMON if is_common else ''}")
         is_settable = setting.keys or setting.flags or setting.variables or str(setting.gives).startswith("calls.retr")
         if not is_settable:  # it follows from other settings
             origin = use.origin.noted(f"standard {use.library.name} behaviour")
@@ -204,6 +208,7 @@ class Figures:
 
     def _any_condition_holds(self, when: tuple[Mapping[str, str], ...]) -> bool | None:
         """Return whether one of the conditions holds, or there are none. Return None if that is unknown."""
+        # All the settings in one condition must match. Each gives True, False or None (unknown).
         verdicts = [{self._setting_matches(name, pattern) for name, pattern in condition.items()} for condition in when]
         if not when or {True} in verdicts:
             return True
@@ -212,18 +217,21 @@ class Figures:
     def _setting_matches(self, name: str, pattern: str) -> bool | None:
         """Return whether a setting's value or default matches a glob or `>N`. Return None if that is unknown."""
         setting = self.use.library.setting(name)
-        stated = self._configured_value(setting)
+        configured = self._configured_value(setting)
         defaults = setting.defaults_for(self.use.version)
-        if stated is None and (
-            len(defaults) > 1 or (defaults and setting.veto_words and self._why_code_may_change(setting))
-        ):
-            return None
-        text = stated.text if stated is not None else "".join(defaults)
+        if configured is None:
+            if len(defaults) > 1:  # the default depends on the library version
+                return None
+            if defaults and setting.veto_words and self._why_code_may_change(setting):
+                return None
+        text = configured.text if configured is not None else "".join(defaults)
         if pattern.startswith(">") and _NUMBER.fullmatch(text):
             return float(text) > float(pattern[1:])
-        if fnmatchcase(text.lower(), pattern.lower()):
-            return True if stated is None or stated.is_known or pattern.endswith("*") else None
-        return None if stated is not None and not stated.is_known else False
+        matches = fnmatchcase(text.lower(), pattern.lower())
+        if configured is None or configured.is_known:
+            return matches
+        # Part of the value is unknown, so only a match with a trailing wildcard is certain.
+        return True if matches and pattern.endswith("*") else None
 
 
 def _to_manifest_value(text: str, setting: Setting) -> Plain | None:
@@ -231,30 +239,32 @@ def _to_manifest_value(text: str, setting: Setting) -> Plain | None:
 
     def translate(text: str) -> str | None:
         """Return the manifest's word for a text, from the setting's table of patterns, or None."""
-        return next(
-            (
-                translation
-                for pattern, translation in setting.words.items()
-                if fnmatchcase(text.lower(), pattern.lower())
-            ),
-            None,
-        )
+        for pattern, translation in setting.words.items():
+            if fnmatchcase(text.lower(), pattern.lower()):
+                return translation
+        return None
 
     if setting.unit == "words":
         return list(dict.fromkeys(filter(None, map(translate, text.replace(",", " ").split())))) or None
     translated = translate(text)
     if setting.unit in ("word", "flag"):
         text = (translated or "") if setting.words else text
-        return {"true": True, "false": False}.get(text.lower(), text or None if setting.unit == "word" else None)
+        if text.lower() in ("true", "false"):
+            return text.lower() == "true"
+        return text if text and setting.unit == "word" else None
     text = translated or text
     if setting.unit in ("s", "ms"):
         return _parse_duration(text, setting.unit)
     text = text.rpartition(":")[2].partition(",")[0].rstrip("%")  # `-t 5:16` of Puma, `--autoscale 16,2`
     if not _NUMBER.fullmatch(text):
         return None
-    number = int(float(text)) + (setting.unit == "retries")
-    is_allowed = number >= (-1 if setting.gives == "calls.pool.overflow" else 1)
-    return f"{text}%" if setting.unit == "%" else number if is_allowed else None
+    if setting.unit == "%":
+        return f"{text}%"
+    number = int(float(text))
+    if setting.unit == "retries":
+        number += 1  # the manifest counts the first attempt too
+    minimum = -1 if setting.gives == "calls.pool.overflow" else 1
+    return number if number >= minimum else None
 
 
 def _parse_duration(text: str, unit: str) -> str | None:

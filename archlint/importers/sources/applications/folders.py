@@ -11,7 +11,7 @@ from archlint.files.paths import relative_path
 from archlint.importers.drafting.technologies import is_for_operators, of_image
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.applications import dependencies
-from archlint.importers.sources.applications.dockerfile import read_image
+from archlint.importers.sources.applications.dockerfile import Image, read_image
 from archlint.importers.sources.applications.images import ImageIdentity, SharedImages, image_identity, image_name
 from archlint.importers.sources.applications.texts import FileText
 from archlint.knowledge.words import word_set
@@ -65,8 +65,8 @@ def _is_team_built(program: Program) -> bool:
     return of_image(program.image) is None and not is_for_operators(program.component, program.image)
 
 
-def _is_of_a_team(image: str) -> bool:
-    """Return whether it has a private registry, no owner, or the tag of a commit."""
+def _seems_in_house(image: str) -> bool:
+    """Return whether an image seems in-house: it has a private registry, no owner, a variable or a commit tag."""
     registry, slash, _ = image.partition("/")
     is_private = ("." in registry or ":" in registry) and registry not in word_set("public registry")
     return not slash or is_private or UNKNOWN_TEXT in image or "$" in image or bool(_COMMIT.search(image))
@@ -105,13 +105,14 @@ class Folders:
 
     def _declared_source(self, program: Program) -> Source | None:
         """Return the source that the user chose for a program, or that its build names, or None."""
-        stated = self._chosen_folders.get(program.component)
-        if stated is not None:
-            return self._source_of_build("", relative_path(self._repository.tree.real(stated), self._repository.root))
+        chosen = self._chosen_folders.get(program.component)
+        if chosen is not None:
+            return self._source_of_build("", relative_path(self._repository.tree.real(chosen), self._repository.root))
         if build := program.build:
             if build.origin.file.path is None:
                 return None
             folder = posixpath.dirname(self._repository.path_of(build.origin.file))
+            # A folder with only manifests and documentation has no code, so the root is built.
             if not build.context and all(path.endswith(_NO_SOURCE) for path in self._repository.below(folder)):
                 folder = self._repository.folder
             return self._source_of_build(folder, build.context or ".", build.dockerfile, build.target)
@@ -154,13 +155,14 @@ class Folders:
     def _has_its_own_tag(self, program: Program) -> bool:
         """Return whether a tag prefix marks a separate image, as `shop:docs-1.2` of `shop-docs` next to `shop:1.2`."""
         path, _, tag = program.image.rpartition(":")
-        images = (sibling.image.rpartition(":") for sibling in self._team_programs)
-        starts = (
-            tag.removesuffix(other_tag).strip("-")
-            for other_path, _, other_tag in images
-            if other_path == path and other_tag != tag
-        )
-        return any(start and start != tag and program.component.endswith(start) for start in starts)
+        for sibling in self._team_programs:
+            sibling_path, _, sibling_tag = sibling.image.rpartition(":")
+            if sibling_path != path or sibling_tag == tag:
+                continue
+            prefix = tag.removesuffix(sibling_tag).strip("-")
+            if prefix and prefix != tag and program.component.endswith(prefix):
+                return True
+        return False
 
     def _source_of_build(
         self, start: str, context: str, dockerfile: str | None = None, target: str | None = None
@@ -177,19 +179,22 @@ class Folders:
         code_folder = next(filter(self._has_dependency_file, places), None)
         if code_folder is None and path is not None:
             image = read_image(FileText(self._repository, path), target, {})
-            working = (
-                posixpath.join(source, posixpath.relpath(image.folder, destination))
-                for source, destination in image.copies
-                if f"{image.folder}/".startswith(f"{posixpath.normpath(destination)}/")
-            )
-            copied = (resolve(folder, source) for source in (*(source for source, _ in image.copies), *working))
-            copied_folders = {place if not is_file(place) else posixpath.dirname(place) for place in copied if place}
-            code_folder = (
-                next(iter(candidates))
-                if len(candidates := set(filter(self._has_dependency_file, copied_folders))) == 1
-                else None
-            )
+            code_folder = self._copied_code_folder(image, folder)
         return Source(folder if code_folder is None else code_folder, folder, path, target)
+
+    def _copied_code_folder(self, image: Image, context: str) -> str | None:
+        """Return the only folder with a dependency file that the Dockerfile copies into the image, or None."""
+        sources = [source for source, _ in image.copies]
+        # The working folder may be a subfolder of a copied one.
+        for source, destination in image.copies:
+            if f"{image.folder}/".startswith(f"{posixpath.normpath(destination)}/"):
+                sources.append(posixpath.join(source, posixpath.relpath(image.folder, destination)))
+        folders = set()
+        for source in sources:
+            if path := self._repository.resolve(context, source):
+                folders.add(posixpath.dirname(path) if self._repository.is_file(path) else path)
+        candidates = list(filter(self._has_dependency_file, folders))
+        return candidates[0] if len(candidates) == 1 else None
 
     def _has_dependency_file(self, folder: str) -> bool:
         lists = self._repository.files_in(posixpath.join(folder, "requirements"))
@@ -243,6 +248,7 @@ class Folders:
         source = self._source_of_build("", next(iter(folders))) if len(folders) == 1 else None
         if source is None or source.dockerfile is not None:
             return source
+        # The folder has no Dockerfile, but a stage of the root's Dockerfile may build it.
         root = self._source_of_build("", self._repository.folder or ".")
         text = FileText(self._repository, root.dockerfile).code if root and root.dockerfile else ""
         if root is None or source.folder not in text:
@@ -260,51 +266,64 @@ class Folders:
         root = self._repository.folder
         source = self._source_of_build("", root or ".")
         is_unread = not program.image and program.environment.hidden == "file"  # a patch, or a chart that is elsewhere
-        has_dockerfile = self._has_its_own_dockerfile(name)
-        builds_itself = "java" in map(dependencies.language_of, self._repository.files_in(root, *dependencies.PATTERNS))
+        has_other_dockerfile = self._has_its_own_dockerfile(name)
+        needs_no_dockerfile = "java" in map(
+            dependencies.language_of, self._repository.files_in(root, *dependencies.PATTERNS)
+        )
         framework_files = (
             _FRAMEWORKS[variable] for variable in program.environment.variables if variable in _FRAMEWORKS
         )
-        builds_itself = builds_itself or any(
+        needs_no_dockerfile = needs_no_dockerfile or any(
             self._repository.is_file(posixpath.join(root, path)) for path in framework_files
         )
-        if source is None or not (source.dockerfile or (builds_itself and name)) or is_unread or has_dockerfile:
+        if (
+            source is None
+            or not (source.dockerfile or (needs_no_dockerfile and name))
+            or is_unread
+            or has_other_dockerfile
+        ):
             return None
         normal_name = normal(name)
-        is_named = any(
+        is_named_like_project = any(
             project_name == normal_name or (len(normal_name) > 3 and project_name.endswith(normal_name))
             for project_name in self._project_names
         )
         is_only_one = self._images_without_source == {name} and self._may_be_built_here(program, source)
-        return source if is_named or not name or is_only_one else None
+        return source if is_named_like_project or not name or is_only_one else None
 
     def _may_be_built_here(self, program: Program, source: Source) -> bool:
         """Return whether anything ties an image to the repository. Without that, it may be a vendor's."""
-        if _is_of_a_team(program.image) or self._repository.pipelines.mention(image_name(program.image)):
+        if _seems_in_house(program.image) or self._repository.pipelines.mention(image_name(program.image)):
             return True
         owner = normal(program.image.partition("/")[0])
         if owner in self._project_names or _last_word(image_name(program.image)) in word_set("role of an image"):
             return True
         if not _FRAMEWORKS.keys().isdisjoint(program.environment.variables):
             return True
+        # Otherwise its command must name a source file, or a word from the Dockerfile or the dependencies.
         paths = [*self._repository.files_in(source.folder, *dependencies.PATTERNS), *filter(None, [source.dockerfile])]
-        known = {word for path in paths for word in _WORD.findall(FileText(self._repository, path).code)}
+        build_words = {word for path in paths for word in _WORD.findall(FileText(self._repository, path).code)}
         arguments = (*(program.entrypoint or ()), *(program.command or ()))
-        words = {word for argument in arguments for word in _WORD.findall(argument.text)} - word_set("shell")
-        return any(word in known or self._repository.is_file(posixpath.join(source.folder, word)) for word in words)
+        command_words = {word for argument in arguments for word in _WORD.findall(argument.text)} - word_set("shell")
+        return any(
+            word in build_words or self._repository.is_file(posixpath.join(source.folder, word))
+            for word in command_words
+        )
 
     @cached_property
     def _project_names(self) -> set[str]:
         """Return the project's names in the root's files, or else the folder's name, since a Gemfile has no name."""
         paths = {posixpath.basename(path): path for path in self._repository.files_in(self._repository.folder)}
-        texts = (
-            (FileText(self._repository, paths[file]).text, name_pattern)
-            for file, name_pattern in _PROJECT_NAME_PATTERNS.items()
-            if file in paths
-        )
-        names = (pattern.search(text.rpartition("</parent>")[2]) for text, pattern in texts)
-        stated = {normal(re.sub(r"/v\d+$", "", name[1]).rpartition("/")[2]) for name in names if name}
-        return stated or {normal(posixpath.basename(self._repository.folder or self._repository.root))}
+        names = set()
+        for file, pattern in _PROJECT_NAME_PATTERNS.items():
+            if file not in paths:
+                continue
+            # In a `pom.xml`, skip the artifact of the parent project.
+            text = FileText(self._repository, paths[file]).text.rpartition("</parent>")[2]
+            if match := pattern.search(text):
+                without_version = re.sub(r"/v\d+$", "", match[1])
+                names.add(normal(without_version.rpartition("/")[2]))
+        return names or {normal(posixpath.basename(self._repository.folder or self._repository.root))}
 
     def _has_its_own_dockerfile(self, name: str) -> bool:
         return any(path.lower().endswith(f"/{_last_word(name).lower()}/dockerfile") for path in self._dockerfiles)

@@ -26,9 +26,10 @@ def state_lifecycle(application: Application, component: Component) -> None:
         component.state("health_check", "none", program.origin.noted("no `healthcheck`, and none in its Dockerfile"))
     if program.is_probed_from_start and _starts_slowly(application):
         component.state("slow_boot", True, application.words[0].origin.noted("typical of its framework"))
-    deep = [probe for _, probe in component.items("health_check") if probe.stated("deep")]
-    for probe in deep if deep and _health_check_skips_database(application) else ():
-        probe.retract("deep")
+    deep_probes = [probe for _, probe in component.items("health_check") if probe.stated("deep")]
+    if deep_probes and _health_check_skips_database(application):
+        for probe in deep_probes:
+            probe.retract("deep")
 
 
 def record_probe_of_image(application: Application, address: Address | None, production: Production) -> None:
@@ -37,8 +38,8 @@ def record_probe_of_image(application: Application, address: Address | None, pro
     if address is None or address.format != COMPOSE or image.base_line is None:
         return
     for index, inputs in enumerate(production.inputs):
-        own = inputs.values["healthcheck"]
-        if inputs.address == address and not own["test"] and not own["disable"].flag():
+        compose_probe = inputs.values["healthcheck"]
+        if inputs.address == address and not compose_probe["test"] and not compose_probe["disable"].flag():
             probe: object = placed({"test": image.probe.text}, image.probe.origin) if image.probe else {}
             dockerfile = placed({"HEALTHCHECK": probe}, image.base_line.origin)
             values = placed({**dict(inputs.values.items()), "Dockerfile": dockerfile}, inputs.origin)
@@ -47,8 +48,11 @@ def record_probe_of_image(application: Application, address: Address | None, pro
 
 def _health_check_skips_database(application: Application) -> bool:
     keys = languages()[application.code.language].deep_switches if application.code else ()
-    stated = (properties_of(application).get(key) for key in keys)
-    return next((value.text.lower() != "true" for value in stated if value is not None), False)
+    for key in keys:
+        switch = properties_of(application).get(key)
+        if switch is not None:
+            return switch.text.lower() != "true"
+    return False
 
 
 def _shuts_down_gracefully(application: Application) -> bool:

@@ -63,10 +63,10 @@ class _Block:
 def _split_commands(text: str) -> Iterator[_Line]:
     """Yield the commands of a script as raw words, without comments, redirections and here-documents."""
     words: list[tuple[int, str]] = []
-    offset, operator_before, document = 0, "", None
+    offset, operator_before, heredoc_delimiter = 0, "", None
     while token := _TOKEN.search(text, offset):
         offset = token.end()
-        document = token["end"] or document
+        heredoc_delimiter = token["end"] or heredoc_delimiter
         if token["word"] and (words or token["word"] not in ("then", "do", "else", "{")):
             words.append((token.start(), token["word"]))
         elif token["word"]:
@@ -75,17 +75,17 @@ def _split_commands(text: str) -> Iterator[_Line]:
             if words or mark == ";;":
                 yield _Line(words, operator_before, mark)
                 words, operator_before = [], mark
-            if mark == "\n" and document:
-                end = re.compile(rf"^\s?{document}\r?$", re.MULTILINE).search(text, offset)
+            if mark == "\n" and heredoc_delimiter:
+                end = re.compile(rf"^\s?{heredoc_delimiter}\r?$", re.MULTILINE).search(text, offset)
                 offset = end.end() if end else len(text)
-                document = None
+                heredoc_delimiter = None
     if words:
         yield _Line(words, operator_before, "")
 
 
 def expand(text: str, environment: Environment, origin: Origin, arguments: Sequence[Value] = ()) -> Value:
     """Fill in the shell variables of a text. The result has the origin of the last variable that was set."""
-    places = [origin]
+    origins = [origin]
 
     def variable_text(match: re.Match[str]) -> str:
         """Return the text for one `$name` or `${name:-default}`, and record its origin."""
@@ -100,23 +100,27 @@ def expand(text: str, environment: Environment, origin: Origin, arguments: Seque
             value = Value({"#": str(len(arguments)), "?": UNKNOWN_TEXT}.get(name, all_arguments), place)
         else:
             value = environment.get(name, origin)
+        # With a colon, as in `${name:-default}`, an empty value counts as unset.
         is_set = value is not None and (value.text != "" or ":" not in operator)
         if operator.endswith("+"):
-            return UNKNOWN_TEXT if value is not None and not value.is_known else operand if is_set else ""
+            if value is not None and not value.is_known:
+                return UNKNOWN_TEXT
+            return operand if is_set else ""
         if operator and not operator.endswith(("-", "=", "?")):
             return UNKNOWN_TEXT
         if value is not None and is_set:
-            places.append(value.origin)
+            origins.append(value.origin)
             return value.text.replace("$", "")
-        if len(places) == 1 and not name.isdecimal():
-            places[0] = environment.without(name, origin)
+        if len(origins) == 1 and not name.isdecimal():
+            origins[0] = environment.without(name, origin)
         return UNKNOWN_TEXT if operator.endswith("?") else operand
 
     text = text[:_MAX_LENGTH].replace("$(nproc)", CORES).replace("`nproc`", CORES)
+    # Each pass expands the innermost of nested variables.
     for _ in range(3):
         text = _VARIABLE.sub(variable_text, text)[:_MAX_LENGTH]
     text = _ARITHMETIC.sub(lambda match: arithmetic(match[1]), text)
-    return Value(_COMMAND_SUBSTITUTION.sub(UNKNOWN_TEXT, _COMMAND_SUBSTITUTION.sub(UNKNOWN_TEXT, text)), places[-1])
+    return Value(_COMMAND_SUBSTITUTION.sub(UNKNOWN_TEXT, _COMMAND_SUBSTITUTION.sub(UNKNOWN_TEXT, text)), origins[-1])
 
 
 class Script:
@@ -152,7 +156,9 @@ class Script:
     def _is_branch_taken(self) -> bool | None:
         """Return whether the current branch runs, or None if that is unknown."""
         states = [block.runs for block in self._blocks]
-        return False if False in states else None if None in states else True
+        if False in states:
+            return False
+        return None if None in states else True
 
     def run(self, text: Text, lines: list[_Line] | None = None) -> None:
         """Simulate a script, or the given lines of it, and add the commands that it runs to `commands`."""
@@ -186,13 +192,21 @@ class Script:
     def _enter_branch(self, holds: bool | None) -> None:
         """Record whether the next branch of the current block runs, given whether its condition `holds`."""
         block = self._blocks[-1]
-        block.runs = False if block.has_run or holds is False else (holds and block.has_run is False) or None
-        block.has_run = True if block.has_run or holds else None if None in (holds, block.has_run) else False
+        if block.has_run or holds is False:
+            block.runs = False
+        elif holds:
+            # Either this branch runs or an earlier one did.
+            block.runs = True if block.has_run is False else None
+            block.has_run = True
+        else:
+            block.runs = None
+            block.has_run = None
 
     def _run_line(self, text: Text, line: _Line, first: str) -> None:
         """Simulate one line: a keyword of `if`, `case` or a loop, a test, or a command."""
         if first in ("if", "elif"):
-            self._blocks += [_Block(True)] if first == "if" else []
+            if first == "if":
+                self._blocks.append(_Block(True))
             self._status = self._evaluate_test(self._expand_words(text, line.words[1:]))
         elif first in ("then", "else") and self._blocks:
             self._enter_branch(self._status if first == "then" else True)
@@ -207,7 +221,9 @@ class Script:
             self._status = self._combine_status(line.after, self._evaluate_test(self._expand_words(text, line.words)))
         else:
             needed_status = {"&&": True, "||": False}.get(line.after)
-            runs = True if needed_status is None else None if self._status is None else self._status == needed_status
+            runs: bool | None = True
+            if needed_status is not None:
+                runs = None if self._status is None else self._status == needed_status
             self._blocks.append(_Block(runs))
             if self._is_branch_taken is not False:
                 self._run_command(text, line)
@@ -217,22 +233,32 @@ class Script:
         """Combine a test's result with the previous status by `&&` or `||`. None is unknown."""
         if mark not in ("&&", "||"):
             return holds
-        decides = mark == "||"
-        return decides if decides in (self._status, holds) else None if None in (self._status, holds) else holds
+        decisive_result = mark == "||"  # True decides `||`, and False decides `&&`
+        if decisive_result in (self._status, holds):
+            return decisive_result
+        return None if None in (self._status, holds) else holds
 
     def _evaluate_test(self, words: list[Value]) -> bool | None:
         """Return the result of a `[ ... ]` or `test` condition, or None if it is unknown."""
         parts = [word.text for word in words if word.text not in ("[", "[[", "]", "]]", "test")]
         is_test = len(parts) < len(words)
         negated = parts[:1] == ["!"]
-        parts = parts[negated:]
+        if negated:
+            parts = parts[1:]
         if not is_test or any(UNKNOWN_TEXT in part or CORES in part for part in parts):
             return None
         if len(parts) == 3 and parts[1] in ("=", "==", "-eq", "!=", "-ne"):
-            return (fnmatchcase(parts[0], parts[2]) == (parts[1] in ("=", "==", "-eq"))) != negated
-        if parts[:1] in (["-z"], ["-n"]) and len(parts) <= 2:
-            return (bool("".join(parts[1:])) == (parts[0] == "-n")) != negated
-        return bool("".join(parts)) != negated if len(parts) <= 1 else None
+            left, operator, right = parts
+            is_equal = fnmatchcase(left, right)
+            holds = is_equal if operator in ("=", "==", "-eq") else not is_equal
+        elif parts[:1] in (["-z"], ["-n"]) and len(parts) <= 2:
+            is_empty = not any(parts[1:])
+            holds = is_empty if parts[0] == "-z" else not is_empty
+        elif len(parts) <= 1:
+            holds = any(parts)
+        else:
+            return None
+        return not holds if negated else holds
 
     def _expand_words(self, text: Text, raw_words: list[tuple[int, str]]) -> list[Value]:
         """Return raw words with variables and `$@` expanded, and with unquoted variables split."""
@@ -265,12 +291,14 @@ class Script:
         while raw_words and (assignment := _ASSIGNMENT.match(raw_words[0][1])):
             offset, word = raw_words.pop(0)
             value = self._expand_word(word[assignment.end() :], text.origin(offset, offset + len(word)))
+            # The value is unknown in an uncertain branch, after `+=`, and for a non-empty array.
             is_plain = (
                 self._is_branch_taken
                 and not assignment[2]
                 and (line.ends != "(" or text.text.startswith("()", offset + len(word)))
             )
             assigned[assignment[1]] = value if is_plain else Value(UNKNOWN_TEXT, value.origin)
+        # `: ${NAME:=default}` assigns a default.
         if len(raw_words) == 2 and raw_words[0][1] == ":" and (name := _VARIABLE.search(raw_words[1][1])) and name[1]:
             assigned[name[1]] = (
                 self._expand_words(text, raw_words[1:])[0]
@@ -292,14 +320,14 @@ class Script:
             environment = Environment(self._variables | assigned, self._hidden)
             self.commands.append(Command(tuple(words), environment, bool(self._is_branch_taken), shell))
             if words[0].text in ("exec", "exit") and words[-1].text != "exec" and self._is_branch_taken:
-                self._steps = _MAX_STEPS
+                self._steps = _MAX_STEPS  # ends the script
 
     def _run_if_built_in(self, words: list[Value]) -> bool:
         """Simulate a shell function, `source`, `shift` or `set --`. Return False for any other command."""
         name = words[0].text
         rest = words[1:]
         if name in self._functions:
-            self._steps += 100  # ends a recursion
+            self._steps += 100  # so that recursion soon reaches the step limit
             outer = self._arguments
             self._arguments = tuple(rest)
             self.run(*self._functions[name])
@@ -309,6 +337,7 @@ class Script:
             if (file := self._source(rest[0].text)) is not None:
                 self.run(file)
             elif "activate" not in rest[0].text and self._hidden == "nothing":
+                # An unread file may set any variable, unless it only activates a virtual environment.
                 self._hidden = "secret"
         elif name == "shift" or (name == "set" and rest[:1] and rest[0].text == "--"):
             moved = self._arguments[1:] if name == "shift" else tuple(rest[1:])

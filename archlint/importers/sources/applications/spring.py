@@ -59,11 +59,11 @@ def feign(use: Use) -> Iterator[Use]:
     """Yield a use for each annotated Feign or Quarkus client, with its address."""
     application = use.application
     for text in application.code.having(use.library.used) if application.code else ():
-        for _, _, stated in _annotations(text, use.library.used[0], properties_of(application)):
-            names = [stated[key] for key in ("contextId", "configKey", "name", "value") if key in stated]
+        for _, _, arguments in _annotations(text, use.library.used[0], properties_of(application)):
+            names = [arguments[key] for key in ("contextId", "configKey", "name", "value") if key in arguments]
             if names:
-                stated |= _retryer(use, stated.get("configuration"))
-                client = replace(use, origin=names[0].origin, name=names[0].text, stated=stated, sources=(text,))
+                arguments |= _retryer(use, arguments.get("configuration"))
+                client = replace(use, origin=names[0].origin, name=names[0].text, stated=arguments, sources=(text,))
                 # Without an address, a client looks up its name in the registry.
                 yield replace(client, address=Figures(client).address or names[-1])
 
@@ -72,17 +72,18 @@ def _retryer(use: Use, configuration: Value | None) -> dict[str, Value]:
     """Return the attempts of the `Retryer` bean in a client's configuration, or else in a global one, by key."""
     texts = use.application.code.having(("Retryer",)) if use.application.code else []
     class_line = f"class {configuration.text.partition('.')[0]}" if configuration else None
-    texts = [text for text in texts if class_line and class_line in text.code] or [
-        text for text in texts if "@Configuration" in text.code
-    ]
-    match = _RETRYER.search(texts[0].code) if len(texts) == 1 else None
+    of_client = [text for text in texts if class_line and class_line in text.code]
+    candidates = of_client or [text for text in texts if "@Configuration" in text.code]
+    if len(candidates) != 1:
+        return {}
+    file = candidates[0]
+    match = _RETRYER.search(file.code)
     if match is None:
         return {}
-    last_argument = (
-        texts[0].code[match.end() : expression_end(texts[0].code, match.end(), "")].rpartition(",")[2].strip()
-    )
-    tries = evaluate_in_file(use, texts[0], last_argument).text if last_argument else "Retryer.Default"
-    return {"retryer": Value(tries, texts[0].origin(*match.span()))}
+    arguments = file.code[match.end() : expression_end(file.code, match.end(), "")]
+    last_argument = arguments.rpartition(",")[2].strip()
+    attempts = evaluate_in_file(use, file, last_argument).text if last_argument else "Retryer.Default"
+    return {"retryer": Value(attempts, file.origin(*match.span()))}
 
 
 def annotated(use: Use) -> Iterator[Use]:
@@ -95,11 +96,13 @@ def annotated(use: Use) -> Iterator[Use]:
     library = next(known for known in languages()["java"].libraries if known.id == "spring-cloud-openfeign")
     for client in feign(replace(use, library=library)):
         for text in code.having((word,)) if code else ():
-            for start, end, stated in _annotations(text, word, properties_of(use.application)):
+            for start, end, arguments in _annotations(text, word, properties_of(use.application)):
                 if sources := _methods_wrapped_by(client, text, start, end):
-                    name = stated["name"].text if "name" in stated else client.name
+                    name = arguments["name"].text if "name" in arguments else client.name
                     origin = text.origin(start, start + len(word))
-                    yield replace(use, origin=origin, name=name, address=client.address, stated=stated, sources=sources)
+                    yield replace(
+                        use, origin=origin, name=name, address=client.address, stated=arguments, sources=sources
+                    )
 
 
 def _methods_wrapped_by(client: Use, text: Text, start: int, end: int) -> tuple[Text, ...]:
@@ -117,6 +120,7 @@ def _methods_wrapped_by(client: Use, text: Text, start: int, end: int) -> tuple[
     if text is client_file:
         index = len(_DECLARATIONS.findall(client_file.code, interface.end(), start))
         return tuple(Text(client_file.name, method, client.origin) for method in methods[index : index + 1])
+    # The annotation is on a caller. Find its fields of the client's type: `Type name`, or `name: Type` in Kotlin.
     fields = re.findall(rf"\b{interface[1]}\s{{1,9}}(\w{{1,80}})|(\w{{1,80}})\s?:\s?{interface[1]}\b", text.code)
     body_start = text.code.find("{", end) + 1
     body = text.code[body_start : expression_end(text.code, body_start, "")] if body_start else ""
@@ -134,13 +138,12 @@ def gateway(use: Use) -> Iterator[Use]:
     for key in filter(_ROUTE.fullmatch, sorted(properties.keys())):
         route = key.removesuffix(".uri")
         address = properties.get(key)
-        stated = _retry_filter_settings(
-            properties, f"{route.rpartition('.')[0]}.default-filters"
-        ) | _retry_filter_settings(properties, f"{route}.filters")
+        defaults = _retry_filter_settings(properties, f"{route.rpartition('.')[0]}.default-filters")
+        settings = defaults | _retry_filter_settings(properties, f"{route}.filters")
         if timeout := properties.get(f"{route}.metadata.response-timeout"):  # it outranks that of the client
-            stated["metadata.response-timeout"] = timeout
+            settings["metadata.response-timeout"] = timeout
         if address is not None and any(addresses(address.text)):
-            yield replace(use, origin=address.origin, address=address, stated=stated)
+            yield replace(use, origin=address.origin, address=address, stated=settings)
 
 
 def _retry_filter_settings(properties: Properties, filters: str) -> dict[str, Value]:

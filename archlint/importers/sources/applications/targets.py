@@ -86,11 +86,12 @@ class Targets:
     def _is_compatible(self, name: str | None, mode: str | None, section: str, technologies: set[str]) -> bool:
         """Return whether a technology and mode may be one of `technologies`. An unknown SQL engine may be any."""
         lineage = self._catalogue.running(name, mode).lineage if name else ()
-        may_be_any = (
-            len(lineage) == 1 and lineage[0] in _ANY_ENGINE_SERVICES and not _RELATIONAL.isdisjoint(technologies)
-        )
-        may_be_any = may_be_any or (not name and section == "datastores" and technologies <= _RELATIONAL)
-        return may_be_any or not protocols_of(lineage).isdisjoint(technologies)
+        has_unknown_engine = len(lineage) == 1 and lineage[0] in _ANY_ENGINE_SERVICES
+        if has_unknown_engine and not _RELATIONAL.isdisjoint(technologies):
+            return True
+        if not name and section == "datastores" and technologies <= _RELATIONAL:
+            return True
+        return not protocols_of(lineage).isdisjoint(technologies)
 
     def needed_by(self, component: Component, technologies: set[str]) -> list[Component]:
         """Return a component's dependencies of these technologies, except those that it only reads."""
@@ -105,26 +106,28 @@ class Targets:
     def store(self, use: Use, component: Component) -> Connection | None:
         """Return the store that a library uses, with the application's address for it, or None."""
         application = use.application
-        figures = Figures(use)
-        technologies = _technologies(use, figures)
+        settings = Figures(use)
+        technologies = _technologies(use, settings)
         address_variables = () if technologies <= _CACHES else _ADDRESS_VARIABLES
-        stated = (figures.address, *map(application.environment.variables.get, address_variables))
-        addresses = [value for value in stated if value is not None]
-        if not technologies or figures.applies is False:
+        candidates = (settings.address, *map(application.environment.variables.get, address_variables))
+        addresses = [value for value in candidates if value is not None]
+        if not technologies or settings.applies is False:
             return None
         for address in addresses:
             target = self.at(address, application)
             if target is not None and (self.speaks(target, technologies) or not target.stated("technology")):
                 return Connection(target, address)
+        # No address leads to a datastore, so use the component's only compatible dependency.
         first_address = next(iter(addresses), None)
         needed = self.needed_by(component, technologies)
         if len(needed) == 1:
             return Connection(needed[0], next(self._addresses_of(needed[0], application), first_address))
+        # Otherwise use a call that the manifest declares, or guess the database behind a secret address.
         is_configured = any(not value.is_known or "://" in value.text for value in addresses)
         is_configured = is_configured or application.environment.hidden != "nothing"
         is_own_database = use.library.stores == () and is_configured and not application.program.is_function
-        is_local = any(word in value.text for value in addresses[:1] for word in ("sqlite", "jdbc:h2", "hsqldb"))
-        if is_local:
+        is_embedded = any(word in value.text for value in addresses[:1] for word in ("sqlite", "jdbc:h2", "hsqldb"))
+        if is_embedded:
             return None
         may_guess = is_own_database and not needed and self._draft.is_whole
         if link := self._declared_store(use, component, technologies, first_address):
@@ -215,7 +218,11 @@ class Targets:
     def _addresses_of(self, store: Component, application: Application) -> Iterator[Value]:
         """Return the values of the application's variables that are addresses of a store."""
         values = application.environment.variables.values()
-        return (value for value in values if any(map(value.text.count, ":=")) and self.at(value, application) is store)
+        return (
+            value
+            for value in values
+            if (":" in value.text or "=" in value.text) and self.at(value, application) is store
+        )
 
     def _store_for_secret_address(self, use: Use, technologies: set[str]) -> Component | None:
         """Return the store for an address that is a secret: the only one that nothing uses, or a new one, or None."""
@@ -225,8 +232,9 @@ class Targets:
             self._store_by_folder[folder] = store
         elif not self._unclaimed_stores(technologies):
             name = self._name_for_secret_store(use)
-            store = self._store_by_folder[folder] = self._draft.component("datastores", name, use.origin)
-            # Without `technology`: the defaults of a server that somebody installs do not hold for a managed one.
+            store = self._draft.component("datastores", name, use.origin)
+            self._store_by_folder[folder] = store
+            # Leave `technology` unset, because a self-hosted server's defaults don't apply to a managed one.
             store.state("description", f"the database of {use.library.name}, which no file deploys", use.origin)
             store.state("model", "relational", use.origin)
         return store
@@ -277,11 +285,11 @@ def job_stores_of(use: Use) -> frozenset[str]:
     return frozenset(use.library.stores) or _RELATIONAL | _CACHES
 
 
-def _technologies(use: Use, figures: Figures) -> set[str]:
+def _technologies(use: Use, settings: Figures) -> set[str]:
     """Return the store technologies of a use: the library's, or else the configured one, or else its drivers'."""
     if use.library.stores:
         return set(use.library.stores)
-    configured = figures.by_field.get("store")
+    configured = settings.by_field.get("store")
     code = use.application.code
     if configured is not None and configured.value is not None:
         return {str(configured.value)} & _RELATIONAL

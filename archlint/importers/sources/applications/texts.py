@@ -47,15 +47,17 @@ class Text:
         assert holder is not None
         line_start = self.text.rfind("\n", 0, start) + 1
         line = self.text[line_start : line_start + 200].partition("\n")[0].rstrip()
+        if not line.strip():
+            return holder
+        # If the line is repeated, find the same occurrence in the containing file.
+        occurrence = self.text.count(line, 0, line_start) + 1
         offset = holder.start
-        for _ in range(self.text.count(line, 0, line_start) + 1 if line.strip() else 0):
-            if (offset := holder.file.text.find(line, offset + 1)) < 0:
+        for _ in range(occurrence):
+            offset = holder.file.text.find(line, offset + 1)
+            if offset < 0:
                 return holder
-        return (
-            holder
-            if offset == holder.start
-            else Origin(holder.file, offset + start - line_start, offset + max(start, end) - line_start)
-        )
+        shift = offset - line_start
+        return Origin(holder.file, start + shift, max(start, end) + shift)
 
     def lines(self) -> Iterator[tuple[int, str]]:
         """Yield the offset and stripped text of each line that is not blank or a comment."""

@@ -115,7 +115,7 @@ def _inner_words(arguments: _Arguments, switcher: _Switcher) -> tuple[Value, ...
         return ()
     if shell is not None and (script is None or program_name([shell]) in word_set("shell")):
         return (shell, *words)
-    # The user's login shell is unknown. Assuming Bash claims no blocked stop signal.
+    # The user's login shell is unknown. Assume Bash, so that no blocked stop signal is reported.
     return (by_shell(words[0])[0], *words)
 
 

@@ -63,7 +63,8 @@ def _evidence_of_use(application: Application, library: Library) -> Origin | Non
         return None
     if texts:
         word = next(word for word in library.used if word in texts[0].code)
-        return texts[0].origin(offset := texts[0].code.find(word), offset + len(word.rstrip("({")))
+        offset = texts[0].code.find(word)
+        return texts[0].origin(offset, offset + len(word.rstrip("({")))
     return words[0].origin if library.commands or package is None else package.origin
 
 
@@ -94,13 +95,18 @@ def _python_call_sites(use: Use) -> Iterator[Use]:
     """Yield a use for each Python call of the library that has a URL, or a secret one, among its arguments."""
     for module, site, call_arguments in constructor_sites(use):
         arguments = call_arguments or {}
+        # Positional arguments are keyed by their index.
         candidates = [value for key in ("url", "base_url", "0", "1") if (value := value_at(arguments, key, site))]
         urls = [value for value in candidates if "://" in value.text]
         secrets = [value for value in candidates if value.text.startswith(UNKNOWN_TEXT)]
-        address = next(iter(urls or secrets), None)
-        stated = {key: value for key in arguments if (value := value_at(arguments, key, site))}
-        if address is not None:
-            yield replace(site, address=address, stated=stated, sources=(module.text,))
+        if not urls and not secrets:
+            continue
+        address = urls[0] if urls else secrets[0]
+        settings = {}
+        for key in arguments:
+            if value := value_at(arguments, key, site):
+                settings[key] = value
+        yield replace(site, address=address, stated=settings, sources=(module.text,))
 
 
 def _clients_in_code(use: Use) -> Iterator[Use]:
@@ -112,12 +118,12 @@ def _clients_in_code(use: Use) -> Iterator[Use]:
         word = next(word for word in use.library.used if word in text.code)
         for match in list(re.finditer(re.escape(word), text.code))[:_MAX_CLIENTS]:
             client = replace(use, origin=text.origin(match.start(), match.start() + len(word.rstrip("({"))))
+            # In .NET, a handler inside `ConfigureHttpClientDefaults` applies to every client.
             is_for_all = "ConfigureHttpClientDefaults" in text.code[max(0, match.start() - 600) : match.start()]
             for client_text, offset in _clients_of_dotnet(code) if is_for_all else [(text, match.start())]:
-                typed = _TYPED_CLIENT.findall(
-                    client_text.code, client_text.code.rfind(";", 0, offset) + 1, offset + 200
-                )
-                sources = (text, client_text, *code.having(f"class {name}" for name in typed[:1]))
+                statement_start = client_text.code.rfind(";", 0, offset) + 1
+                client_classes = _TYPED_CLIENT.findall(client_text.code, statement_start, offset + 200)
+                sources = (text, client_text, *code.having(f"class {name}" for name in client_classes[:1]))
                 yield from _client_with_addresses(replace(client, sources=sources), client_text, offset)
 
 
@@ -200,7 +206,8 @@ def _grpc_clients(use: Use) -> Iterator[Use]:
             known_hosts = [host for host in hosts if use.application.program.resolve(host)]
             yield from (replace(client, address=Value(host, client.origin)) for host in known_hosts)
             # A config for all services applies to the address that its file names.
-            yield from () if known_hosts else _client_with_addresses(client, text, offset)
+            if not known_hosts:
+                yield from _client_with_addresses(client, text, offset)
 
 
 def topics_of(use: Use) -> Iterator[Value]:
@@ -210,14 +217,21 @@ def topics_of(use: Use) -> Iterator[Value]:
         for word in use.library.subscribes:
             for match in re.finditer(rf"(?<!\w){re.escape(word)}\s{{0,4}}\(", text.code):
                 arguments = text.code[match.end() : expression_end(text.code, match.end(), "")]
-                has_keys = word.startswith("@") or re.match(r"\s*[\w.]*\{", arguments)
-                start = max(0, arguments.lower().find("topic")) if has_keys else 0
-                argument = arguments[start : expression_end(arguments, start)]
-                literals = _QUOTED.findall(argument) if "env" not in argument.lower() and "+" not in argument else ()
-                listed = _AROUND_TOPICS.sub("", argument).replace("{", "[").replace("}", "]")
-                for name in literals or evaluate_in_file(use, text, listed).text.split():
+                for name in _topic_names(use, text, arguments, is_annotation=word.startswith("@")):
                     value = Value(name, text.origin(match.start(), match.start() + len(word)))
                     yield spring.fill_properties(value, properties_of(application)) if word.startswith("@") else value
+
+
+def _topic_names(use: Use, text: Text, arguments: str, *, is_annotation: bool) -> list[str]:
+    """Return the topics in the arguments of a subscribe call: in its `topic` key, or else its first argument."""
+    has_keys = is_annotation or re.match(r"\s*[\w.]*\{", arguments)
+    start = max(0, arguments.lower().find("topic")) if has_keys else 0
+    argument = arguments[start : expression_end(arguments, start)]
+    is_computed = "env" in argument.lower() or "+" in argument
+    if not is_computed and (literals := _QUOTED.findall(argument)):
+        return literals
+    as_list = _AROUND_TOPICS.sub("", argument).replace("{", "[").replace("}", "]")
+    return evaluate_in_file(use, text, as_list).text.split()
 
 
 _FINDERS: Mapping[str, Callable[[Use], Iterator[Use]]] = {

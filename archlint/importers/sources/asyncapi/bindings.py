@@ -49,7 +49,7 @@ def _kafka_topic_facts(binding: Part) -> Iterator[Fact]:
     cleanup = configuration["cleanup.policy"]
     policies = frozenset(text for entry in cleanup.each() if (text := entry.text()))
     policy = _CLEANUP.get(policies or frozenset((cleanup.text() or "").replace(" ", "").split(",")))
-    if policy != "compact":  # which alone deletes nothing for its age or size
+    if policy != "compact":  # compaction alone deletes nothing by age or size
         yield (
             "retention",
             *_value_and_origin(configuration["retention.ms"], lambda part: _duration_text(part, Decimal("0.001"))),
@@ -122,11 +122,12 @@ def consume_facts(family: str, operation: Part, channel: Part) -> Iterator[Fact]
 
 def dead_letter(family: str, channel: Part) -> tuple[str | None, Origin]:
     """Return the name of an SQS channel's dead-letter queue (None if there is none) and its origin."""
+    # Only SQS has one. For other families, an absent key provides the channel's origin.
     queue = channel["queue"]["redrivePolicy"]["deadLetterQueue"] if family == "sqs" else channel["nothing"]
     # The queue may be given by its ARN.
-    stated = queue.first("name", "arn")
-    name = (stated.text() or "").rpartition(":")[2]
-    return name or None, stated.origin
+    identifier = queue.first("name", "arn")
+    name = (identifier.text() or "").rpartition(":")[2]
+    return name or None, identifier.origin
 
 
 def delivery(family: str, operation: Part) -> Fact | None:
@@ -145,9 +146,12 @@ def key_name(schema: Part, reference: str | None) -> str | None:
     if not schema.is_mapping:
         return None
     properties = [name for name, _ in schema["properties"].items()]
-    named = reference.rpartition("/")[2] if reference else None
-    only = properties[0] if len(properties) == 1 else None
-    return only or schema["title"].text() or named or _constant(schema) or "key"
+    if len(properties) == 1 and properties[0]:
+        return properties[0]
+    if title := schema["title"].text():
+        return title
+    schema_name = reference.rpartition("/")[2] if reference else None
+    return schema_name or _constant(schema) or "key"
 
 
 def _constant(schema: Part) -> str | None:

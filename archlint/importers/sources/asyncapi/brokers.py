@@ -72,8 +72,8 @@ class Brokers:
         return f"{broker.name}/{name}", broker.topic(name, noted)
 
     def _group_of_server(self, server: Server) -> Group:
-        for host in server.hosts:
-            return self._by_host[host]
+        if server.hosts:
+            return self._by_host[server.hosts[0]]
         # A server without a host is assumed to be the only broker of its protocol.
         return self._only_group_of_family(server.family) or self._unplaced.setdefault(server.family, Group([server]))
 
@@ -88,6 +88,7 @@ class Brokers:
     def _candidate_names(self, group: Group) -> Iterator[str]:
         """Yield possible names for a broker, the best first, forever."""
         hosts = sorted({host for server in group.servers for host in server.hosts})
+        # Prefer a broker that another source has already drafted.
         for host in hosts:
             for name in (host, host.split(".")[0], host.split(".")[0].removesuffix("-kafka-bootstrap")):
                 component = self._draft.find(name)

@@ -113,14 +113,15 @@ class _Version3Reader:
             action = operation["action"].text()
             if action in ("send", "receive"):
                 self._add_operation(action == "send", operation, operation["channel"])
-                answer = self._references.resolve(operation["reply"])
-                self._add_operation(action == "receive", answer, answer["channel"], is_reply=True)
+                reply = self._references.resolve(operation["reply"])
+                self._add_operation(action == "receive", reply, reply["channel"], is_reply=True)
 
     def _get_or_add_channel(self, key: str, part: Part) -> Channel:
         channel = self._channels.get(id(part.value))
         if channel is None and part.is_mapping:
             address = part["address"].text()  # "when null or absent, it MUST be interpreted as unknown"
-            channel = self._channels[id(part.value)] = Channel(key, address, part, self._servers_of_channel(part))
+            channel = Channel(key, address, part, self._servers_of_channel(part))
+            self._channels[id(part.value)] = channel
             self._document.channels.append(channel)
         return channel or Channel(key, None, part, ())
 

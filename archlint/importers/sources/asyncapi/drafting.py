@@ -91,10 +91,14 @@ class Drafting:
         """Return a placeholder for the broker of a channel without servers, or nothing if it needs no broker."""
         bindings = self._references.resolve(channel.part["bindings"], "note")
         protocols = [*(name for name, _ in bindings.items()), *protocols]
-        family = next((FAMILIES[protocol] for protocol in protocols if protocol in FAMILIES), "")
-        is_direct = bool(protocols) and all(protocol in DIRECT for protocol in protocols)
-        is_path = (channel.address or "/").startswith("/")  # of a URL
-        return [] if not family and (is_direct or is_path) else [Server("", family, (), channel.part)]
+        for protocol in protocols:
+            if protocol in FAMILIES:
+                return [Server("", FAMILIES[protocol], (), channel.part)]
+        if protocols and DIRECT.issuperset(protocols):
+            return []
+        if not channel.address or channel.address.startswith("/"):  # a URL path, not a topic
+            return []
+        return [Server("", "", (), channel.part)]
 
     def _binding_protocols(self, operation: Operation) -> Iterator[str]:
         """Yield the protocols for which an operation or its messages have bindings."""
@@ -148,10 +152,12 @@ class Drafting:
         consumed = component.item("consumes", reference, origin)
         channel = self._binding_for_server(self._references.resolve(operation.channel.part["bindings"], "note"), server)
         facts: dict[str, Fact] = {}
+        # If the operation has no binding, pass an absent part so that the channel's binding is still read.
         for binding in bindings or [channel["nothing"]]:
             for fact in consume_facts(server.family, binding, channel):
-                if fact[1] is not None:
-                    facts.setdefault(fact[0], fact)
+                field, value, _ = fact
+                if value is not None:
+                    facts.setdefault(field, fact)
         for fact in facts.values():
             consumed.state(*fact)
         name, origin = dead_letter(server.family, channel)

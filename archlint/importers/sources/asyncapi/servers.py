@@ -153,5 +153,10 @@ def production_servers(servers: Sequence[Server]) -> Iterator[Server]:
     if len({server.hosts for server in servers}) < 2:
         yield from servers
         return
-    chosen = [server for server in servers if server.is_live] or [servers[0]]
-    yield from (server for server in servers if server in chosen or server.hosts == chosen[0].hosts)
+    chosen = [server for server in servers if server.is_live]
+    if not chosen:
+        chosen = [servers[0]]
+    for server in servers:
+        # Another entry for the same hosts is in the same environment, whatever its name.
+        if server in chosen or server.hosts == chosen[0].hosts:
+            yield server

@@ -108,7 +108,7 @@ class Catalogue:
             self._note_invalid_fields(kind, name or "", part)
 
     def _note_invalid_fields(self, kind: str, name: str, part: Part) -> None:
-        """Add notes on fields that this importer reads but Backstage would refuse or ignore."""
+        """Add notes on fields that this importer reads but Backstage would reject or ignore."""
         for key in ("apiConsumedBy", "apiProvidedBy"):
             if part["spec"][key]:
                 origin = part["spec"][key].origin

@@ -78,11 +78,11 @@ class Drafting:
 
     def _state_common_system(self) -> None:
         """State the name of the system from `spec.system`, if all components and resources name the same one."""
-        stated = [entity.spec["system"] for entity in self._entities_of_kind("component", "resource")]
-        named = {part.text() for part in stated}
-        only = parse_reference(stated[0].text() or "", "system") if len(named) == 1 else None
-        if only is not None and as_name(only.name):
-            self._draft.top.state("system.name", as_name(only.name), stated[0].origin)
+        system_fields = [entity.spec["system"] for entity in self._entities_of_kind("component", "resource")]
+        names = {part.text() for part in system_fields}
+        system = parse_reference(system_fields[0].text() or "", "system") if len(names) == 1 else None
+        if system is not None and as_name(system.name):
+            self._draft.top.state("system.name", as_name(system.name), system_fields[0].origin)
 
     def _state_description(self, entity: Entity, field: str) -> None:
         """State the first line of an entity's description on its component, or at the top of the draft."""

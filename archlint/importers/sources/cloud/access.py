@@ -86,14 +86,14 @@ def relate_by_policies(cloud: Cloud) -> None:
     roles = {workload.id: _roles_of(workload, cloud) for workload, _ in workloads}
     known_names = {workload.id: _names_known_to(workload, component, cloud) for workload, component in workloads}
     claimed = {(role.id, name) for id, roles_held in roles.items() for role in roles_held for name in known_names[id]}
-    holders = Counter(role.id for roles_held in roles.values() for role in roles_held)
+    holder_counts = Counter(role.id for roles_held in roles.values() for role in roles_held)
 
     def is_grant_for(resource: Resource, role: Resource, target: Resource) -> bool:
         """Return whether the role's permission for `target` is meant for this holder of the role."""
-        # A shared role allows what any holder needs. If some holders know the target, it is for those.
+        # A shared role has the permissions of all its holders. If some name the target, only they use it.
         name = target.component.name if target.component else None
-        is_for_anyone = is_topic(target) and holders[role.id] >= _MANY_HOLDERS
-        return name in known_names[resource.id] or not (is_for_anyone or (role.id, name) in claimed)
+        is_ambiguous = is_topic(target) and holder_counts[role.id] >= _MANY_HOLDERS
+        return name in known_names[resource.id] or not (is_ambiguous or (role.id, name) in claimed)
 
     for resource, component in workloads:
         allowed = [
@@ -103,7 +103,7 @@ def relate_by_policies(cloud: Cloud) -> None:
         ]
         for role in roles[resource.id]:
             allowed += [
-                (replace(grant, is_shared=holders[role.id] >= _MANY_HOLDERS), target)
+                (replace(grant, is_shared=holder_counts[role.id] >= _MANY_HOLDERS), target)
                 for grant in grants.get(role.id, ())
                 for target in _targets_of_grant(grant, cloud)
                 if is_grant_for(resource, role, target)
@@ -114,12 +114,12 @@ def relate_by_policies(cloud: Cloud) -> None:
         _mark_unconfirmed_edges(component, known_names[resource.id])
 
 
-def _mark_unconfirmed_edges(component: Component, known: set[str]) -> None:
-    """Mark the component's edges to targets outside `known` as guesses."""
+def _mark_unconfirmed_edges(component: Component, confirmed: set[str]) -> None:
+    """Mark the component's edges to targets outside `confirmed` as guesses."""
     # A permission alone does not show that requests use what it allows.
     for field in ("calls", "depends_on", "publishes"):
         for name, _ in component.items(field):
-            if name.partition("/")[0] not in known:
+            if name.partition("/")[0] not in confirmed:
                 component.guess(field, name, "a permission")
 
 
@@ -246,7 +246,9 @@ def _targets_of_grant(grant: Grant, cloud: Cloud) -> list[Resource]:
     return cloud.reached(grant.on) or ([named] if named is not None else [])
 
 
-def _add_edge_for_actions(component: Component, target: Resource, other: Component, grant: Grant, cloud: Cloud) -> None:
+def _add_edge_for_actions(
+    component: Component, target: Resource, callee: Component, grant: Grant, cloud: Cloud
+) -> None:
     """Add the publish, consume, call or dependency on `target` that the actions of the grant imply."""
     actions = grant.actions
     origin = grant.origin
@@ -254,31 +256,31 @@ def _add_edge_for_actions(component: Component, target: Resource, other: Compone
         if _has_action(actions, _PUBLISHES) and is_topic(target) and component.section in ("services", "jobs"):
             component.item("publishes", topic_of(target), origin)
         if _has_action(actions, _CONSUMES):
-            _add_consume(component, target, other, origin, cloud)
+            _add_consume(component, target, callee, origin, cloud)
         if not actions or any(action.endswith("*") for action in actions):
-            add_edge_if_missing(component, target, other, origin, cloud)
+            add_edge_if_missing(component, target, callee, origin, cloud)
     elif _has_action(actions, _CONSUMES):
-        _add_consume(component, target, other, origin, cloud)
-    elif other.section in ("services", "datastores", "caches", "networks") and (
+        _add_consume(component, target, callee, origin, cloud)
+    elif callee.section in ("services", "datastores", "caches", "networks") and (
         not actions or _has_action(actions, _CALLS)
     ):
-        _add_call(component, other, grant, cloud)
+        _add_call(component, callee, grant, cloud)
 
 
-def _add_consume(component: Component, target: Resource, other: Component, origin: Origin, cloud: Cloud) -> None:
+def _add_consume(component: Component, target: Resource, callee: Component, origin: Origin, cloud: Cloud) -> None:
     """Let the component consume from `target`. A Lambda function only gets a dependency on it."""
     # A function gets messages from an event source. With a permission alone it can only poll while it runs.
     if component.stated("technology") != "lambda":
         consume(component, target, origin, cloud)
-    elif other.name not in edge_targets(component):
-        component.depend(other.name, origin)
+    elif callee.name not in edge_targets(component):
+        component.depend(callee.name, origin)
 
 
-def _add_call(component: Component, other: Component, grant: Grant, cloud: Cloud) -> None:
-    """Add a call to `other` with the access that the grant implies, unless the component has such an edge already."""
-    if component.holds("calls", other.name) or component.holds("depends_on", other.name):
+def _add_call(component: Component, callee: Component, grant: Grant, cloud: Cloud) -> None:
+    """Add a call to `callee` with the access that the grant implies, unless the component has such an edge already."""
+    if component.holds("calls", callee.name) or component.holds("depends_on", callee.name):
         return
-    call = component.call(other.name, grant.origin, access=_access_of_grant(component, grant, cloud))
+    call = component.call(callee.name, grant.origin, access=_access_of_grant(component, grant, cloud))
     if _only_starts_workflow(grant):
         call.state("async", True, grant.origin.noted("StartExecution returns immediately"))
     if _has_action(grant.actions, _DELETES) and all(
@@ -302,7 +304,8 @@ def _access_of_grant(holder: Component, grant: Grant, cloud: Cloud) -> str | Non
         return "read" if reads else None
     if grant.is_shared:
         return None
-    # Of requests, an unknown share writes. A scheduled run has one task, and reads in order to write.
+    # With both permissions, it is unknown how many requests write. A scheduled job has a single task, so its reads
+    # are assumed to lead to a write.
     return "write" if not reads or holder.name in cloud.run_on_schedule else None
 
 
@@ -444,6 +447,7 @@ def _variable_values(variables: Value) -> Iterator[Value]:
 
     The whole environment is yielded too if it is not a mapping, or has references of its own.
     """
+    # For a mapping, look up a key that can't exist. That gives an absent value, or an unknown one if keys are hidden.
     yield variables if not variables.part.is_mapping else Value(variables.part["\0"], variables.known)
     if not isinstance(variables.part.value, dict):
         return
@@ -476,22 +480,26 @@ def _resources_named_in(value: Value, cloud: Cloud) -> list[Resource]:
     return list(resources.values())
 
 
-def add_edge_if_missing(component: Component, target: Resource, other: Component, origin: Origin, cloud: Cloud) -> None:
-    """Add a call to `other`, or a dependency if it is a broker, unless the component already has an edge to it.
+def add_edge_if_missing(
+    component: Component, target: Resource, callee: Component, origin: Origin, cloud: Cloud
+) -> None:
+    """Add a call to `callee`, or a dependency if it is a broker, unless the component already has an edge to it.
 
     For a network that leads to one component, the call goes to that component, through the network.
     """
     known = edge_targets(component)
-    if other.name in known:
+    if callee.name in known:
         return
-    if other.section == "brokers":
+    if callee.section == "brokers":
         if target.id not in cloud.dead_letters:
-            component.depend(other.name, origin)
+            component.depend(callee.name, origin)
         return
-    if other.section == "networks":
+    if callee.section == "networks":
         route = only_target_behind(target, cloud)
-        if route is not None and route[0] is not component and route[0].name not in known:
-            component.call(route[0].name, origin, through=list(route[1]))
-            return
-    if other.section != "clients":
-        component.call(other.name, origin)
+        if route is not None:
+            backend, hops = route
+            if backend is not component and backend.name not in known:
+                component.call(backend.name, origin, through=list(hops))
+                return
+    if callee.section != "clients":
+        component.call(callee.name, origin)

@@ -1,4 +1,4 @@
-"""Reads the alarms of CloudWatch. `production/verdicts/alarms.py` judges them."""
+"""Reads CloudWatch alarms, which `production/verdicts/alarms.py` checks."""
 
 from __future__ import annotations
 
@@ -89,6 +89,7 @@ def _series_of(resource: Resource, filters: Mapping[str, list[Value]], cloud: Cl
     queries = resource.get("metric_query", "metrics")
     is_computed = any(query.get("expression") for query in queries.blocks())
     for query in list(queries.blocks()) or [resource.body]:
+        # Skip arithmetic on other queries. A search or an unknown expression may read metrics itself.
         if query.get("expression") and not re.search(r"SELECT|SEARCH", query.get("expression").template() or "SELECT"):
             continue
         stat = query.get("metric", "metric_stat").block() or query
@@ -124,7 +125,9 @@ def _series_of(resource: Resource, filters: Mapping[str, list[Value]], cloud: Cl
 
 def _non_negative(number: float | None) -> float | None:
     """Return the number, as an int if it is whole; None if it is missing or negative."""
-    return None if number is None or number < 0 else int(number) if number.is_integer() else number
+    if number is None or number < 0:
+        return None
+    return int(number) if number.is_integer() else number
 
 
 def _dimensions(value: Value) -> dict[str, Value] | None:
@@ -134,8 +137,12 @@ def _dimensions(value: Value) -> dict[str, Value] | None:
         pairs = [(pair.get("Name").text() or "", pair.get("Value")) for pair in value.blocks()]
     else:
         pairs = list(value.items())
-    is_open = value.is_hidden or value.get("").is_hidden or value.part.value == {}  # its values may have been null
-    return None if is_open or not all(name.isalnum() for name, _ in pairs) else dict(pairs)
+    # Looking up an absent key shows whether the mapping has hidden entries.
+    if value.is_hidden or value.get("").is_hidden:
+        return None
+    if value.part.value == {}:  # its values may have been null
+        return None
+    return dict(pairs) if all(name.isalnum() for name, _ in pairs) else None
 
 
 def _facts_from_log_filters(transformations: list[Value]) -> dict[str, object]:
@@ -170,7 +177,9 @@ def _identifier_form(value: Value, cloud: Cloud) -> str:
     if text.startswith(("arn:", "https://")):
         return "arn" if text.startswith("arn:") else "url"
     if (match := _ATTRIBUTE.fullmatch(text)) is None:
-        return "unknown" if "${" in text else "path" if "/" in text else "name"
+        if "${" in text:
+            return "unknown"
+        return "path" if "/" in text else "name"
     resource = cloud.resource(match[1])
     attribute = (match[2] or "id").lower()
     if attribute.endswith(("arn", "url")):

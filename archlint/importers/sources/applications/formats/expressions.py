@@ -47,8 +47,10 @@ class Evaluated:
     def text(self) -> str:
         """Return the value as the text of a setting, or `UNKNOWN_TEXT`."""
         value = self.value
-        if isinstance(value, bool | dict) or value is None:
-            return {True: "true", False: "false"}[bool(value)] if value is not None else "none"
+        if value is None:
+            return "none"
+        if isinstance(value, bool | dict):
+            return "true" if value else "false"
         if isinstance(value, list):
             return " ".join(item.text for item in value)
         if isinstance(value, Cores | Seconds):
@@ -249,7 +251,9 @@ class Evaluator:
     def _ifexp(self, node: ast.IfExp) -> Evaluated:
         """Evaluate `a if test else b`. It is unknown if the test is unknown."""
         holds = self.of(node.test).truth
-        return Evaluated() if holds is None else self.of(node.body if holds else node.orelse)
+        if holds is None:
+            return Evaluated()
+        return self.of(node.body if holds else node.orelse)
 
     def _boolop(self, node: ast.BoolOp) -> Evaluated:
         """Evaluate `and` or `or`, with short-circuiting."""
@@ -278,6 +282,7 @@ class Evaluator:
         if isinstance(sign, ast.In | ast.NotIn) and right.value == Name("os.environ"):
             variable = self._variable(left.text, Evaluated(None), node)
             return Evaluated((variable.value is not None) == isinstance(sign, ast.In))
+        # Assume that a test such as `cpu_count() > 1` holds.
         if isinstance(left.value, Cores) and isinstance(sign, ast.Gt):
             return Evaluated(True)
         if len(node.ops) > 1 or UNKNOWN_TEXT in left.text + right.text:
@@ -295,7 +300,7 @@ class Evaluator:
         sign = type(node.op)
         if any(isinstance(value, str) for value in values):
             return Evaluated((sides[0].text + sides[1].text)[:_MAX_LENGTH], origin) if sign is ast.Add else Evaluated()
-        if sign is ast.Add and isinstance(values[1], list):  # a list of the library, and more
+        if sign is ast.Add and isinstance(values[1], list):  # the left list may be a library's, and unknown
             return Evaluated([*(values[0] if isinstance(values[0], list) else ()), *values[1]], origin)
         scaled = next((value for value in values if isinstance(value, Cores | Seconds)), None)
         numbers = [value for value in values if isinstance(value, int | float) and abs(value) < _MAX_NUMBER]
@@ -322,16 +327,19 @@ class Evaluator:
         ):
             absent = Evaluated(None if dotted.startswith("os.") else UNKNOWN_TEXT)
             variable = self._variable(first.value, arguments.get("default") or arguments.get("1") or absent, node)
-            is_number = name in _NUMBER_FUNCTIONS or name.lower().endswith("int")
-            return _to_number(variable) if is_number else _to_boolean(variable) if name == "bool" else variable
+            if name in _NUMBER_FUNCTIONS or name.lower().endswith("int"):
+                return _to_number(variable)
+            return _to_boolean(variable) if name == "bool" else variable
         if name in _COUNTS_CORES or (name == "len" and isinstance(first.value, Cores)):
             return Evaluated(Cores())
         if name in _SECONDS:
             return Evaluated(Seconds(first.value * _SECONDS[name]))
-        if name in ("max", "min") and (values := [argument.value for argument in arguments.values()]):
-            if name == "max" and (cores := [value for value in values if isinstance(value, Cores)]):
-                return Evaluated(cores[0])
-            return Evaluated((max if name == "max" else min)(values))
+        if name in ("max", "min") and arguments:
+            values = [argument.value for argument in arguments.values()]
+            if name == "min":
+                return Evaluated(min(values))
+            cores = [value for value in values if isinstance(value, Cores)]
+            return Evaluated(cores[0] if cores else max(values))
         if name == "dict" and "0" not in arguments:
             return Evaluated(arguments)
         if name == "Field" and not arguments.keys() & {"alias", "validation_alias", "env"}:
@@ -356,13 +364,9 @@ class Evaluator:
             return Evaluated(
                 owner.text.lower() if name == "lower" else owner.text.replace("{}", first.text), owner.origin
             )
-        return (
-            _to_number(first)
-            if name in _NUMBER_FUNCTIONS
-            else first
-            if name in _PASS_THROUGH_FUNCTIONS
-            else Evaluated()
-        )
+        if name in _NUMBER_FUNCTIONS:
+            return _to_number(first)
+        return first if name in _PASS_THROUGH_FUNCTIONS else Evaluated()
 
     def _database(self, dotted: str, arguments: dict[str, Evaluated], node: ast.Call) -> Evaluated:
         """Return the Django database settings that a helper such as `dj_database_url` makes from an address."""

@@ -15,7 +15,7 @@ _PAIR = re.compile(r"""(\w{1,40})["']?\s{0,9}:\s{0,9}["']?([\w.]{1,200}|\[[^\[\]
 
 def method_configs(text: Text) -> Iterator[tuple[int, list[str], dict[str, Value]]]:
     """Yield the offset, the service names and the settings (by innermost key) of each `methodConfig` entry."""
-    code = text.code.replace('\\"', "  ")  # of the same length, so that places hold
+    code = text.code.replace('\\"', "  ")  # same length, so offsets stay valid
     for match in _LIST.finditer(code):
         end = expression_end(code, match.end(), "")
         start = code.find("{", match.end(), end)

@@ -11,7 +11,7 @@ from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.programs import Value
 
 Lookup = Callable[[Setting], Value | None]
-"""Returns None if the place does not state the setting. An unknown value also ends the search."""
+"""Returns None if the place does not contain the setting. An unknown value also ends the search."""
 
 
 def by_key(use: Use, get: Callable[[str], Value | None]) -> Lookup:
@@ -27,10 +27,12 @@ def unknown_lookup(use: Use) -> Lookup:
 def common_value(values: Iterable[Value | None]) -> Value | None:
     """Return the value that all places state, None if none states one, or an unknown value if they differ."""
     all_values = list(values)
-    stated = [value for value in all_values if value is not None]
-    if not stated or (len(stated) == len(all_values) and len({value.text for value in stated}) == 1):
-        return next(iter(stated), None)
-    return Value(UNKNOWN_TEXT, stated[0].origin)
+    present = [value for value in all_values if value is not None]
+    if not present:
+        return None
+    if len(present) == len(all_values) and len({value.text for value in present}) == 1:
+        return present[0]
+    return Value(UNKNOWN_TEXT, present[0].origin)
 
 
 def flag_value(words: Sequence[Value], flags: Sequence[str]) -> Value | None:
@@ -59,24 +61,26 @@ def configuration_file(use: Use) -> Text | None:
     if library.flags_variable and (extra_flags := application.environment.variables.get(library.flags_variable)):
         words = (*(Value(word, extra_flags.origin) for word in extra_flags.text.split()), *words)
     flagged = flag_value(words, library.file_flags)
+    # An empty flag means that the file can be a positional argument.
     if flagged is None and "" in library.file_flags:
         flagged = next((word for word in words[1:] if word.text.endswith(".ini")), None)
     if flagged is not None:
-        kind, _, path = (
-            flagged.text.rpartition(":") if flagged.text.startswith(("python:", "file:")) else ("", "", flagged.text)
-        )
-        return application.file(f"{path.replace('.', '/')}.py" if kind == "python" else path) or unknown
+        path = flagged.text
+        if path.startswith(("python:", "file:")):
+            kind, _, path = path.rpartition(":")
+            if kind == "python":
+                path = f"{path.replace('.', '/')}.py"
+        return application.file(path) or unknown
     if any("*" in pattern for pattern in library.files):
-        return next(
-            (
-                text
-                for _, text in application.container_files_matching(library.files)
-                if library.settings[0].keys[0] in text.code
-            ),
-            None,
-        )
-    candidates = (application.file(path.replace("{env}", rails_environment(use))) for path in library.files)
-    return next(filter(None, candidates), None if application.source or not library.files else unknown)
+        # Several files may match, so take the one that mentions the library's first setting.
+        for _, text in application.container_files_matching(library.files):
+            if library.settings[0].keys[0] in text.code:
+                return text
+        return None
+    for path in library.files:
+        if file := application.file(path.replace("{env}", rails_environment(use))):
+            return file
+    return None if application.source or not library.files else unknown
 
 
 def rails_environment(use: Use) -> str:

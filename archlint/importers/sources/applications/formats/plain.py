@@ -63,12 +63,13 @@ def ini(use: Use) -> Lookup:
     values: dict[str, Value] = {}
     is_conditional = False
     for offset, line in text.lines() if text else ():
-        key, _, stated = (part.strip() for part in line.partition(separator))
+        key, _, value_text = (part.strip() for part in line.partition(separator))
         is_conditional = key.startswith(("if-", "for")) or (is_conditional and not key.startswith("end"))
-        stated = _UWSGI_VARIABLE.sub(r"${\1}", stated.partition(" #")[0].partition(" ;")[0].strip().strip('"'))
+        value_text = _UWSGI_VARIABLE.sub(r"${\1}", value_text.partition(" #")[0].partition(" ;")[0].strip().strip('"'))
         assert text is not None
         origin = text.origin(offset, offset + len(key))
-        values[key] = expand(UNKNOWN_TEXT if is_conditional else stated, use.application.environment, origin)
+        values[key] = expand(UNKNOWN_TEXT if is_conditional else value_text, use.application.environment, origin)
+    # An included file may override any value.
     return unknown_lookup(use) if values.keys() & {"ini", "include", "inherit"} else by_key(use, values.get)
 
 

@@ -47,6 +47,7 @@ class Properties:
 
     def __init__(self, application: Application) -> None:
         self._application = application
+        # Layers are ordered by precedence, highest first.
         self._layers = [_to_layer(_properties_in_arguments(application)), _to_layer(application.environment.variables)]
         if inline := application.environment.variables.get("SPRING_APPLICATION_JSON"):
             self._layers[1:1] = [
@@ -59,13 +60,16 @@ class Properties:
             for path, text in application.brought.items()
             if _is_properties_file(path) and "/src/" not in path
         ]
-        packed = _files_in_jar(application)
+        in_jar = _files_in_jar(application)
+        # Each is (is mounted, profile, layer). Later ones win: `application` over `bootstrap`, and `.properties` over
+        # YAML.
         documents = [
             (bool(group is mounted), *document)
-            for group in (packed or [], mounted)
+            for group in (in_jar or [], mounted)
             for path, text in sorted(group, key=lambda pair: ("application" in pair[0], pair[0].endswith("ties")))
             for document in _layers_in_file(posixpath.basename(path), text)
         ]
+        # Load the layers without a profile first, because they may set the active profiles.
         self._layers += [layer for _, profile, layer in reversed(documents) if not profile and layer is not None]
         active = self._active_profiles()
         ranked = [
@@ -78,7 +82,7 @@ class Properties:
             for _, profile, layer in applying
             if layer is not None
         ]
-        is_unread = packed is None or any(layer is None for *_, layer in applying)
+        is_unread = in_jar is None or any(layer is None for *_, layer in applying)
         self.is_open = is_unread or self._has_unread_sources(is_mounted=bool(mounted))
 
     def _active_profiles(self) -> list[str] | None:
@@ -99,14 +103,18 @@ class Properties:
         """Return whether properties may also come from a config server or from a file that was not read."""
         code = self._application.code
         imports = " ".join(self.texts("spring.config.import"))
-        is_off = (enabled := self.get("spring.cloud.config.enabled")) is not None and enabled.text == "false"
+        is_server_disabled = (
+            enabled := self.get("spring.cloud.config.enabled")
+        ) is not None and enabled.text == "false"
         has_server = "configserver" in imports or (
             code is not None and code.package(_CONFIGURATION_SERVERS) is not None
         )
-        is_elsewhere = any(map(self.get, _CONFIG_LOCATION_KEYS)) and not is_mounted
+        has_unread_location = any(map(self.get, _CONFIG_LOCATION_KEYS)) and not is_mounted
         inline = self._application.environment.variables.get("SPRING_APPLICATION_JSON")
-        has_more = "classpath:" in imports or (inline is not None and not inline.text.lstrip().startswith("{"))
-        return (has_server and not is_off) or is_elsewhere or has_more
+        has_unread_imports = "classpath:" in imports or (
+            inline is not None and not inline.text.lstrip().startswith("{")
+        )
+        return (has_server and not is_server_disabled) or has_unread_location or has_unread_imports
 
     def get(self, key: str, depth: int = 0) -> Value | None:
         """Return the value of a property with its placeholders filled in, or None. A list is joined with commas."""
@@ -128,22 +136,23 @@ class Properties:
         return list({key: None for layer in self._layers[self._first_file_layer :] for key, _ in layer.values()})
 
     def _fill_placeholders(self, value: Value, depth: int) -> Value:
-        places = [value.origin]
+        origins = [value.origin]
         environment = self._application.environment
 
         def replacement(match: re.Match[str]) -> str:
             """Return the value or default of one `${name:default}` placeholder, and record its origin."""
-            inner = self.get(match[1], depth + 1) if depth < 3 and len(places) < 9 else None
+            inner = self.get(match[1], depth + 1) if depth < 3 and len(origins) < 9 else None
             if inner is not None:
-                places.append(inner.origin)
+                origins.append(inner.origin)
                 return inner.text
-            places.append(environment.without(match[1], value.origin))
+            origins.append(environment.without(match[1], value.origin))
             return match[2][1:] if match[2] and environment.hidden != "file" and depth < 3 else UNKNOWN_TEXT
 
         text = value.text[:_MAX_LENGTH]
+        # Each pass fills the innermost of nested placeholders.
         for _ in range(3):
             text = _PLACEHOLDER.sub(replacement, text)[:_MAX_LENGTH]
-        return Value(text, places[-1] if text.isalnum() else value.origin)
+        return Value(text, origins[-1] if text.isalnum() else value.origin)
 
 
 @lru_cache(maxsize=1)
@@ -165,14 +174,16 @@ def appsettings_of(application: Application) -> dict[str, Value]:
         return {}
     stated = environment.variables.get("ASPNETCORE_ENVIRONMENT")
     names = ("appsettings.json", f"appsettings.{stated.text if stated else 'Production'}.json")
-    texts = (text for name in names if (text := code.files.at(code.folder, name)))
-    layers = (layer for text in texts for _, layer in _layers_in_file(text.name, text) if layer)
-    replaced = _to_layer(environment.variables)
-    pairs = {key: pair for layer in layers for key, pair in layer.items()}
+    merged: Layer = {}
+    for name in names:
+        if text := code.files.at(code.folder, name):
+            for _, layer in _layers_in_file(text.name, text):
+                merged |= layer or {}
+    overridden = _to_layer(environment.variables)
     return {
         key.replace(".", "__"): value
-        for spelling, (key, value) in pairs.items()
-        if spelling not in replaced and not _LOCAL.search(value.text)
+        for spelling, (key, value) in merged.items()
+        if spelling not in overridden and not _LOCAL.search(value.text)
     }
 
 
@@ -189,10 +200,18 @@ def appsettings(use: Use) -> Lookup:
 
 def _properties_in_arguments(application: Application) -> dict[str, Value]:
     """Return the properties that `-Dkey=value` and `--key=value` set, on the command line or in Java's options."""
-    options = filter(None, map(application.environment.variables.get, _JAVA_OPTIONS))
-    words = [*(Value(word, value.origin) for value in options for word in value.text.split()), *application.words]
-    ordered = [word for prefix in ("-D", "--") for word in words if word.text.startswith(prefix) and "=" in word.text]
-    return {word.text[2:].partition("=")[0]: Value(word.text.partition("=")[2], word.origin) for word in ordered}
+    words: list[Value] = []
+    for variable in _JAVA_OPTIONS:
+        if options := application.environment.variables.get(variable):
+            words += [Value(option, options.origin) for option in options.text.split()]
+    words += application.words
+    values = {}
+    for prefix in ("-D", "--"):  # arguments override system properties
+        for word in words:
+            if word.text.startswith(prefix) and "=" in word.text:
+                key, _, text = word.text.removeprefix(prefix).partition("=")
+                values[key] = Value(text, word.origin)
+    return values
 
 
 def _is_properties_file(path: str) -> bool:
@@ -219,8 +238,10 @@ def _profile_priority(profile: str, active: list[str] | None) -> int:
 
     Later profiles outrank earlier ones, and all profiles outrank the plain files.
     """
-    if not profile or active is None:
-        return int(bool(profile))
+    if not profile:
+        return 0
+    if active is None:
+        return 1
     ranks = [-1]
     for choice in profile.replace("|", ",").split(","):
         names = [name.strip(" ()") for name in choice.split("&")]
@@ -246,6 +267,7 @@ def _layers_in_file(name: str, text: Text) -> Iterator[tuple[str, Layer | None]]
     for pairs in documents:
         profiles: dict[str, dict[str, Value]] = {"": {}}
         for key, value in pairs.items():
+            # Quarkus puts the profile in the key: `%prod.key`.
             profile, _, bare_key = key[1:].partition(".") if key.startswith("%") else ("", "", key)
             profiles.setdefault(profile, {})[bare_key] = value
         layer = _to_layer(profiles.pop(""))

@@ -42,22 +42,23 @@ def _fill_variables(text: str, use: Use) -> str:
 
 def _parse_directives(text: Text, use: Use, terminator: str) -> list[_Directive]:
     """Parse a file into a tree of directives. `terminator` ends a directive that has no block."""
-    levels: list[list[_Directive]] = [[]]
+    open_blocks: list[list[_Directive]] = [[]]
     words: list[re.Match[str]] = []
     for token in (*_TOKEN.finditer(text.text), *_TOKEN.finditer(terminator)):
         if token[0] not in (terminator, "{", "}"):
-            words += [token] if token[0][0] not in "#;\n" else []
+            if not token[0].startswith(("#", ";", "\n")):
+                words.append(token)
             continue
         if words or token[0] == "{":
             origin = text.origin(*(words[0] if words else token).span())
-            stated = " ".join(_fill_variables(word[0], use) for word in words[1:])
-            levels[-1].append(_Directive(words[0][0] if words else "", Value(stated, origin)))
+            arguments = " ".join(_fill_variables(word[0], use) for word in words[1:])
+            open_blocks[-1].append(_Directive(words[0][0] if words else "", Value(arguments, origin)))
         words = []
         if token[0] == "{":
-            levels.append(levels[-1][-1].inner if len(levels) < _MAX_DEPTH else [])
-        elif token[0] == "}" and len(levels) > 1:
-            levels.pop()
-    return levels[0]
+            open_blocks.append(open_blocks[-1][-1].inner if len(open_blocks) < _MAX_DEPTH else [])
+        elif token[0] == "}" and len(open_blocks) > 1:
+            open_blocks.pop()
+    return open_blocks[0]
 
 
 def nginx(use: Use) -> Iterator[Route]:
@@ -67,10 +68,11 @@ def nginx(use: Use) -> Iterator[Route]:
         path.replace("/templates/", "/conf.d/").removesuffix(".template"): text
         for path, text in use.application.container_files_matching(use.library.files)
     }
-    budget = [200]
+    includes_left = 200  # ends include cycles
 
     def expand_includes(directives: list[_Directive]) -> Iterator[_Directive]:
         """Yield the directives with included files inlined, and with prefixes such as `uwsgi_` renamed to `proxy_`."""
+        nonlocal includes_left
         for directive in directives:
             if directive.name != "include":
                 yield _Directive(
@@ -81,10 +83,11 @@ def nginx(use: Use) -> Iterator[Route]:
                 continue
             pattern = posixpath.join("/etc/nginx", directive.value.text)
             texts = [text for path, text in files.items() if fnmatchcase(path, pattern)]
-            budget[0] -= len(texts)
+            includes_left -= len(texts)
+            # Keep the `include` of a missing file, unless it is one that comes with nginx.
             if not texts and "*" not in pattern and not pattern.endswith(("_params", ".types", "fastcgi.conf")):
                 yield directive
-            for text in texts if budget[0] > 0 else ():
+            for text in texts if includes_left > 0 else ():
                 yield from expand_includes(_parse_directives(text, use, ";"))
 
     main = next((text for path, text in files.items() if path.endswith(("nginx/nginx.conf", "conf/nginx.conf"))), None)
@@ -105,20 +108,19 @@ def _routes_in_block(
     block: _Directive, inherited: Mapping[str, Value], upstreams: Mapping[str, list[_Directive]], use: Use
 ) -> Iterator[Route]:
     """Yield a route for each server of each `proxy_pass` in an nginx block, with the inherited settings."""
-    stated = {**inherited, **{child.name: child.value for child in block.inner if not child.inner}}
-    stated |= {
-        child.value.text.partition(" ")[0]: Value(child.value.text.partition(" ")[2], child.value.origin)
-        for child in block.inner
-        if child.name == "set"
-    }
-    if "include" in stated:  # a file that is not in the repository may set anything
-        stated = {key: use.unknown for setting in use.library.settings for key in setting.keys} | stated
+    settings = {**inherited, **{child.name: child.value for child in block.inner if not child.inner}}
+    for child in block.inner:
+        if child.name == "set":
+            variable, _, assigned = child.value.text.partition(" ")
+            settings[variable] = Value(assigned, child.value.origin)
+    if "include" in settings:  # a file that is not in the repository may set anything
+        settings = {key: use.unknown for setting in use.library.settings for key in setting.keys} | settings
     for directive in block.inner:
         if directive.inner and directive.name != "upstream":
-            yield from _routes_in_block(directive, stated, upstreams, use)
+            yield from _routes_in_block(directive, settings, upstreams, use)
         elif directive.name == "proxy_pass":
             name = directive.value.text.rpartition("://")[2].partition("/")[0]
-            name = stated[name].text.rpartition("://")[2] if name in stated else name.partition("$")[0]
+            name = settings[name].text.rpartition("://")[2] if name in settings else name.partition("$")[0]
             upstream = upstreams.get(name, [])
             upstream_settings = {
                 f"upstream.{entry.name}" if entry.name != "keepalive" else entry.name: entry.value for entry in upstream
@@ -126,41 +128,41 @@ def _routes_in_block(
             servers = [entry.value for entry in upstream if entry.name == "server"] or [
                 Value(name, directive.value.origin)
             ]
-            default_tries = {"proxy_next_upstream_tries": Value(str(len(servers)), servers[0].origin)}
-            yield from ((server, default_tries | stated | upstream_settings) for server in servers)
+            default_attempts = {"proxy_next_upstream_tries": Value(str(len(servers)), servers[0].origin)}
+            yield from ((server, default_attempts | settings | upstream_settings) for server in servers)
 
 
 def haproxy(use: Use) -> Iterator[Route]:
     """Yield the address and settings of each server in the application's HAProxy files."""
     for _, text in use.application.container_files_matching(use.library.files):
         defaults: dict[str, Value] = {}
-        stated = defaults
+        section = defaults
         servers: list[tuple[list[str], Value, dict[str, Value]]] = []
         for offset, line in text.lines():
             words = _fill_variables(line.partition(" #")[0], use).split() or [""]
-            size = 2 if words[0] == "timeout" else 1
+            key_length = 2 if words[0] == "timeout" else 1
             origin = text.origin(offset, offset + len(words[0]))
             if words[0] == "defaults":
-                stated = defaults = {}
+                defaults = {}
+                section = defaults
             elif words[0] in ("backend", "listen", "frontend", "global", "resolvers", "peers"):
-                stated = dict(defaults)
+                section = dict(defaults)
             elif words[0] in ("server", "server-template") and len(words) > 2:
                 address = words[3 if words[0] == "server-template" and len(words) > 3 else 2]
-                servers.append((words, Value(address, origin), stated))
+                servers.append((words, Value(address, origin), section))
             elif "disable-l7-retry" in words:
-                stated["disable-l7-retry"] = Value("true", origin)
+                section["disable-l7-retry"] = Value("true", origin)
             else:
-                stated[" ".join(words[:size])] = Value(" ".join(words[size:]), origin)
+                section[" ".join(words[:key_length])] = Value(" ".join(words[key_length:]), origin)
         for words, server, settings in servers:
             max_connections = words[words.index("maxconn") + 1 :][:1] if "maxconn" in words else []
-            is_alone = sum(other_settings is settings for *_, other_settings in servers) == 1 and words[0] == "server"
-            yield (
-                server,
-                settings
-                | (
-                    {"server maxconn": Value(max_connections[0], server.origin)} if max_connections and is_alone else {}
-                ),
+            is_only_server = (
+                sum(other_settings is settings for *_, other_settings in servers) == 1 and words[0] == "server"
             )
+            server_settings = dict(settings)
+            if max_connections and is_only_server:
+                server_settings["server maxconn"] = Value(max_connections[0], server.origin)
+            yield server, server_settings
 
 
 def caddy(use: Use) -> Iterator[Route]:
@@ -175,9 +177,10 @@ def caddy(use: Use) -> Iterator[Route]:
         if directive.name not in ("reverse_proxy", "php_fastcgi"):
             waiting += directive.inner
             continue
-        stated = {entry.name: entry.value for outer in directive.inner for entry in (outer, *outer.inner)}
-        if "method" in stated:
-            stated["lb_retry_match"] = stated["method"]
+        settings = {entry.name: entry.value for outer in directive.inner for entry in (outer, *outer.inner)}
+        if "method" in settings:
+            settings["lb_retry_match"] = settings["method"]
         for value in (directive.value, *(entry.value for entry in directive.inner if entry.name == "to")):
+            # Skip request matchers, such as `/api/*` and `@name`.
             hosts = (word for word in value.text.split() if word[0] not in "/@*")
-            yield from ((Value(host, value.origin), stated) for host in hosts)
+            yield from ((Value(host, value.origin), settings) for host in hosts)

@@ -65,7 +65,8 @@ def module_file(code: Code | None, dotted: str, importer: Text | None, level: in
     else:
         tops = (posixpath.join(code.folder, top) for top in ("", "src", "app"))
         candidates = [code.files.at(top, f"{path}{end}") for top in tops for end in (".py", "/__init__.py")]
-        candidates += code.ending(f"{path}.py", f"{path}/__init__.py") if "." in dotted and not any(candidates) else []
+        if "." in dotted and not any(candidates):
+            candidates += code.ending(f"{path}.py", f"{path}/__init__.py")
     return next(filter(None, candidates), None)
 
 
@@ -80,7 +81,8 @@ class Modules:
     def of(self, text: Text) -> Module:
         """Return the evaluated module of a file."""
         if text not in self._modules:
-            self._modules[text] = module = Module(text, self)
+            module = Module(text, self)
+            self._modules[text] = module  # before it runs, because imports may be circular
             module.run(module.tree.body if module.tree else [], is_certain=True)
         return self._modules[text]
 
@@ -102,14 +104,12 @@ class Modules:
             return self.named(name.text)
         code = self.application.code
         texts = code.ending("wsgi.py", "asgi.py", "manage.py") if code else []
-        calls = (
-            arguments for text in texts for _, arguments in self.of(text).calls(("environ.setdefault",)) if arguments
-        )
-        names = [
-            arguments["1"].text
-            for arguments in calls
-            if "1" in arguments and arguments["0"].text == "DJANGO_SETTINGS_MODULE"
-        ]
+        names = []
+        for text in texts:
+            for _, arguments in self.of(text).calls(("environ.setdefault",)):
+                # Positional arguments are keyed by their index.
+                if arguments and "1" in arguments and arguments["0"].text == "DJANGO_SETTINGS_MODULE":
+                    names.append(arguments["1"].text)
         return self.named(names[0]) if len(set(names)) == 1 else None
 
 
@@ -178,11 +178,13 @@ class Module(Evaluator):
     def _as_settings(self, node: ast.expr) -> Settings | None:
         """Return the settings class or instance that an expression refers to, even in another module, or None."""
         target = self.of(node).value
-        if isinstance(target, Name) and _SETTINGS_NAME.search(last_name := target.dotted.rpartition(".")[2]):
-            dotted, level, name = self._imports.get(
-                self._leftmost_name(node), (target.dotted.rpartition(".")[0], 0, last_name)
-            )
-            dotted = dotted if name == last_name else f"{dotted}.{name}".lstrip(".")
+        if isinstance(target, Name):
+            parent, _, last_name = target.dotted.rpartition(".")
+            if not _SETTINGS_NAME.search(last_name):
+                return None
+            dotted, level, imported_name = self._imports.get(self._leftmost_name(node), (parent, 0, last_name))
+            if imported_name != last_name:  # the import names the module that has the settings
+                dotted = f"{dotted}.{imported_name}".lstrip(".")
             module = self._modules.named(dotted, self.text, level)
             target = module.names.get(last_name, Evaluated()).value if module else None
         return target if isinstance(target, Settings) else None
@@ -190,11 +192,13 @@ class Module(Evaluator):
     def _evaluate_settings_class(self, node: ast.ClassDef) -> Evaluated:
         """Evaluate the fields of a settings class. Variables override the defaults of pydantic's `BaseSettings`."""
         bases = [self._as_settings(base) for base in node.bases]
-        outer = self.names
+        outer_names = self.names
         self.names = dict(self.names)
         self.run(node.body, is_certain=True)
-        own_fields = {name: evaluated for name, evaluated in self.names.items() if evaluated is not outer.get(name)}
-        self.names = outer
+        own_fields = {
+            name: evaluated for name, evaluated in self.names.items() if evaluated is not outer_names.get(name)
+        }
+        self.names = outer_names
         fields = {
             name: evaluated for base in reversed(bases) if base for name, evaluated in base.fields.items()
         } | own_fields
@@ -204,8 +208,12 @@ class Module(Evaluator):
             return Evaluated(Settings(fields))
         source = ast.unparse(node)
         prefix = match[1] if (match := _PREFIX.search(source)) else ""
-        is_plain = (prefix or "env_prefix" not in source) and "customise_sources" not in source
-        declared = [ast.unparse(item.target) for item in node.body if isinstance(item, ast.AnnAssign) and is_plain]
+        has_known_variable_names = (prefix or "env_prefix" not in source) and "customise_sources" not in source
+        declared = [
+            ast.unparse(item.target)
+            for item in node.body
+            if isinstance(item, ast.AnnAssign) and has_known_variable_names
+        ]
         fields = {
             name: self._pydantic_field(f"{prefix}{name}".upper(), own_fields.get(name, Evaluated()), node)
             for name in declared
@@ -319,17 +327,20 @@ class Module(Evaluator):
             if word not in words or self._leftmost_name(function) in ("", "self", "request"):
                 continue
             outer = self.names, self._imports
-            self.names, self._imports = dict(self.names), dict(self._imports)
-            is_local = not f".{self.called(node)}".endswith(endings) and self._leftmost_name(function) in self.names
-            for enclosing in () if is_local else functions:
-                self._enter_function(enclosing)
-            matching = (
-                [(node, self._arguments_with_decorators(node, functions))]
-                if f".{self.called(node)}".endswith(endings)
-                else []
+            self.names = dict(self.names)
+            self._imports = dict(self._imports)
+            is_other_global = (
+                not f".{self.called(node)}".endswith(endings) and self._leftmost_name(function) in self.names
             )
+            if not is_other_global:
+                for enclosing in functions:
+                    self._enter_function(enclosing)
+            is_match = f".{self.called(node)}".endswith(endings)
+            arguments = self._arguments_with_decorators(node, functions) if is_match else None
+            # Restore the module's scope before the caller continues.
             self.names, self._imports = outer
-            yield from matching
+            if is_match:
+                yield node, arguments
 
     def _arguments_with_decorators(
         self, node: ast.Call, functions: tuple[Function, ...]
@@ -349,14 +360,19 @@ class Module(Evaluator):
         if evaluated := self.names.get(name) or self.attributes.get(name):
             return [evaluated]
         code = self._modules.application.code
+        # Classes only count if the code loads its configuration from an object.
         kinds = ast.ClassDef | Function if code and code.having(("from_object(",)) else Function
-        blocks = (node for node in ast.walk(self.tree or ast.Pass()) if isinstance(node, kinds))
-        statements = (statement for block in blocks if not _NOT_DEPLOYED.search(block.name) for statement in block.body)
-        return [
-            self.of(statement.value)
-            for statement in statements
-            if isinstance(statement, ast.Assign) and ast.unparse(statement.targets[0]).rstrip("']").endswith(name)
-        ] or [Evaluated()]
+        values = []
+        for block in ast.walk(self.tree or ast.Pass()):
+            if not isinstance(block, kinds) or _NOT_DEPLOYED.search(block.name):
+                continue
+            for statement in block.body:
+                if not isinstance(statement, ast.Assign):
+                    continue
+                target = ast.unparse(statement.targets[0])  # `NAME`, `config.NAME` or `config['NAME']`
+                if target.rstrip("']").endswith(name):
+                    values.append(self.of(statement.value))
+        return values or [Evaluated()]
 
     def keywords(self, name: str) -> Iterator[Evaluated]:
         """Yield the value of each keyword argument of this name in the module. Inside functions, it is unknown."""

@@ -54,21 +54,29 @@ def file(use: Use) -> Lookup:
 def constructor_sites(use: Use) -> Iterator[tuple[Module, Use, Mapping[str, Evaluated] | None]]:
     """Yield the module, the use at that place, and the arguments of each call of the library's constructors."""
     code = use.application.code
+    if code is None:
+        return
+    # A constructor is a function, an upper-case setting that holds the options, or a keyword such as `options=`.
     constructors = use.library.constructors
-    words = dict.fromkeys(
-        name.rpartition(".")[2] + "(" * (name[-1] != "=" and not name.isupper()) for name in constructors
-    )
-    texts = code.having(use.library.used if use.library.calls == "python-sites" else words) if code else []
-    for text in (text for text in texts if use.sources is None or text in use.sources):
+    words: dict[str, None] = {}
+    for name in constructors:
+        word = name.rpartition(".")[2]
+        is_function = not name.endswith("=") and not name.isupper()
+        words[f"{word}(" if is_function else word] = None
+    for text in code.having(use.library.used if use.library.calls == "python-sites" else words):
+        if use.sources is not None and text not in use.sources:
+            continue
         module = modules_of(use.application).of(text)
         for node, arguments in module.calls(constructors):
             yield module, Use(use.application, use.library, module.place(node), use.version), arguments
-        for name in (name for name in constructors if name.isupper() and name in text.code):
-            for options in module.assigned(name):
-                yield module, use, options.value if isinstance(options.value, dict) else None
-        for name in (name[:-1] for name in constructors if name.endswith("=") and name in text.code):
-            for options in module.keywords(name):
-                yield module, use, options.value if isinstance(options.value, dict) else None
+        for name in constructors:
+            if name.isupper() and name in text.code:
+                for options in module.assigned(name):
+                    yield module, use, options.value if isinstance(options.value, dict) else None
+        for name in constructors:
+            if name.endswith("=") and name in text.code:
+                for options in module.keywords(name.removesuffix("=")):
+                    yield module, use, options.value if isinstance(options.value, dict) else None
 
 
 def call(use: Use) -> Lookup:
@@ -125,7 +133,9 @@ def celery(use: Use) -> Lookup:
         sum(text.code.count(word) for word in _CONFIGURES_CELERY for text in code.having((word,))) if code else 0
     )
     is_updated = bool(module.attributes) and ".conf.update(" in module.text.code
-    if "conf" in module.attributes or config_calls > len(configured) + is_updated:
+    evaluated_calls = len(configured) + int(is_updated)
+    # A configuration call that wasn't evaluated may set anything.
+    if "conf" in module.attributes or config_calls > evaluated_calls:
         return unknown_lookup(use)
 
     names |= _settings_of_longest_task(use, names)
@@ -145,21 +155,18 @@ def _settings_of_longest_task(use: Use, names: Mapping[str, Evaluated]) -> dict[
     application = use.application
     default_limit = names.get("task_time_limit", Evaluated(0))
     # A worker of only some queues may never get that task.
-    takes_all_queues = flag_value(application.words, ("-Q", "--queues")) is None and isinstance(
-        default_limit.value, int
-    )
-    texts = application.code.having(("time_limit", "acks_late")) if application.code and takes_all_queues else []
-    calls = (
-        arguments for text in texts for _, arguments in modules_of(application).of(text).calls(("task", "shared_task"))
-    )
-    tasks = [
-        {
-            f"task_{key}": arguments.get(key) or names.get(f"task_{key}", Evaluated())
-            for key in ("acks_late", "time_limit")
-        }
-        for arguments in calls
-        if arguments
-    ]
-    late = [task for task in tasks if task["task_acks_late"].truth and isinstance(task["task_time_limit"].value, int)]
-    longest = max(late, key=lambda task: task["task_time_limit"].value, default={})
+    if flag_value(application.words, ("-Q", "--queues")) is not None:
+        return {}
+    if application.code is None or not isinstance(default_limit.value, int):
+        return {}
+    late_tasks = []
+    for text in application.code.having(("time_limit", "acks_late")):
+        for _, arguments in modules_of(application).of(text).calls(("task", "shared_task")):
+            if not arguments:
+                continue
+            acks_late = arguments.get("acks_late") or names.get("task_acks_late", Evaluated())
+            time_limit = arguments.get("time_limit") or names.get("task_time_limit", Evaluated())
+            if acks_late.truth and isinstance(time_limit.value, int):
+                late_tasks.append({"task_acks_late": acks_late, "task_time_limit": time_limit})
+    longest = max(late_tasks, key=lambda task: task["task_time_limit"].value, default={})
     return longest if longest and longest["task_time_limit"].value >= default_limit.value else {}

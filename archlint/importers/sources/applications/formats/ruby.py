@@ -39,7 +39,7 @@ def puma(use: Use) -> Lookup:
         return unknown_lookup(use)
     values = _read_puma_directives(text, _evaluator(use)) if text else {}
     threads = values.get("threads")
-    if threads is not None:  # the least and the most
+    if threads is not None:  # `threads MIN, MAX`: keep the maximum
         values["threads"] = Value(threads.text.rpartition(" ")[2], threads.origin)
     return by_key(use, values.get)
 
@@ -47,6 +47,7 @@ def puma(use: Use) -> Lookup:
 def _read_puma_directives(text: Text, evaluator: Evaluator) -> dict[str, Value]:
     """Return the evaluated arguments of each directive in a Puma file, by name."""
     values: dict[str, Value] = {}
+    # Whether each open block runs, or None if that is unknown.
     blocks: list[bool | None] = []
     for offset, raw_line in text.lines():
         line = raw_line.partition(" #")[0].strip()
@@ -55,7 +56,10 @@ def _read_puma_directives(text: Text, evaluator: Evaluator) -> dict[str, Value]:
         if word in ("if", "unless"):
             blocks.append(_branch_is_taken(word, rest, evaluator))
         elif word in ("else", "elsif") and blocks:
-            blocks[-1] = None if blocks[-1] is None else not blocks[-1] and (word == "else" or None)
+            if blocks[-1]:
+                blocks[-1] = False
+            elif blocks[-1] is False:
+                blocks[-1] = True if word == "else" else None
         elif word.partition(".")[0] == "end":
             del blocks[-1:]
         else:
@@ -73,7 +77,8 @@ def _read_puma_directives(text: Text, evaluator: Evaluator) -> dict[str, Value]:
                     evaluator.names[match[1]] = Evaluated(evaluated.value, origin)
                 else:
                     values[match[1]] = Value(evaluated.text, origin)
-            blocks += [None] * opens
+            if opens:
+                blocks.append(None)
     return values
 
 
@@ -100,6 +105,7 @@ def rails_yaml(use: Use) -> Lookup:
     top = documents[0]
     evaluator = _evaluator(use)
     name = rails_environment(use)
+    # Evaluate assignments such as `<% size = 5 %>`, which later tags may use.
     for tag in _TAG.finditer(text.text):
         if not tag[1] and (assigned := _STATEMENT.fullmatch(tag[2].strip())) and assigned[2]:
             evaluator.names[assigned[1]] = (
@@ -114,10 +120,12 @@ def rails_yaml(use: Use) -> Lookup:
     is_complete = section or not use.library.calls or (top.is_mapping and not re.search(r"(?m)^<%", text.text))
 
     def value_of_key(key: str) -> Value | None:
-        part = _string_or_symbol_entry(section, key) or (
-            None if use.library.calls else _string_or_symbol_entry(top, key)
-        )
-        return _render_erb_value(part, text, evaluator) if part else None if is_complete else use.unknown
+        part = _string_or_symbol_entry(section, key)
+        if not part and not use.library.calls:
+            part = _string_or_symbol_entry(top, key)
+        if part:
+            return _render_erb_value(part, text, evaluator)
+        return None if is_complete else use.unknown
 
     return by_key(use, value_of_key)
 
@@ -137,6 +145,7 @@ def _render_erb_value(part: Part, text: Text, evaluator: Evaluator) -> Value | N
     evaluator.at = text.origin(key.start, key.end)
     if not part.is_unknown and UNKNOWN_TEXT not in (part.text() or ""):
         return Value(Value.of(part).text, evaluator.at)
+    # The parsed value has lost its ERB tags, so read the source line after the key.
     line = text.text[key.end : key.end + 600].partition("\n")[0].lstrip(": ").partition(" # ")[0].strip().strip("\"'")
     is_at_its_key = text.text[key.start : key.end].lstrip(":") == str(part.name).lstrip(":")
     if not is_at_its_key or not line or _is_conditional(text, key.start):

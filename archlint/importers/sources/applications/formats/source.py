@@ -30,7 +30,10 @@ def expression_end(text: str, start: int, stops: str = ",;\n") -> int:
     depth = 0
     for match in _MARK.finditer(text, start, start + _MAX_LENGTH):
         mark = match[0]
-        depth += (mark in "([{") - (mark in ")]}")
+        if mark in "([{":
+            depth += 1
+        elif mark in ")]}":
+            depth -= 1
         if depth < 0 or (depth == 0 and stops and (mark in stops or mark == "//")):
             return match.start()
     return min(len(text), start + _MAX_LENGTH)
@@ -47,6 +50,7 @@ class _Constants(Evaluator):
     def named(self, name: str) -> Evaluated:
         """Return the value of a name that is assigned once or is read from `process.env`, or else a `Name`."""
         if name not in self.names:
+            # The placeholder ends the recursion if the name refers to itself.
             self.names[name] = Evaluated(Name(name))
             if destructured := _destructured_from_env(name, self._text):
                 self.names[name] = self.of_other(f"os.getenv('{name}', {destructured[1] or None})")
@@ -75,6 +79,7 @@ class _Constants(Evaluator):
             return plain_member
         if name.isupper() and name in self.environment.variables:
             return self.of_other(f"os.getenv('{name}')")
+        # The placeholder ends the recursion if the name refers to itself.
         self.names[plain_member.value.dotted] = plain_member
         expressions = [
             expression
@@ -115,7 +120,8 @@ def _assigned_expressions(use: Use, text: Text, name: str) -> Iterator[str]:
             yield f"env('{tags[1]}', '{default[1] if default else UNKNOWN_TEXT}')"
         elif match[1] and _applies_to_environment(use, text, match.start()):
             expression = "" if _LOADS_MORE.search(text.code) else _expression_at(text, match.end())
-            yield from () if expression.strip() in ("number", "string") else (expression,)
+            if expression.strip() not in ("number", "string"):  # TypeScript types
+                yield expression
 
 
 def _applies_to_environment(use: Use, text: Text, offset: int) -> bool:
@@ -140,12 +146,16 @@ def _values_of_key(use: Use, text: Text, key: str, start: int, end: int) -> Iter
         evaluator = _Constants(use, text)
         evaluator.at = origin = text.origin(match.start(), match.start() + len(key))
         is_set = len(match[0]) > len(key)
-        stated = code[match.end() : expression_end(code, match.end(), "" if match[1] else ",;\n")] if is_set else ""
-        if match[1] and "=>" in stated and "," in stated:  # a count, and a function for the waits
-            stated = stated[: expression_end(stated, 0, ",")]
-        value = evaluator.of_other(stated) if stated.strip() else Evaluated()
-        is_word = isinstance(value.value, Name) and value.value.dotted.lower().endswith(("delay", "exponential"))
-        yield Value(value.value.dotted if is_word else value.text, value.origin or origin)
+        is_call = bool(match[1])
+        stops = "" if is_call else ",;\n"
+        expression = code[match.end() : expression_end(code, match.end(), stops)] if is_set else ""
+        if is_call and "=>" in expression and "," in expression:  # a count, and a function for the waits
+            expression = expression[: expression_end(expression, 0, ",")]
+        value = evaluator.of_other(expression) if expression.strip() else Evaluated()
+        is_backoff_name = isinstance(value.value, Name) and value.value.dotted.lower().endswith(
+            ("delay", "exponential")
+        )
+        yield Value(value.value.dotted if is_backoff_name else value.text, value.origin or origin)
 
 
 def _constructor_argument_spans(use: Use, texts: list[Text]) -> Iterator[tuple[Text, int, int]]:

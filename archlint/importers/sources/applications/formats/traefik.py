@@ -65,12 +65,18 @@ def _names(value: Value) -> list[str]:
 
 def _settings_of_service(service_keys: Mapping[str, Value], all_keys: Mapping[str, Value]) -> dict[str, Value]:
     """Return the settings of the middlewares and of the transport that a service's keys refer to."""
-    middlewares = [name for key, value in service_keys.items() if _ROUTER.fullmatch(key) for name in _names(value)]
-    transports = [
-        name for key, value in service_keys.items() if key.endswith(".serverstransport") for name in _names(value)
-    ]
+    middlewares = []
+    transports = []
+    for key, value in service_keys.items():
+        if _ROUTER.fullmatch(key):
+            middlewares += _names(value)
+        elif key.endswith(".serverstransport"):
+            transports += _names(value)
     prefixes = [f"http.serverstransports.{name}." for name in transports] or ["serverstransport."]
     prefixes += [f"http.middlewares.{name}." for name in middlewares]
-    return {
-        key.removeprefix(start): value for start in prefixes for key, value in all_keys.items() if key.startswith(start)
-    }
+    settings = {}
+    for prefix in prefixes:
+        for key, value in all_keys.items():
+            if key.startswith(prefix):
+                settings[key.removeprefix(prefix)] = value
+    return settings

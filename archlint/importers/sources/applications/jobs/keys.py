@@ -1,4 +1,4 @@
-"""Idempotency keys that are new in each try, and so detect no duplicate."""
+"""Finds idempotency keys that change with each attempt, and so detect no duplicate."""
 
 from __future__ import annotations
 

@@ -103,7 +103,7 @@ def _can_follow_payment(retry: Retry, chain: Chain, library: PaymentLibrary) -> 
     _, call_of_job = chain[0]
     start = call_of_job.span.start
     if retry.follows:
-        # No answer is lost here, so a check in a function that the job calls would be a guard.
+        # No response is lost here, so a called function could detect the earlier payment. Only direct calls count.
         return len(chain) == 1 and any(step.start <= start < step.end for step in retry.follows)
     if retry.guarded is not None and not retry.guarded.start <= start < retry.guarded.end:
         return start < retry.guarded.start

@@ -7,24 +7,25 @@ from collections.abc import Iterator
 
 
 def steps_before(retry: ast.Call, parents: dict[ast.AST, ast.AST]) -> Iterator[ast.stmt]:
-    """Yield the statements that run in each try, and whose result does not decide on the retry.
+    """Yield the statements that run in every attempt, and whose result doesn't affect whether the task retries.
 
     A retry that depends on the result of a payment may be meant for one that has failed.
     """
-    tested: set[str] = set()
+    # Walk backwards from the retry, collecting the names that its conditions depend on.
+    condition_names: set[str] = set()
     node: ast.AST = retry
     while (parent := parents.get(node)) is not None:
         for statement in reversed(_earlier_siblings(node, parent)):
-            if tested & _subjects(statement):
-                tested |= {name.id for name in ast.walk(statement) if isinstance(name, ast.Name)}
+            if condition_names & _names_outside_arguments(statement):
+                condition_names |= {name.id for name in ast.walk(statement) if isinstance(name, ast.Name)}
             elif _may_return_or_raise(statement):  # such as `if charge.paid: return`, a condition of all that follows
-                tested |= _subjects(statement)
+                condition_names |= _names_outside_arguments(statement)
             elif not any(isinstance(inner, ast.If | ast.For) for inner in ast.walk(statement)):
                 yield statement
         if not isinstance(parent, ast.If | ast.With | ast.Try | ast.Raise | ast.Return | ast.Expr):
             return
         if isinstance(parent, ast.If):
-            tested |= _subjects(parent.test)
+            condition_names |= _names_outside_arguments(parent.test)
         node = parent
 
 
@@ -39,9 +40,9 @@ def _earlier_siblings(node: ast.AST, parent: ast.AST) -> list[ast.stmt]:
     return []
 
 
-def _subjects(node: ast.AST) -> set[str]:
+def _names_outside_arguments(node: ast.AST) -> set[str]:
     """Return the names that a node reads or sets, without those in the arguments of calls."""
     if isinstance(node, ast.Name):
         return {node.id}
     children = [node.func] if isinstance(node, ast.Call) else ast.iter_child_nodes(node)
-    return {name for child in children for name in _subjects(child)}
+    return {name for child in children for name in _names_outside_arguments(child)}

@@ -138,7 +138,8 @@ class RubyMethod:
             assigned = self.owner.constants.get(source_of(node))
             return self.path_of(assigned, depth + 1) if assigned else (source_of(node),)
         if depth and (value := self.value_of(node)) is not None:
-            return value[0].path_of(value[1], depth + 1)
+            method, expression = value
+            return method.path_of(expression, depth + 1)
         if not self.is_call(node):
             return ()
         receiver = self.path_of(node.child_by_field_name("receiver"), depth + 1)
@@ -160,7 +161,7 @@ class RubyMethod:
             key = _hash_key(node.child_by_field_name("key"))
             return {key: field_of(node, "value") or key}
         if node.type == "string" or source_of(node).startswith(("ENV[", "ENV.")):
-            return {}  # Stripe takes the key of the account in place of options
+            return {}  # Stripe accepts an API key in place of the options
         if node.type in ("hash", "hash_splat_argument") and source_of(node) != "**":
             return self.keywords_in(children_of(node), depth)
         if field_of(node, "method") in _KEEPS_KEYS:
@@ -168,7 +169,8 @@ class RubyMethod:
         value = self.value_of(node)
         if value is None:
             return None
-        initial = value[0].keywords_in([value[1]], depth)
+        method, expression = value
+        initial = method.keywords_in([expression], depth)
         added = self._keys_added_to(source_of(node), depth)
         return None if initial is None or added is None else initial | added
 
@@ -208,6 +210,7 @@ class RubyCall:
         if not self._path:
             return None
         start, *between, name = self._path
+        # Only `Class.method` and `Class.new.method` have a known receiver.
         if between not in ([], ["new"]):
             return None
         if start == "self":
@@ -240,7 +243,7 @@ class RubyCall:
         later = tuple(
             source_of(sibling) for sibling in following if sibling.type != "rescue" and self._may_fail(sibling)
         )
-        if node.type in ("rescue", "else"):  # the clauses next to these do not get their errors
+        if node.type in ("rescue", "else"):  # sibling `rescue` clauses don't catch errors raised here
             return Block(later)
         return Block(later, tuple(_read_rescue_clause(sibling) for sibling in following if sibling.type == "rescue"))
 

@@ -47,6 +47,7 @@ class RubyJobs:
     def _configured_values(self, pattern: re.Pattern[str], words: tuple[str, ...]) -> list[str]:
         """Return the values that production's files give a setting. The last one wins."""
         texts = [text for text in self._code.having(words) if not _OTHER_ENVIRONMENT.search(text.name)]
+        # `application.rb` comes first, so that the other files override it.
         texts.sort(key=lambda text: not text.name.endswith("application.rb"))
         return [match[match.lastindex or 0] for text in texts for match in pattern.finditer(text.code)]
 
@@ -90,8 +91,8 @@ class RubyJobs:
             return
         for ancestor in ancestors:
             for options in reversed(ancestor.macros("sidekiq_options")):
-                if stated := _CLASS_RETRY_OPTION.search(source_of(options)):
-                    if _enables_retries(source_of(ancestor.constants.get(stated[1])) or stated[1]):
+                if retry_option := _CLASS_RETRY_OPTION.search(source_of(options)):
+                    if _enables_retries(source_of(ancestor.constants.get(retry_option[1])) or retry_option[1]):
                         yield Retry(ancestor.span(options.named_children[0]), "retried by `sidekiq_options`")
                     return
         if self._retries_by_default:
