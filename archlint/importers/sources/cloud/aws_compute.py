@@ -88,12 +88,12 @@ def _state_function(resource: Resource, component: Component, cloud: Cloud) -> N
     provisioned = resource.at("provisioned_concurrency_config").get("provisioned_concurrent_executions")
     state_count(component, f"{INSTANCES}.min", provisioned, 1)
     reserved = resource.get("reserved_concurrent_executions")
-    if reserved.integer() == 0 or (reserved.integer() or 0) > 0:  # -1 is no limit
-        component.state(f"{INSTANCES}.max", reserved.integer(), reserved.origin.noted("reserved concurrency"))
+    limit = reserved.integer()
+    if limit is not None and limit >= 0:  # -1 is no limit
+        component.state(f"{INSTANCES}.max", limit, reserved.origin.noted("reserved concurrency"))
     for config in cloud.attached(resource, "aws_lambda_provisioned_concurrency_config", "aws_lambda_alias"):
-        provisioned = config.get("provisioned_concurrent_executions") or config.at(
-            "provisioned_concurrency_config"
-        ).get("provisioned_concurrent_executions")
+        key = "provisioned_concurrent_executions"
+        provisioned = config.get(key) or config.at("provisioned_concurrency_config").get(key)
         state_count(component, f"{INSTANCES}.min", provisioned, 1)
     for config in cloud.attached(resource, "aws_lambda_function_event_invoke_config"):
         retries = config.get("maximum_retry_attempts")
@@ -211,12 +211,12 @@ def _leaves_count_fixed(target: Resource, desired: Value, cloud: Cloud) -> bool:
 
     It must be above the minimum.
     """
-    least, count, most = (
-        value.integer() for value in (target.get("min_capacity"), desired, target.get("max_capacity"))
-    )
-    if least is None or count is None or most is None or target.get("scheduled_actions"):
+    minimum = target.get("min_capacity").integer()
+    count = desired.integer()
+    maximum = target.get("max_capacity").integer()
+    if minimum is None or count is None or maximum is None or target.get("scheduled_actions"):
         return False
-    return least < count <= most and not _is_scaled(target, cloud)
+    return minimum < count <= maximum and not _is_scaled(target, cloud)
 
 
 def tasks_of(resource: Resource, cloud: Cloud) -> list[Resource]:
@@ -226,10 +226,12 @@ def tasks_of(resource: Resource, cloud: Cloud) -> list[Resource]:
 
 def _state_autoscaling(component: Component, policies: list[Resource]) -> None:
     """State the autoscaling metric and target from the first target tracking policy with a known metric."""
-    # Other kinds of policy name only alarms, which say less.
+    # Other policy types only refer to alarms, and have no target value.
     for policy in policies:
-        names = ("target_tracking_configuration", "target_tracking_scaling_policy_configuration")
-        tracking = policy.at(*names[:1]) if policy.get(names[0]) else policy.at(names[1])
+        if policy.get("target_tracking_configuration"):
+            tracking = policy.at("target_tracking_configuration")
+        else:
+            tracking = policy.at("target_tracking_scaling_policy_configuration")
         specification = tracking.at("predefined_metric_specification")
         metric = specification.get("predefined_metric_type")
         metric_name = _METRICS.get(metric.text() or "")
@@ -244,7 +246,7 @@ def _state_autoscaling(component: Component, policies: list[Resource]) -> None:
 def _state_autoscaling_group(resource: Resource, component: Component, cloud: Cloud) -> None:
     """State the size, machine type, spot use, image, zones and autoscaling of an Auto Scaling group."""
     desired = resource.get("desired_capacity")
-    # A state has only the size of one moment.
+    # In a Terraform state, the desired capacity is only a snapshot, so use the bounds.
     if desired.integer() and resource.is_complete and not _is_scaled(resource, cloud):
         state_count(component, INSTANCES, desired)
     else:
@@ -252,8 +254,11 @@ def _state_autoscaling_group(resource: Resource, component: Component, cloud: Cl
     launches = cloud.reached(resource.get("launch_template", "launch_configuration"), *LAUNCHES)
     state_machine_size(component, "instance_type", [launch.get("instance_type") for launch in launches])
     _state_spot_group(resource, component, launches)
-    for image in ((launch.at("launch_template_data") or launch.body).get("image_id") for launch in launches):
-        for name in (image, *(parameter.get("name") for parameter in cloud.reached(image, "aws_ssm_parameter"))):
+    for launch in launches:
+        image = (launch.at("launch_template_data") or launch.body).get("image_id")
+        # If an SSM parameter provides the image ID, its name may show the operating system.
+        parameter_names = [parameter.get("name") for parameter in cloud.reached(image, "aws_ssm_parameter")]
+        for name in (image, *parameter_names):
             state_runtime(component, name.template(), name.origin)
     subnets = resource.get("vpc_zone_identifier", "VPCZoneIdentifier")
     if subnets:
@@ -305,12 +310,13 @@ def relate_hosts(cloud: Cloud) -> None:
             for launch in cloud.reached(value, *LAUNCHES)
             for id in launch.body.targets()
         }
-        for service in cloud.of("aws_ecs_service") if referenced_ids and group.component is not None else ():
+        if not referenced_ids or group.component is None:
+            continue
+        for service in cloud.of("aws_ecs_service"):
             clusters = cloud.reached(service.get("cluster"), "aws_ecs_cluster", "AWS::ECS::Cluster")
-            runs_on_group = service.get("launch_type").text() != "FARGATE" and any(
-                cluster.id in referenced_ids for cluster in clusters
-            )
-            if runs_on_group and service.component is not None and group.component is not None:
+            if service.get("launch_type").text() == "FARGATE" or service.component is None:
+                continue
+            if any(cluster.id in referenced_ids for cluster in clusters):
                 service.component.state("runs_on", [group.component.name], group.origin)
 
 

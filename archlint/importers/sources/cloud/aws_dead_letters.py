@@ -50,20 +50,23 @@ def _why_unused(function: Resource, cloud: Cloud) -> str | None:
 
     Returns None if something may invoke the function asynchronously, or if no trigger is known.
     """
-    users = [user for named in (function, *cloud.attached(function, *_ALIASES)) for user in cloud.users_of(named)]
-    events = [(event.get("Type").text(), event.get("Properties")) for event in function.get("Events").values()]
+    users: list[Resource] = []
+    for function_or_alias in (function, *cloud.attached(function, *_ALIASES)):
+        users += cloud.users_of(function_or_alias)
+    sam_events = [(event.get("Type").text(), event.get("Properties")) for event in function.get("Events").values()]
     if any(map(_may_send_events, users)):
         return None
-    if any(kind not in (*POLLED_EVENTS, "Api", "HttpApi") for kind, _ in events):
+    if any(kind not in (*POLLED_EVENTS, "Api", "HttpApi") for kind, _ in sam_events):
         return None
-    if any(target is function.component and not waits for (_, target), waits in cloud.awaited.items()):
-        return None
+    for (_, target), gateway_waits in cloud.awaited.items():
+        if target is function.component and not gateway_waits:
+            return None
     mappings = [user.body for user in users if user.type == _MAPPING]
-    mappings += (properties for kind, properties in events if kind in POLLED_EVENTS)
+    mappings += (properties for kind, properties in sam_events if kind in POLLED_EVENTS)
     if any(_has_no_dead_letters(mapping, cloud) for mapping in mappings):
         return "polled"
     has_url = any(user.type == "aws_lambda_function_url" for user in users)
-    return "not-asynchronous" if mappings or events or has_url else None
+    return "not-asynchronous" if mappings or sam_events or has_url else None
 
 
 def _may_send_events(user: Resource) -> bool:

@@ -48,8 +48,8 @@ def prepare(cloud: Cloud) -> None:
             cloud.stand_for(listener.id, balancer.id)
     for rule in cloud.of("aws_lb_listener_rule"):
         balancer = cloud.single(rule.get("listener_arn"), "aws_lb")
-        for group in _forwarded_groups(rule, cloud) if balancer is not None else ():
-            if balancer is not None:
+        if balancer is not None:
+            for group in _forwarded_groups(rule, cloud):
                 cloud.lead(balancer, group, rule.origin)
     for url in cloud.of("aws_lambda_function_url"):
         for function in cloud.reached(url.get("function_name", "target_function_arn"), "aws_lambda_function"):
@@ -60,13 +60,17 @@ def prepare(cloud: Cloud) -> None:
 def _merge_balanced_instances(cloud: Cloud) -> None:
     """Merge the EC2 instances behind one balancer into one resource, because they do the same work."""
     instances_by_balancer: dict[str, dict[str, Resource]] = {}
-    for type, group, targets in _MEMBERSHIPS:
+    for type, balancer_key, targets_key in _MEMBERSHIPS:
         for resource in cloud.of(type):
-            balancer = cloud.single(resource.get(group), "aws_lb_target_group", "aws_elb") if group else resource
-            for value in resource.get(targets).blocks() if targets == "targets" else (resource.get(targets),):
-                for instance in cloud.reached(value, "aws_instance") if balancer is not None else ():
-                    if balancer is not None:
-                        instances_by_balancer.setdefault(balancer.id, {})[instance.id] = instance
+            balancer = (
+                cloud.single(resource.get(balancer_key), "aws_lb_target_group", "aws_elb") if balancer_key else resource
+            )
+            if balancer is None:
+                continue
+            references = resource.get(targets_key).blocks() if targets_key == "targets" else [resource.get(targets_key)]
+            for reference in references:
+                for instance in cloud.reached(reference, "aws_instance"):
+                    instances_by_balancer.setdefault(balancer.id, {})[instance.id] = instance
     for instances in instances_by_balancer.values():
         # One of them may have been joined to others already, behind another port of the balancer.
         first, *others = {merged.id: merged for id in instances if (merged := cloud.follow(id)) is not None}.values()
@@ -100,11 +104,13 @@ def _listener_actions(listener: Resource) -> Value:
 def _forwarded_groups(listener: Resource, cloud: Cloud) -> list[Resource]:
     """Return the target groups of a listener or listener rule, without those of weight 0."""
     actions = _listener_actions(listener)
-    forwards = (action.get("forward", "forward_config").block() for action in actions.blocks())
-    weighted = (group for forward in forwards for group in forward.get("target_group", "target_groups").blocks())
-    # If Terraform ignores edits of the listener, another tool may shift the weights.
-    unused = (group for group in weighted if group.get("weight").integer() == 0 and not listener.ignored)
-    unused_ids = {resource.id for group in unused for resource in cloud.reached(group)}
+    unused_ids: set[str] = set()
+    for action in actions.blocks():
+        forward = action.get("forward", "forward_config").block()
+        for weighted in forward.get("target_group", "target_groups").blocks():
+            # If Terraform ignores edits of the listener, another tool may shift the weights.
+            if weighted.get("weight").integer() == 0 and not listener.ignored:
+                unused_ids.update(resource.id for resource in cloud.reached(weighted))
     return [group for group in cloud.reached(actions, "aws_lb_target_group") if group.id not in unused_ids]
 
 
@@ -221,10 +227,10 @@ def _route_integration(api: Resource, integration: Value, origin: Origin, cloud:
 
 
 def route_requests(api: Resource, target: Resource, integration: Value, origin: Origin, cloud: Cloud) -> None:
-    """Route a gateway to a target, and record whether the gateway waits for the answer."""
+    """Route a gateway to a target, and record whether the gateway waits for the response."""
     cloud.lead(api, target, origin)
     parameters = integration.get("request_parameters", "requestParameters").items()
-    # A gateway that invokes a function as an event answers at once.
+    # A gateway that invokes a function as an event responds immediately.
     waits = not any(
         key.lower().endswith(".x-amz-invocation-type") and value.text() == "'Event'" for key, value in parameters
     )
@@ -296,8 +302,10 @@ def _route_by_permission(resource: Resource, cloud: Cloud, draft: Draft) -> None
 def _route_data_source(resource: Resource, cloud: Cloud, draft: Draft) -> None:
     """Route an AppSync API to the components that one of its data sources names."""
     api = cloud.single(resource.get("api_id"), "aws_appsync_graphql_api")
-    for target in cloud.reached(resource.body) if api is not None else ():
-        if api is not None and target.component is not None and target is not api:
+    if api is None:
+        return
+    for target in cloud.reached(resource.body):
+        if target.component is not None and target is not api:
             cloud.lead(api, target, resource.origin)
 
 
@@ -311,12 +319,12 @@ def _route_target_group(resource: Resource, cloud: Cloud, draft: Draft) -> None:
 def _route_attachment(resource: Resource, cloud: Cloud, draft: Draft) -> None:
     """Route a target group or classic balancer to the instance, function or group that an attachment names."""
     group = cloud.single(resource.get("target_group_arn"), "aws_lb_target_group")
-    for target in cloud.reached(resource.get("target_id", "autoscaling_group_name")) if group is not None else ():
-        if group is not None:
+    if group is not None:
+        for target in cloud.reached(resource.get("target_id", "autoscaling_group_name")):
             _add_to_target_group(target, group, resource.origin, cloud)
     balancer = cloud.single(resource.get("elb"), "aws_elb")
-    for target in cloud.reached(resource.get("autoscaling_group_name", "instance")) if balancer is not None else ():
-        if balancer is not None:
+    if balancer is not None:
+        for target in cloud.reached(resource.get("autoscaling_group_name", "instance")):
             cloud.lead(balancer, target, resource.origin)
 
 
@@ -353,12 +361,12 @@ def _add_to_target_group(target: Resource, group: Resource, origin: Origin, clou
             target.component, probe, group.get("health_check").origin if group.get("health_check") else group.origin
         )
     path = probe.get("path", "health_check_path")
-    # ECS replaces each task that fails; a balancer alone fails open.
+    # Probe depth only matters on ECS, which replaces every failing task. A load balancer alone fails open.
     if (text := path.text()) and target.type == "aws_ecs_service":
         state_probe_depth(target.component.item("health_check", "balancer", path.origin), [(text, path.origin)])
     drain = group.get("deregistration_delay")
     drain = drain or _attributes(group, "target_group_attributes")["deregistration_delay.timeout_seconds"]
-    # Container services stop a task only after its target is drained: what counts there is the time to stop.
+    # ECS only stops a task after its target has drained, so its drain time comes from `stopTimeout` instead.
     if target.type not in ("aws_lambda_function", "aws_ecs_service"):
         state_seconds(target.component, "deploy.drain", drain)
 
@@ -373,14 +381,15 @@ def route_by_modules(cloud: Cloud) -> None:
         networks = [
             resource for resource in resources if resource.component and resource.component.stated("kind") in LEADING
         ]
-        if len(networks) == 1 and not names_behind(networks[0], cloud):
-            groups = [
-                resource
-                for resource in resources
-                if resource.type == "aws_lb_target_group" and networks[0].type == "aws_lb"
-            ]
-            for target in (*groups, *filter(None, map(cloud.follow, networks[0].offered))):
-                cloud.lead(networks[0], target, networks[0].origin.noted("inferred from its module"))
+        if len(networks) != 1 or names_behind(networks[0], cloud):
+            continue
+        network = networks[0]
+        targets = []
+        if network.type == "aws_lb":
+            targets = [resource for resource in resources if resource.type == "aws_lb_target_group"]
+        targets += [offered for offered in map(cloud.follow, network.offered) if offered]
+        for target in targets:
+            cloud.lead(network, target, network.origin.noted("inferred from its module"))
 
 
 def open_to_clients(cloud: Cloud, draft: Draft) -> None:
@@ -458,10 +467,9 @@ def _add_client_call(
 
     If clients cannot call that kind of component, the last network depends on it instead.
     """
-    if target.section in ("brokers", "jobs", "clients") or (target.section == "networks"):
-        for network in through[-1:]:
-            if target is not network:
-                network.depend(target.name, origin)
+    if target.section in ("brokers", "jobs", "clients", "networks"):
+        if through and target is not through[-1]:
+            through[-1].depend(target.name, origin)
         return
     known = draft.find(CLIENTS)
     name = CLIENTS if known is None or known.section == "clients" else f"{CLIENTS}-clients"
@@ -497,7 +505,7 @@ def _routes_from(
 
 def is_internal(network: Resource) -> bool:
     """Return whether a balancer or gateway of any cloud has only private addresses."""
-    if frontends := list(network.get("frontend_ip_configuration").blocks()):  # of Azure: private ones name a subnet
+    if frontends := list(network.get("frontend_ip_configuration").blocks()):  # private Azure ones have a subnet
         return all(frontend.get("subnet_id").template() for frontend in frontends)
     scheme = network.get("scheme").text()
     endpoint = network.at("endpoint_configuration")
@@ -513,9 +521,12 @@ def only_target_behind(network: Resource, cloud: Cloud) -> tuple[Component, tupl
     Returns None if there are none or several, or if the target is a broker or a network.
     """
     routes = list(_routes_from(network, cloud, ()))
-    if len({target.name for target, _, _ in routes}) != 1 or routes[0][0].section in ("brokers", "networks"):
+    if len({target.name for target, _, _ in routes}) != 1:
         return None
-    return routes[0][0], tuple(hop.name for hop in routes[0][2])
+    target, _, hops = routes[0]
+    if target.section in ("brokers", "networks"):
+        return None
+    return target, tuple(hop.name for hop in hops)
 
 
 def names_behind(network: Resource, cloud: Cloud) -> set[str]:

@@ -203,7 +203,7 @@ def _relate_delivery_stream(resource: Resource, cloud: Cloud, draft: Draft) -> N
         return
     for target, component in cloud.components(resource.body):
         if target is not resource and component.section in ("brokers", "datastores", "services"):
-            # It takes records, and keeps them, while a transformation or the destination is down.
+            # Firehose keeps accepting and buffering records while a transformation or the destination is down.
             required = None if component.section == "brokers" else False
             resource.component.depend(component.name, resource.origin, required=required)
 

@@ -94,7 +94,8 @@ def _state_queue(resource: Resource, component: Component, cloud: Cloud) -> None
     """State the retention, FIFO mode and dead letter queue of an SQS queue."""
     topic = _add_topic(resource, component)
     state_seconds(topic, "retention", resource.get("message_retention_seconds", "message_retention_period"))
-    if (lease := resource.get("visibility_timeout_seconds", "visibility_timeout")).is_hidden:
+    lease = resource.get("visibility_timeout_seconds", "visibility_timeout")
+    if lease.is_hidden:
         topic.hide("lease", lease.origin)  # also for consumers that a manifest adds
     fifo = resource.get("fifo_queue")
     if fifo.flag():
@@ -103,9 +104,9 @@ def _state_queue(resource: Resource, component: Component, cloud: Cloud) -> None
         topic.state("ordering", "per-key", fifo.origin)
     elif fifo.flag() is False or resource.is_unset("fifo_queue"):
         component.state("mode", "standard", fifo.origin if fifo else resource.origin)
-    if (
-        max_receives := max_receive_count(resource, cloud)
-    ) is not None and max_receives.integer() == 1:  # its consumer may be elsewhere
+    max_receives = max_receive_count(resource, cloud)
+    if max_receives is not None and max_receives.integer() == 1:
+        # Set it on the topic, because the consumer may be in another repository.
         state_setting(topic, "maxReceiveCount", max_receives)
     elif max_receives is None and _may_have_redrive_policy(resource, cloud):
         topic.hide("deliveries", (resource.get("redrive_policy") or resource).origin)
@@ -128,8 +129,10 @@ def _is_missing_dead_letter_queue(queue: Resource, cloud: Cloud) -> bool:
     takes_failures = queue.id in cloud.dead_letters or _DEAD_LETTER_NAME.search(f"{queue.label} {queue.physical}")
     if takes_failures or _may_have_redrive_policy(queue, cloud):
         return False
-    is_hidden = queue.address.scope in cloud.hidden_dead_letters
-    return not (is_hidden and all(other.type.startswith(ONLY_NAME_QUEUES) for other in cloud.users_of(queue)))
+    if queue.address.scope not in cloud.hidden_dead_letters:
+        return True
+    # Some dead letter target in this scope is unknown. It may be this queue, unless something else uses the queue.
+    return any(not user.type.startswith(ONLY_NAME_QUEUES) for user in cloud.users_of(queue))
 
 
 def _state_sns_topic(resource: Resource, component: Component, cloud: Cloud) -> None:
@@ -299,7 +302,7 @@ def _state_stream_failures(item: Statement, mapping: Resource, consumer: Compone
     has_no_destination = mapping.is_complete and not destination
     if (age.integer() or 0) > 0:
         state_setting(consumer, "MaximumRecordAgeInSeconds", age)
-    # With a destination that is not a topic of the draft, unlimited deliveries are not stated.
+    # Don't set unlimited deliveries if there is a destination that the draft has no topic for.
     is_known = has_no_destination or not mapping.is_complete or any(map(is_topic, cloud.reached(destination)))
     if (count := retries.integer()) is not None and count >= 0:
         item.state("max_deliveries", count + 1, retries.origin.noted("including the first attempt"))
@@ -342,13 +345,11 @@ def _state_kinesis_concurrency(item: Statement, mapping: Resource, source: Resou
 def _draft_foreign_source(arn: Value, cloud: Cloud, draft: Draft) -> Resource | None:
     """Add and return a queue, topic or stream that is known only by its ARN; None if the ARN is of no use."""
     type_and_name = arn_names(arn.text() or "")
-    if (
-        type_and_name is None
-        or type_and_name[0] not in _TECHNOLOGY_BY_TYPE
-        or as_name(type_and_name[1]) != type_and_name[1]
-    ):
+    if type_and_name is None:
         return None
     type, name = type_and_name
+    if type not in _TECHNOLOGY_BY_TYPE or as_name(name) != name:
+        return None
     known = draft.find(name)
     if known is not None and known.section != "brokers":
         return None
@@ -383,23 +384,25 @@ def _subscribe(topic: Resource, subscription: Value, origin: Origin, cloud: Clou
     for endpoint, component in cloud.components(subscription.get("endpoint")):
         item = consume(component, topic, origin, cloud)
         if item is not None and endpoint.type == "aws_sqs_queue":
-            _state_refusal(item, endpoint, origin, cloud)
+            _state_blocked_delivery(item, endpoint, origin, cloud)
         for target in cloud.reached(policy.embedded() or policy, "aws_sqs_queue"):
             if item is not None and component.section == "services" and target is not endpoint:
                 item.state("dead_letter", topic_of(target), policy.origin)
 
 
-def _state_refusal(item: Statement, queue: Resource, origin: Origin, cloud: Cloud) -> None:
+def _state_blocked_delivery(item: Statement, queue: Resource, origin: Origin, cloud: Cloud) -> None:
     """State `refused_by` if SNS cannot deliver to a queue: it has the key that AWS manages, or has no policy."""
     queue_references = [policy.get("queue_url", "queues", "queue") for policy in cloud.of(*_POLICIES)]
-    owners = [
+    queues_with_policy = [
         cloud.single(name, "aws_sqs_queue") for names in queue_references for name in list(names.blocks()) or [names]
     ]
     # A policy for a queue that is not known may be for this queue.
-    are_policies_known = queue.is_complete and not cloud.may_hide_alarms and all(owners)
+    are_policies_known = queue.is_complete and not cloud.may_hide_alarms and all(queues_with_policy)
     if has_managed_key(queue):
         item.state("refused_by", "key", queue.get("kms_master_key_id").origin)
-    elif are_policies_known and queue.is_unset("policy") and not any(owner is queue for owner in owners):
+    elif (
+        are_policies_known and queue.is_unset("policy") and not any(covered is queue for covered in queues_with_policy)
+    ):
         item.state("refused_by", "policy", origin.without("a policy"))
 
 

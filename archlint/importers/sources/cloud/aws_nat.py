@@ -16,8 +16,10 @@ def relate_nat_gateways(cloud: Cloud) -> None:
     A gateway without such a workload gets the number of zones that it serves: other repositories may deploy there.
     """
     gateways = _gateways_by_subnet(cloud)
+    if not gateways:
+        return
     unused = set(gateways.values())
-    for resource in cloud if gateways else ():
+    for resource in cloud:
         workload = resource.component
         if workload is None or workload.section not in ("services", "jobs"):
             continue

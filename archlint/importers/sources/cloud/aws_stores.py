@@ -73,6 +73,7 @@ _CLUSTERS = ("aws_rds_cluster", "aws_docdb_cluster", "aws_neptune_cluster")
 
 def _engine_slug(text: str) -> str | None:
     """Return the technology of an RDS or Aurora engine name, such as "postgresql", or None if it is unknown."""
+    # Spell both `postgres` and `postgresql` as `postgresql`.
     text = text.lower().removeprefix("aurora-").replace("postgres", "postgresql").replace("postgresqlql", "postgresql")
     if text == "aurora":
         return "mysql"
@@ -262,10 +263,11 @@ def _state_dynamodb_table(resource: Resource, component: Component, cloud: Cloud
         component.state("indexes.global_secondary", count, global_indexes.origin)
     _state_partition_keys(resource, component, global_indexes)
     replicas = resource.get("replica", "replicas")
-    copies = len(list(replicas.blocks())) + len(resource.others) + (0 if resource.get("replicas") else 1)
-    if copies > 1:
+    # CloudFormation's `Replicas` includes the table's own region, but Terraform's `replica` doesn't.
+    region_count = len(list(replicas.blocks())) + len(resource.others) + (0 if resource.get("replicas") else 1)
+    if region_count > 1:
         state_tier(component, "global", replicas.origin)
-        component.state("replication", {"mode": "multi-leader", "factor": copies}, replicas.origin)
+        component.state("replication", {"mode": "multi-leader", "factor": region_count}, replicas.origin)
 
 
 def _state_table_recovery(resource: Resource, component: Component, cloud: Cloud) -> None:
@@ -375,13 +377,18 @@ def _state_replication_group(resource: Resource, component: Component, cloud: Cl
     _state_snapshots(resource, component)
 
 
-def _state_listed_shards(shards: Value, replicas: Value, component: Component) -> None:
+def _state_listed_shards(shards: Value, default_replicas: Value, component: Component) -> None:
     """State the shard and node counts from a list of shards, each of which may have its own number of replicas."""
-    counts = [(shard.get("replica_count") or replicas).integer() for shard in shards.blocks()]
-    if counts and None not in counts and is_certain(shards.part):
-        component.state("mode", "cluster" if len(counts) > 1 else "replication", shards.origin)
-        component.state("shards", len(counts) if len(counts) > 1 else None, shards.origin)
-        component.state(INSTANCES, sum(1 + (count or 0) for count in counts), shards.origin)
+    replica_counts = [(shard.get("replica_count") or default_replicas).integer() for shard in shards.blocks()]
+    if not replica_counts or None in replica_counts or not is_certain(shards.part):
+        return
+    if len(replica_counts) > 1:
+        component.state("mode", "cluster", shards.origin)
+        component.state("shards", len(replica_counts), shards.origin)
+    else:
+        component.state("mode", "replication", shards.origin)
+    primaries = len(replica_counts)
+    component.state(INSTANCES, primaries + sum(count or 0 for count in replica_counts), shards.origin)
 
 
 def _state_cache_parameters(resource: Resource, component: Component, cloud: Cloud) -> None:
@@ -393,10 +400,10 @@ def _state_cache_parameters(resource: Resource, component: Component, cloud: Clo
 
 def _shards_and_replicas(resource: Resource) -> tuple[Value, Value]:
     """Return the values for the number of shards and the replicas per shard of an ElastiCache group."""
-    old = resource.at("cluster_mode")
-    return resource.get("num_node_groups") or old.get("num_node_groups"), resource.get(
-        "replicas_per_node_group"
-    ) or old.get("replicas_per_node_group")
+    legacy_block = resource.at("cluster_mode")
+    shards = resource.get("num_node_groups") or legacy_block.get("num_node_groups")
+    replicas = resource.get("replicas_per_node_group") or legacy_block.get("replicas_per_node_group")
+    return shards, replicas
 
 
 def _state_snapshots(resource: Resource, component: Component) -> None:

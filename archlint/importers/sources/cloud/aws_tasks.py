@@ -13,21 +13,21 @@ from archlint.production.values import Value
 
 _PROVIDERS = ("aws_ecs_cluster_capacity_providers", "AWS::ECS::ClusterCapacityProviderAssociations")
 DEFAULT_STOP_TIMEOUT = 30
-"""Seconds, where `stopTimeout` is not stated."""
+"""The default `stopTimeout`, in seconds."""
 
 
 def state_rollout(resource: Resource, component: Component) -> None:
     """State the `deploy` fields of an ECS service: unavailable share, surge, strategy and rollback."""
     limits = resource.at("deployment_configuration")
-    least = resource.get("deployment_minimum_healthy_percent") or limits.get("minimum_healthy_percent")
-    most = resource.get("deployment_maximum_percent") or limits.get("maximum_percent")
-    if (number := least.integer()) is not None and 0 <= number <= 100:
-        component.state("deploy.max_unavailable", share((100 - number) / 100), least.origin)
-    if (number := most.integer()) is not None and number >= 100:
-        component.state("deploy.max_surge", share((number - 100) / 100), most.origin)
-    kind = resource.at("deployment_controller").get("type")
-    component.state("deploy.strategy", "blue-green" if kind.text() == "CODE_DEPLOY" else None, kind.origin)
-    if not kind or kind.text() == "ECS":
+    min_healthy = resource.get("deployment_minimum_healthy_percent") or limits.get("minimum_healthy_percent")
+    max_percent = resource.get("deployment_maximum_percent") or limits.get("maximum_percent")
+    if (number := min_healthy.integer()) is not None and 0 <= number <= 100:
+        component.state("deploy.max_unavailable", share((100 - number) / 100), min_healthy.origin)
+    if (number := max_percent.integer()) is not None and number >= 100:
+        component.state("deploy.max_surge", share((number - 100) / 100), max_percent.origin)
+    controller = resource.at("deployment_controller").get("type")
+    component.state("deploy.strategy", "blue-green" if controller.text() == "CODE_DEPLOY" else None, controller.origin)
+    if not controller or controller.text() == "ECS":
         _state_rollback(resource, component)
     if component.stated("singleton") or component.stated("deploy.migrations"):
         _state_default_surge(resource, component)
@@ -45,14 +45,18 @@ def _state_default_surge(resource: Resource, component: Component) -> None:
 def _state_rollback(resource: Resource, component: Component) -> None:
     """State whether a failed deploy rolls back automatically, by the circuit breaker or by alarms."""
     names = ("deployment_circuit_breaker", "alarms")
-    guards = [resource.at(name) or resource.at("deployment_configuration", name) for name in names]
-    switches = [(guard.get("enable"), guard.get("rollback")) for guard in guards if guard]
-    if any(enabled.flag() and rolls_back.flag() for enabled, rolls_back in switches):
-        component.state("deploy.rollback", "automatic", next(filter(None, guards)).origin)
-    elif switches and all(False in (enabled.flag(), rolls_back.flag()) for enabled, rolls_back in switches):
-        component.state("deploy.rollback", "manual", switches[0][0].origin)
-    elif not switches and resource.is_unset(*names):
-        component.state("deploy.rollback", "manual", resource.origin.noted("no deployment circuit breaker"))
+    blocks = [resource.at(name) or resource.at("deployment_configuration", name) for name in names]
+    guards = [block for block in blocks if block]
+    if not guards:
+        if resource.is_unset(*names):
+            component.state("deploy.rollback", "manual", resource.origin.noted("no deployment circuit breaker"))
+        return
+    # Each flag is True, False or None (unknown).
+    flags = [(guard.get("enable").flag(), guard.get("rollback").flag()) for guard in guards]
+    if (True, True) in flags:
+        component.state("deploy.rollback", "automatic", guards[0].origin)
+    elif all(enabled is False or rolls_back is False for enabled, rolls_back in flags):
+        component.state("deploy.rollback", "manual", guards[0].get("enable").origin)
 
 
 def fargate_setting(service: Resource, tasks: Iterable[Resource], cloud: Cloud) -> Value | None:
@@ -72,13 +76,10 @@ def _capacity_strategy(resource: Resource, cloud: Cloud) -> Value:
     strategy = resource.get("capacity_provider_strategy")
     if resource.is_unset("capacity_provider_strategy") and resource.is_unset("launch_type"):
         clusters = cloud.reached(resource.get("cluster"))
-        holders = (
-            *clusters,
-            *(providers for providers in cloud.of(*_PROVIDERS) if _is_for_cluster(providers, clusters, cloud)),
-        )
-        strategy = next(
-            filter(None, (holder.get("default_capacity_provider_strategy") for holder in holders)), strategy
-        )
+        associations = [providers for providers in cloud.of(*_PROVIDERS) if _is_for_cluster(providers, clusters, cloud)]
+        for holder in (*clusters, *associations):
+            if default := holder.get("default_capacity_provider_strategy"):
+                return default
     return strategy
 
 

@@ -33,9 +33,9 @@ def state_throttles(api: Resource, component: Component, cloud: Cloud) -> None:
 def _state_route_throttles(api: Resource, component: Component, cloud: Cloud) -> None:
     """State the highest route throttle as the API's ceiling if each route has one, and the lowest if that differs.
 
-    No file says which route a flow takes, so both are stated.
+    No file says which route a flow takes, so both are set.
     """
-    # A rate of 0 refuses all requests, but a plan or a state also writes 0 for what is not set.
+    # A rate of 0 rejects all requests, but Terraform plans and states also use 0 for an unset rate.
     throttles = [
         throttle
         for throttle in _throttles_of_api(api, cloud)

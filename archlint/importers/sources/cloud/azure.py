@@ -207,7 +207,7 @@ def _state_cosmos_account(resource: Resource, component: Component, cloud: Cloud
     kind = resource.get("kind")
     capabilities = {capability.get("name").text() for capability in resource.get("capabilities").blocks()}
     mode = next((name for name in ("Cassandra", "Gremlin", "Table") if f"Enable{name}" in capabilities), None)
-    default_mode = "mongodb" if kind.text() == "MongoDB" else "nosql" if kind.text() == "GlobalDocumentDB" else None
+    default_mode = {"MongoDB": "mongodb", "GlobalDocumentDB": "nosql"}.get(kind.text() or "")
     component.state("mode", mode.lower() if mode else default_mode, kind.origin)
     level = resource.at("consistency_policy").get("consistency_level")
     component.state("consistency", _CONSISTENCY.get(level.text() or ""), level.origin)
@@ -236,8 +236,12 @@ def _state_cosmos_regions(resource: Resource, component: Component, is_serverles
     multi_write = resource.get("multiple_write_locations_enabled", "enable_multiple_write_locations")
     if len(regions) > 1:
         origin = resource.get("geo_location").origin
-        is_strong = component.stated("consistency") == "linearizable"  # a write then waits for all regions
-        mode = "multi-leader" if multi_write.flag() else "sync" if is_strong else "async"
+        if multi_write.flag():
+            mode = "multi-leader"
+        elif component.stated("consistency") == "linearizable":  # a write then waits for all regions
+            mode = "sync"
+        else:
+            mode = "async"
         component.state("replication", {"mode": mode, "factor": len(regions)}, origin.noted("one replica per region"))
         state_tier(component, "multi-write" if multi_write.flag() else "multi-region", origin)
         failover = resource.get("automatic_failover_enabled", "enable_automatic_failover")
@@ -258,7 +262,7 @@ def _state_sql_database(resource: Resource, component: Component, cloud: Cloud) 
     state_tier(
         component, "zone-redundant" if redundant.flag() else tier, (redundant if redundant.flag() else sku).origin
     )
-    if tier is None or redundant.flag():  # else `tier` says it
+    if tier is None or redundant.flag():  # otherwise the tier already shows the SKU
         state_setting(component, "sku_name", sku)
     state_size(component, "disk.size", resource.get("max_size_gb"), GIB)
     days = resource.at("short_term_retention_policy").get("retention_days")
@@ -271,7 +275,12 @@ def _state_sql_database(resource: Resource, component: Component, cloud: Cloud) 
 def _state_database_server(resource: Resource, component: Component, cloud: Cloud) -> None:
     """State the version, standby, size, backups and replica source of a PostgreSQL, MySQL or MariaDB server."""
     component.state("model", "relational", resource.origin)
-    slug = "postgresql" if "postgresql" in resource.type else "mariadb" if "mariadb" in resource.type else "mysql"
+    if "postgresql" in resource.type:
+        slug = "postgresql"
+    elif "mariadb" in resource.type:
+        slug = "mariadb"
+    else:
+        slug = "mysql"
     state_technology(component, slug, resource.get("version"))
     state_managed_by(component, f"azure-{slug}", resource.origin)
     standby = resource.at("high_availability").get("mode")
@@ -349,14 +358,18 @@ def _state_redis(resource: Resource, component: Component, cloud: Cloud) -> None
         component.entry("settings", "size", f"{family.text()}{capacity.integer()}", capacity.origin)
     sku = resource.get("sku_name")
     shards = resource.get("shard_count")
-    copies = {"Basic": 1, "Standard": 2, "Premium": 2}.get(sku.text() or "")
+    default_nodes = {"Basic": 1, "Standard": 2, "Premium": 2}.get(sku.text() or "")
     replicas = resource.get("replicas_per_master").integer() or resource.get("replicas_per_primary").integer()
-    if copies is None or shards.is_hidden or resource.get("replicas_per_master", "replicas_per_primary").is_hidden:
+    if (
+        default_nodes is None
+        or shards.is_hidden
+        or resource.get("replicas_per_master", "replicas_per_primary").is_hidden
+    ):
         return
-    nodes_per_shard = 1 + replicas if replicas else copies
+    nodes_per_shard = 1 + replicas if replicas else default_nodes
     shard_count = max(1, shards.integer() or 1)
     component.state(INSTANCES, nodes_per_shard * shard_count, sku.origin.noted("two nodes, or one in the basic tier"))
-    if copies > 1:
+    if default_nodes > 1:
         component.state("failover.automatic", True, sku.origin)
     if shard_count > 1:
         component.state("shards", shard_count, shards.origin)
@@ -439,7 +452,7 @@ def _state_aks_cluster(resource: Resource, component: Component, cloud: Cloud) -
         count = None if pool.get("min_count", "max_count").is_hidden else pool.get("node_count").integer()
         low = pool.get("min_count").integer()
         high = pool.get("max_count").integer()
-        bounds.append((low, high) if low is not None and high else (count, count))  # 0 of each: not scaled
+        bounds.append((low, high) if low is not None and high else (count, count))  # both 0: no autoscaling
     if all(low is not None and high is not None for low, high in bounds):
         lows = sum(low or 0 for low, _ in bounds)
         highs = sum(high or 0 for _, high in bounds)

@@ -31,7 +31,7 @@ _HOSTED_BY = ("service_plan_id", "app_service_plan_id", "container_app_environme
 def state_azure_zones(cloud: Cloud, draft: Draft) -> None:
     """State the zones of each Azure component, and record which setting spreads it over zones.
 
-    Call this after the instances of each component are stated.
+    Call this after each component's instance count is set.
     """
     for resource in cloud:
         component = resource.component
@@ -104,7 +104,7 @@ def _state_standby(component: Component, server: Resource) -> None:
 
 
 def _state_spread(component: Component, origin: Origin) -> None:
-    """State one zone per instance, at most three. State nothing for a single instance, which is judged as such."""
+    """Set one zone per instance, up to three. Set nothing for a single instance, which other checks cover."""
     fewest = component.stated(f"{INSTANCES}.min") or component.stated(INSTANCES)
     zones = _ZONES[:fewest] if isinstance(fewest, int) else _ZONES
     if len(zones) > 1:

@@ -49,12 +49,14 @@ def _may_name(name: Value, store: Resource, cloud: Cloud) -> bool:
         return store.physical is None or fnmatchcase(store.physical, pattern.rpartition("/")[2])
     service, prefix = _IN_ARN.get(store.type, _CLUSTER_IN_ARN)
     # arn:partition:service:region:account:resource. A wildcard at its end takes the place of the rest.
-    parts = [*pattern.split(":", 5), *"****"]
-    if not fnmatchcase(service, parts[2]):
+    parts = pattern.split(":", 5) + ["*"] * 4
+    service_pattern = parts[2]
+    resource_pattern = parts[5]
+    if not fnmatchcase(service, service_pattern):
         return False
     if store.physical is None:
-        return parts[5].startswith((prefix, "*"))
-    return fnmatchcase(prefix + store.physical, parts[5])
+        return resource_pattern.startswith((prefix, "*"))
+    return fnmatchcase(prefix + store.physical, resource_pattern)
 
 
 def _may_have_tag(store: Resource, condition: Value, cloud: Cloud) -> bool:

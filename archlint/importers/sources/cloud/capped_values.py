@@ -71,7 +71,9 @@ def state_capped_values(cloud: Cloud) -> None:
             for value in _values_at(resource.body, path):
                 technology = catalogue.technology(str(owner.component.stated("technology")).partition("@")[0])
                 if technology is not None and exceeds_a_cap(value.text(), key, technology):
-                    _state(owner, owner.component, _name_as_written(value, key, technology), value)
+                    _state_on_component_or_topic(
+                        owner, owner.component, _name_as_written(value, key, technology), value
+                    )
 
 
 def _values_at(holder: Value, path: str) -> Iterator[Value]:
@@ -92,6 +94,6 @@ def _name_as_written(value: Value, key: str, technology: Technology) -> str:
     return name if known is not None and known.key == key else key
 
 
-def _state(owner: Resource, component: Component, name: str, value: Value) -> None:
+def _state_on_component_or_topic(owner: Resource, component: Component, name: str, value: Value) -> None:
     holder = component.topic(topic_name(owner), owner.origin) if component.section == "brokers" else component
     state_setting(holder, name, value)

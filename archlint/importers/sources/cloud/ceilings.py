@@ -32,6 +32,7 @@ def _state_table_ceilings(table: Resource, component: Component, cloud: Cloud) -
         ]
         if _is_changed_elsewhere(table, "global_secondary_index"):
             continue
+        # A write may update every index, so the smallest one limits writes. Read capacities add up.
         if kind == "Write":
             state_ceiling(component, "IndexWriteCapacityUnits", units, min)
         elif all(map(is_set, units)):
@@ -74,6 +75,7 @@ def _units_of_index(table: Resource, index: Value, kind: str, cloud: Cloud) -> V
     targets = list(_scaling_targets(table, f"index:{kind}", cloud))
     for target in targets:
         scaled = (target.get("resource_id").template() or "").partition("/index/")[2]
+        # A target whose index name is unknown may be for this index.
         if scaled == name or not scaled or "$" in scaled:
             return target.get("max_capacity")
     provisioned = index.at("provisioned_throughput").get(f"{kind}CapacityUnits")

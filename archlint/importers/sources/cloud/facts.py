@@ -67,13 +67,12 @@ def state_setting(component: Statement, key: str, value: Value) -> None:
     if text is None or not _SETTING.fullmatch(text):
         return
     number = value.integer()
-    component.entry(
-        "settings", key, text if number is None or str(number) != text.removesuffix(".0") else number, value.origin
-    )
+    is_integer = number is not None and str(number) == text.removesuffix(".0")
+    component.entry("settings", key, number if is_integer else text, value.origin)
 
 
 def block_defaults_of_hidden_fields(draft: Draft) -> None:
-    """State as "unknown" the settings behind each hidden field, so that the technology's default is not assumed.
+    """Set the settings behind each hidden field to "unknown", so that the technology's default isn't assumed.
 
     These are the keys of the field's defaults, or else the settings that mean the field.
     """
@@ -96,11 +95,12 @@ def block_defaults_of_hidden_fields(draft: Draft) -> None:
 
 def _networks_before(name: str, draft: Draft) -> Iterator[str]:
     """Yield the names of the networks that depend on the component `name`, or that calls to it pass."""
-    for other in draft:
-        yield from [other.name] if other.section == "networks" and other.holds("depends_on", name) else ()
-        yield from (
-            hop for target, call in other.items("calls") if target == name for hop in call.stated("through") or ()
-        )
+    for component in draft:
+        if component.section == "networks" and component.holds("depends_on", name):
+            yield component.name
+        for target, call in component.items("calls"):
+            if target == name:
+                yield from call.stated("through") or ()
 
 
 def state_machine_size(component: Statement, key: str, values: Iterable[Value]) -> None:
@@ -142,8 +142,11 @@ def state_subnet_zones(component: Component, subnets: Value, cloud: Cloud) -> No
     reached = cloud.reached(subnets, "aws_subnet")
     subnet_count = len(list(subnets.part.each())) if subnets.part.is_list else 1
     zones = [subnet.get("availability_zone").text() for subnet in reached]
-    if reached and all(zones) and (len(reached) >= subnet_count or subnet_count == 0):
-        component.state("zones", sorted({zone for zone in zones if zone}), subnets.origin.noted("zones of the subnets"))
+    has_unknown_subnets = not reached or len(reached) < subnet_count
+    if has_unknown_subnets or not all(zones):
+        return
+    names = sorted({zone for zone in zones if zone})
+    component.state("zones", names, subnets.origin.noted("zones of the subnets"))
 
 
 def state_instance_zones(component: Component, subnets: list[Value], cloud: Cloud) -> None:
@@ -171,7 +174,7 @@ def state_technology(component: Component, slug: str, version: Value) -> None:
 
 def state_function_runtime(component: Component, host: str, runtime: Value) -> None:
     """State the setting `Runtime` of a function, if its end of support is known."""
-    if support_of_runtime(host, runtime.text() or ""):  # no check asks for another
+    if support_of_runtime(host, runtime.text() or ""):  # no check uses other runtimes
         state_setting(component, "Runtime", runtime)
 
 

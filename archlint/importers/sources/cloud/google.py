@@ -334,19 +334,17 @@ def _relate_publisher_role(resource: Resource, cloud: Cloud, draft: Draft) -> No
     if resource.get("role").text() != "roles/pubsub.publisher":
         return
     accounts = {account.id for account in cloud.reached(resource.get("member", "members"), "google_service_account")}
-    for topic in cloud.reached(resource.get("topic"), "google_pubsub_topic") if accounts else ():
+    if not accounts:
+        return
+    for topic in cloud.reached(resource.get("topic"), "google_pubsub_topic"):
+        if topic.component is None:
+            continue
         for service in cloud:
-            if (
-                service.component is None
-                or service.component.section not in _WORKLOAD_SECTIONS
-                or topic.component is None
-            ):
+            if service.component is None or service.component.section not in _WORKLOAD_SECTIONS:
                 continue
-            service_account = service.get("service_account_email") or service.at("template", "spec").get(
-                "service_account_name"
-            )
             service_account = (
-                service_account
+                service.get("service_account_email")
+                or service.at("template", "spec").get("service_account_name")
                 or service.at("template").get("service_account")
                 or service.at("template", "template").get("service_account")
                 or service.at("service_config").get("service_account_email")
@@ -364,7 +362,7 @@ def _state_cloud_run_service(resource: Resource, component: Component, cloud: Cl
     annotations = template.at("metadata").at("annotations")
     least = scaling.get("min_instance_count") or annotations.get("autoscaling.knative.dev/minScale")
     most = scaling.get("max_instance_count") or annotations.get("autoscaling.knative.dev/maxScale")
-    # What the service says counts over all of its revisions, and the bounds of a revision hold as well.
+    # Service-level scaling applies across all revisions, in addition to each revision's own bounds.
     service_scaling = resource.at("scaling")
     fixed = service_scaling.get("manual_instance_count")
     if service_scaling.get("scaling_mode").text() == "MANUAL" and fixed.integer() is not None:
@@ -413,17 +411,19 @@ def _state_cloud_run_job(resource: Resource, component: Component, cloud: Cloud)
     if not parallel.is_hidden:
         state_count(component, INSTANCES, parallel if parallel.integer() else tasks, 1)
     timeout = execution.at("template").get("timeout")
-    if seconds := seconds_of(timeout.text() or ""):  # of each try of each task, so no limit of the whole run
+    if seconds := seconds_of(timeout.text() or ""):  # per task attempt, so it doesn't limit the whole run
         component.entry("settings", "taskTimeout", int(seconds), timeout.origin)
 
 
 def _state_scaling(component: Component, lower: list[Value], upper: list[Value]) -> None:
     """State the narrowest instance bounds: the highest of `lower` and the lowest of `upper`."""
     absent = upper[0].get("")
-    least = max(filter(None, lower), key=lambda value: value.integer() or 0, default=absent)
+    minimum = max(filter(None, lower), key=lambda value: value.integer() or 0, default=absent)
     # A Terraform state has 0 for a maximum that is not set.
-    most = min(filter(Value.integer, upper), key=lambda value: value.integer() or 0, default=absent)
-    state_bounds(component, most if most and (least.integer() or 0) > (most.integer() or 0) else least, most)
+    maximum = min(filter(Value.integer, upper), key=lambda value: value.integer() or 0, default=absent)
+    if maximum and (minimum.integer() or 0) > (maximum.integer() or 0):
+        minimum = maximum
+    state_bounds(component, minimum, maximum)
 
 
 def _state_memory_limit(component: Component, value: Value) -> None:
@@ -473,7 +473,9 @@ def _state_gke_cluster(resource: Resource, component: Component, cloud: Cloud) -
         component.state("spot", "only", pools[0].get("node_config").origin)
     if bounds and all(bounds) and (zones or location.text()) and all(pool.is_counted for pool in attached):
         origin = next(iter(attached), resource).origin.noted("total nodes across all pools and zones")
-        low, high = (sum(side) for side in zip(*filter(None, bounds), strict=True))
+        known_bounds = [pool_bounds for pool_bounds in bounds if pool_bounds]
+        low = sum(minimum for minimum, _ in known_bounds)
+        high = sum(maximum for _, maximum in known_bounds)
         component.state(INSTANCES, {"min": low, "max": high}, origin)
 
 

@@ -22,6 +22,7 @@ def name_components(kinds: Iterable[tuple[Resource, Kind]], draft: Draft) -> Non
     A component of that name and section that another source has drafted is reused.
     """
     pairs = sorted(kinds, key=lambda pair: (_ORDER.index(pair[1].section), pair[0].id))
+    # For each type, count the resources with each label and in each module. Module names end with a dot.
     counts = Counter((resource.type, _label(resource)) for resource, _ in pairs)
     counts.update((resource.type, step) for resource, _ in pairs for step in set(_enclosing_modules(resource)))
     taken_names: set[str] = set()

@@ -20,6 +20,14 @@ _START_GRACE = "health_check_grace_period_seconds"
 
 def programs_of(cloud: Cloud) -> Iterator[Program]:
     """Yield a program for each ECS service, scheduled ECS task, Cloud Run service and Lambda function."""
+    yield from _ecs_service_programs(cloud)
+    yield from _scheduled_task_programs(cloud)
+    yield from _cloud_run_programs(cloud)
+    yield from _lambda_programs(cloud)
+
+
+def _ecs_service_programs(cloud: Cloud) -> Iterator[Program]:
+    """Yield each ECS service's first essential container that isn't a proxy, with the others as its sidecars."""
     for service in cloud.of("aws_ecs_service"):
         tasks = tasks_of(service, cloud)
         all_containers = [container for task in tasks for container in containers(task)]
@@ -38,6 +46,9 @@ def programs_of(cloud: Cloud) -> Iterator[Program]:
             expressions = [expression for task in tasks for expression in _image_expressions(task, containers(task))]
             expression = expressions[all_containers.index(app_containers[0])]
             yield replace(main, sidecars=tuple(sidecars), image_expression=expression)
+
+
+def _scheduled_task_programs(cloud: Cloud) -> Iterator[Program]:
     for name, target in cloud.scheduled:
         definition = target.get("ecs_target", "ecs_parameters").block().get("task_definition_arn")
         for task in task_definitions(definition, cloud):
@@ -45,6 +56,9 @@ def programs_of(cloud: Cloud) -> Iterator[Program]:
             for container in () if target.get("input") else list(containers(task))[:1]:
                 program = _ecs_program(name, task, container, cloud, is_fronted=False)
                 yield replace(program, image_expression=_image_expressions(task, containers(task))[0])
+
+
+def _cloud_run_programs(cloud: Cloud) -> Iterator[Program]:
     for service in cloud.of(
         "google_cloud_run_service", "google_cloud_run_v2_service", "google_cloud_run_v2_worker_pool"
     ):
@@ -52,12 +66,15 @@ def programs_of(cloud: Cloud) -> Iterator[Program]:
         all_containers = list((template.at("spec") if template.get("spec") else template).get("containers").blocks())
         if len(all_containers) == 1 and service.component is not None:
             yield _cloud_run_program(service.component.name, service, all_containers[0])
+
+
+def _lambda_programs(cloud: Cloud) -> Iterator[Program]:
     for function in cloud.of("aws_lambda_function"):
         code = function.get("code_uri", "code")
         if function.component is not None:
-            stated = function.at("environment").get("variables")
-            variables = {name: _program_value(value) for name, value in stated.items()}
-            environment = Environment(variables, "file" if stated.is_hidden else "nothing")
+            declared = function.at("environment").get("variables")
+            variables = {name: _program_value(value) for name, value in declared.items()}
+            environment = Environment(variables, "file" if declared.is_hidden else "nothing")
             name = function.component.name
             build = Build(folder, code.origin, "") if (folder := code.text()) else None
             yield Program(name, function.origin, command=(), environment=environment, build=build, is_function=True)
@@ -65,12 +82,18 @@ def programs_of(cloud: Cloud) -> Iterator[Program]:
 
 def _ecs_program(name: str, service: Resource, container: values.Value, cloud: Cloud, *, is_fronted: bool) -> Program:
     """Return the program of an ECS container: its image, command, environment and defaults."""
-    stated = container.get("environment")
+    declared = container.get("environment")
     secrets = container.get("secrets")
-    pairs = [*stated.blocks(), *secrets.blocks()]
+    pairs = [*declared.blocks(), *secrets.blocks()]
     variables = {pair.get("name").text() or "": _program_value(pair.get("value"), pair) for pair in pairs}
-    has_unknown_variables = stated.is_hidden or any(not pair.get("name").text() for pair in stated.blocks())
+    has_unknown_variables = declared.is_hidden or any(not pair.get("name").text() for pair in declared.blocks())
     has_unknown_variables = has_unknown_variables or bool(container.get("environment_files", "environmentFiles"))
+    if has_unknown_variables:
+        environment = Environment(variables, "file")
+    elif secrets.is_hidden or "" in variables:  # "" is a secret whose name is unknown
+        environment = Environment(variables, "secret")
+    else:
+        environment = Environment(variables, "nothing")
     has_no_grace = service.is_unset(_START_GRACE) or service.get(_START_GRACE).integer() == 0
     return Program(
         name,
@@ -78,10 +101,7 @@ def _ecs_program(name: str, service: Resource, container: values.Value, cloud: C
         _with_repository(_image(container), cloud),
         entrypoint=_command_words(container.get("entry_point", "entryPoint")),
         command=_command_words(container.get("command")),
-        environment=Environment(
-            variables,
-            "file" if has_unknown_variables else "secret" if secrets.is_hidden or "" in variables else "nothing",
-        ),
+        environment=environment,
         defaults=dict(_ecs_deploy_defaults(service, container)),
         is_fronted=is_fronted,
         shares_its_node=service.get("launch_type").text() == "EC2",  # a task of Fargate sees only its own processors
@@ -91,15 +111,15 @@ def _ecs_program(name: str, service: Resource, container: values.Value, cloud: C
 
 def _cloud_run_program(name: str, service: Resource, container: values.Value) -> Program:
     """Return the program of a Cloud Run container: its image, command and environment."""
-    stated = container.get("env")
-    variables = {pair.get("name").text() or "": _program_value(pair.get("value"), pair) for pair in stated.blocks()}
+    declared = container.get("env")
+    variables = {pair.get("name").text() or "": _program_value(pair.get("value"), pair) for pair in declared.blocks()}
     return Program(
         name,
         service.origin,
         _image(container),
         entrypoint=_command_words(container.get("command")),
         command=_command_words(container.get("args")),
-        environment=Environment(variables, "file" if stated.is_hidden or "" in variables else "nothing"),
+        environment=Environment(variables, "file" if declared.is_hidden or "" in variables else "nothing"),
         shares_its_node=False,
         image_expression=_image_expressions(service, [container])[0],
     )
@@ -151,11 +171,11 @@ def _with_repository(image: str, cloud: Cloud) -> str:
     return f"{match[0]}/{name}{image[match.end() :]}" if match and name else image
 
 
-def _program_value(stated: values.Value, pair: values.Value | None = None) -> Value:
+def _program_value(value: values.Value, pair: values.Value | None = None) -> Value:
     """Return a cloud value as a program's `Value`, with a marker for unknown text. `pair` gives a fallback origin."""
-    return Value(stated.text() or UNKNOWN_TEXT, (stated or pair or stated).origin)
+    return Value(value.text() or UNKNOWN_TEXT, (value or pair or value).origin)
 
 
-def _command_words(stated: values.Value) -> tuple[Value, ...] | None:
+def _command_words(command: values.Value) -> tuple[Value, ...] | None:
     """Return the words of a command or entry point, one unknown word if it is hidden, or None if it is not set."""
-    return (_program_value(stated),) if stated.is_hidden else tuple(map(_program_value, stated.blocks())) or None
+    return (_program_value(command),) if command.is_hidden else tuple(map(_program_value, command.blocks())) or None

@@ -14,7 +14,8 @@ from archlint.production.parts import Origin
 from archlint.production.values import Value
 
 MAX_DEPTH = 20
-_LONGEST_STANDARD, _LONGEST_EXPRESS = 365 * 86_400, 300
+_LONGEST_STANDARD = 365 * 86_400
+_LONGEST_EXPRESS = 300
 """Seconds that an execution may last. Source: AWS Step Functions developer guide, Service quotas."""
 _MOST_COUNTED = 10_000
 _READS = re.compile(r":(get|query|scan|head|list|batchGet)\w*$")
@@ -26,7 +27,7 @@ def relate(resource: Resource, component: Component, cloud: Cloud) -> None:
     If the definition cannot be read, add them for the resources that the definition refers to.
     """
     definition = definition_of(resource)
-    if resource.others:  # with what a template substitutes, or from a file of its own
+    if resource.others:  # the definition after substitutions, or from a separate file
         definition = resource.others[0].embedded()
     tasks = list(_task_states(definition, 0))
     is_express = resource.get("type", "state_machine_type").text() == "EXPRESS"
@@ -114,17 +115,21 @@ def _state_retries(call: Statement, task: Value, seconds: int) -> None:
         call.state("retries.jitter", {"FULL": "full", "NONE": "none"}.get(jitter.text() or ""), jitter.origin)
 
 
-def _retries_within(seconds: float, most: int, retrier: Value) -> int:
-    """Return how many of `most` retries fit into `seconds` with their waits; all of them if a figure is unknown."""
-    figures = [retrier.get(name) for name in ("IntervalSeconds", "BackoffRate", "MaxDelaySeconds")]
-    if any(figure and (figure.number() or 0) < 1 for figure in figures):
-        return most
-    wait, rate, longest = (figure.number() or default for figure, default in zip(figures, (1, 2, seconds), strict=True))
+def _retries_within(seconds: float, max_retries: int, retrier: Value) -> int:
+    """Return how many of `max_retries` retries fit into `seconds` with their backoff, or all if that is unknown."""
+    interval = retrier.get("IntervalSeconds")
+    backoff_rate = retrier.get("BackoffRate")
+    max_delay = retrier.get("MaxDelaySeconds")
+    if any(setting and (setting.number() or 0) < 1 for setting in (interval, backoff_rate, max_delay)):
+        return max_retries
+    wait = interval.number() or 1
+    rate = backoff_rate.number() or 2
+    max_wait = max_delay.number() or seconds
     count = 0
-    while count < min(most, _MOST_COUNTED) and min(wait, longest) < seconds:
-        seconds -= min(wait, longest)
-        wait = min(wait * rate, longest)
+    while count < min(max_retries, _MOST_COUNTED) and min(wait, max_wait) < seconds:
+        seconds -= min(wait, max_wait)
+        wait = min(wait * rate, max_wait)
         count += 1
-    # Where the count ends early, no later wait is shorter than this one.
+    # If the loop hit its cap, estimate the remaining retries from the current wait. Later waits are never shorter.
     further = int(seconds / wait) if count == _MOST_COUNTED else 0
-    return min(most, count + further)
+    return min(max_retries, count + further)

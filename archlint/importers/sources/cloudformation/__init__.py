@@ -64,10 +64,10 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     serverless = sam.Serverless(sources)
     for template in templates:
         path = sources.path_of(template.file)
-        others = _resources_of_other_environments(template, sources)
+        non_production = _resources_of_other_environments(template, sources)
         for name, part in template.resources():
             address = _address_of(template, path, name)
-            if name in others:
+            if name in non_production:
                 draft.production.hidden.append(address)
             else:
                 _add_resource(template, name, part, cloud, serverless, is_only=len(templates) == 1).address = address
@@ -114,7 +114,7 @@ def _record_hidden_alarms_and_costs(template: Template, cloud: Cloud, draft: Dra
             cloud.may_hide_alarms = True
             draft.top.add("system.billing.total", "resources that were not read", 1, part.origin)
         if part["Type"].text() in ALARMS and cloud.resource(template.id(name)) is None:
-            cloud.may_hide_alarms = True  # its condition is mostly a topic that is given when the stack is deployed
+            cloud.may_hide_alarms = True  # its condition usually tests a topic that is passed in at deploy time
 
 
 def _leave_out_helpers(cloud: Cloud, draft: Draft) -> None:

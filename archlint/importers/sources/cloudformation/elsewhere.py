@@ -31,22 +31,21 @@ def note_values_from_other_stacks(template: Template, draft: Draft) -> None:
     No dependency on those stacks can be drafted, so the resource would seem to need nothing.
     """
     for name, resource in template.resources():
-        if (resource["Type"].text() or "").endswith(_RUNNING_TYPES):
-            properties = sam.with_globals(resource, template)
-            keys = [
-                *dict.fromkeys(
-                    key
-                    for top in _CALLING_PROPERTIES
-                    for key in _keys_from_other_stacks(properties[top], top, template)
-                )
-            ]
-            if keys:
-                shown_keys = ", ".join(f"`{key}`" for key in keys[:_MAX_SHOWN]) + (
-                    " and more" if keys[_MAX_SHOWN:] else ""
-                )
-                message = f"'{name}' gets {shown_keys} from other stacks, so some of its calls may be missing"
-                subjects = [name, *first_subjects(keys, _MAX_SHOWN)]
-                draft.note(message, resource.origin, kind="values-of-other-stacks", subjects=subjects)
+        if not (resource["Type"].text() or "").endswith(_RUNNING_TYPES):
+            continue
+        properties = sam.with_globals(resource, template)
+        keys: list[str] = []
+        for property_name in _CALLING_PROPERTIES:
+            keys += _keys_from_other_stacks(properties[property_name], property_name, template)
+        if not keys:
+            continue
+        keys = list(dict.fromkeys(keys))
+        shown_keys = ", ".join(f"`{key}`" for key in keys[:_MAX_SHOWN])
+        if len(keys) > _MAX_SHOWN:
+            shown_keys += " and more"
+        message = f"'{name}' gets {shown_keys} from other stacks, so some of its calls may be missing"
+        subjects = [name, *first_subjects(keys, _MAX_SHOWN)]
+        draft.note(message, resource.origin, kind="values-of-other-stacks", subjects=subjects)
 
 
 def _keys_from_other_stacks(part: Part, key: str, template: Template) -> Iterator[str]:
@@ -60,6 +59,7 @@ def _keys_from_other_stacks(part: Part, key: str, template: Template) -> Iterato
         yield key
     else:
         for name, inner in part.items():
+            # Report a `Name`/`Value` pair by its name, and a function's arguments by the enclosing key.
             inner_key = part["Name"].text() if name == "Value" else name
             yield from _keys_from_other_stacks(inner, key if function or inner_key is None else inner_key, template)
         for inner in part.each():

@@ -25,7 +25,9 @@ def state_billing(cloud: Cloud, draft: Draft) -> None:
     placed = [
         (region, resource) for resource in cloud if resource.component and (region := _region_of_resource(resource))
     ]
-    main_region = next(iter(Counter(region for region, _ in placed).most_common(1)), ("", 0))[0]
+    counts = Counter(region for region, _ in placed)
+    # The most common region is the system's. Components elsewhere get their own.
+    main_region = max(counts, key=counts.__getitem__, default="")
     for region, resource in placed:
         if resource.component is not None and region != main_region:
             resource.component.state("billing.region", region, resource.origin)

@@ -34,7 +34,7 @@ PRICE_LIST_NAMES = {
 """The name in the price list for each CloudFormation type."""
 
 ROOT_GB, NODE_GB = 8, 20
-"""The root volumes of Amazon Linux and of a node group, where none is stated."""
+"""The default root volume sizes of Amazon Linux and of a node group."""
 _ROOT_DEVICES = ("/dev/xvda", "/dev/sda1")
 
 
@@ -122,11 +122,15 @@ def _pool_of_node_group(group: Resource, cloud: Cloud) -> Pool:
         filter(None, (text(instance_type, "") for instance_type in instance_types)),
         "unknown" if is_type_unknown else "t3.medium",
     )
-    machine += " windows" * (group.get("ami_type").text() or "").startswith("WINDOWS")
-    machine += " spot" * (group.get("capacity_type").text() == "SPOT")
+    if (group.get("ami_type").text() or "").startswith("WINDOWS"):
+        machine += " windows"
+    if group.get("capacity_type").text() == "SPOT":
+        machine += " spot"
     # A group keeps its desired size until something in the cluster scales it.
     least = scaling.get("desired_size").number()
-    least = number(scaling.get("min_size"), None if group.get("scaling_config") else 2) if least is None else least
+    if least is None:
+        default_size = None if group.get("scaling_config") else 2
+        least = number(scaling.get("min_size"), default_size)
     disks = _items_per_machine(*launched, root=number(group.get("disk_size"), NODE_GB))
     return Pool(machine, least if group.is_counted else None, number(scaling.get("max_size"), least), tuple(disks))
 
@@ -229,7 +233,7 @@ def _bill_dynamodb_table(resource: Resource, bill: Bill) -> None:
     bill.setting("table_class", resource.get("table_class"), "standard")
     if bill.stated("mode") != "provisioned":
         return
-    copies = 1 + len(list(resource.get("replica").blocks()))
+    regions = 1 + len(list(resource.get("replica").blocks()))
     for kind in ("read", "write"):
         indexes = resource.get("global_secondary_index", "global_secondary_indexes").blocks()
         for position, table_or_index in enumerate((resource.body, *indexes)):
@@ -237,7 +241,9 @@ def _bill_dynamodb_table(resource: Resource, bill: Bill) -> None:
                 table_or_index.get(f"{kind}_capacity")
                 or table_or_index.at("provisioned_throughput").get(f"{kind}_capacity_units")
             )
-            bill.add(f"provisioned {kind} unit", units and units * (copies - (position == 0)))
+            # The table's capacity in its own region is already in the component's settings.
+            billed_regions = regions - 1 if position == 0 else regions
+            bill.add(f"provisioned {kind} unit", units and units * billed_regions)
 
 
 def _bill_opensearch_domain(resource: Resource, bill: Bill) -> None:
@@ -267,13 +273,19 @@ def _bill_app_runner(resource: Resource, bill: Bill) -> None:
     bill.state("billing.product", "app-runner")
     size = resource.at("instance_configuration")
     cpu = parse_cpu_count(size.get("cpu"))
-    bill.state("scheduling.requests.cpu", cpu / 1024 if cpu and cpu >= 256 else cpu or (None if size.get("cpu") else 1))
+    if not cpu:
+        cpu = None if size.get("cpu") else 1
+    elif cpu >= 256:  # CPU units, at 1,024 per vCPU
+        cpu = cpu / 1024
+    bill.state("scheduling.requests.cpu", cpu)
     memory_text = text(size.get("memory"), "2 GB").upper().removesuffix("GB").strip()
     memory = float(memory_text) if memory_text.replace(".", "", 1).isdecimal() else None
+    if memory and memory >= 512:  # given in MB
+        memory = memory / 1024
     scaling = bill.cloud.single(resource.get("auto_scaling_configuration_arn"))
     least = number(scaling.get("min_size"), 1) if scaling else 1
-    # Memory is paid all the time, processors only while they work.
-    bill.add("App Runner memory", memory and least and least * (memory / 1024 if memory >= 512 else memory))
+    # Memory is billed all the time, but CPU only while it is in use.
+    bill.add("App Runner memory", memory and least and least * memory)
 
 
 def _bill_api_stage_cache(resource: Resource, bill: Bill) -> None:

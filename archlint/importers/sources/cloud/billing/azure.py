@@ -54,10 +54,13 @@ def _bill_virtual_machine(resource: Resource, bill: Bill) -> None:
 def _read_node_pool(pool: Value) -> Pool:
     """Return the machine type, sizes and disk of an AKS node pool."""
     machine = text(pool.get("vm_size"), "unknown")
+    # An `s` in the size's name, as in `Standard_D2s_v3`, means that it supports premium storage.
     kind = "Premium_LRS" if re.search(r"_[a-z]{1,2}\d{1,3}[a-z]{0,3}s|_ds", machine.lower()) else "Standard_LRS"
     size = 0 if pool.get("os_disk_type").text() == "Ephemeral" else number(pool.get("os_disk_size_gb"), NODE_GB)
-    machine += " windows" * any(text(pool.get(name), "").startswith("Windows") for name in ("os_type", "os_sku"))
-    machine += " spot" * (pool.get("priority").text() == "Spot")
+    if any(text(pool.get(name), "").startswith("Windows") for name in ("os_type", "os_sku")):
+        machine += " windows"
+    if pool.get("priority").text() == "Spot":
+        machine += " spot"
     most = number(pool.get("max_count"))
     least = number(pool.get("min_count" if most else "node_count") or pool.get("min_count"), 1)
     return Pool(machine, least, most or least, (_disk_item(kind, size),))
@@ -83,7 +86,9 @@ def _workers_of_plan(plan: Resource) -> Pool:
     machine = text(plan.get("sku_name") or plan.at("sku").get("size"), "unknown")
     system = plan.get("os_type").text() or plan.get("kind").text() or ("Linux" if plan.get("reserved").flag() else "")
     count = number(plan.get("worker_count") or plan.at("sku").get("capacity"), 1)
-    return Pool(machine + " windows" * (system.lower() != "linux"), count, count)
+    if system.lower() != "linux":
+        machine += " windows"
+    return Pool(machine, count, count)
 
 
 def _apps_on_plan(plan: Resource, cloud: Cloud) -> list[Resource]:
@@ -93,7 +98,10 @@ def _apps_on_plan(plan: Resource, cloud: Cloud) -> list[Resource]:
 def _bill_app(resource: Resource, bill: Bill) -> None:
     """Bill the App Service plan of an app. A plan is billed once, with its first app."""
     plan = _service_plan_of(resource, bill.cloud)
-    if plan is None or (workers := _workers_of_plan(plan)).machine.partition(" ")[0] in _PAY_PER_USE_PLANS:
+    if plan is None:
+        return
+    workers = _workers_of_plan(plan)
+    if workers.machine.partition(" ")[0] in _PAY_PER_USE_PLANS:
         return
     bill.state("billing.product", "app-service" if "function" in resource.type else None)
     if _apps_on_plan(plan, bill.cloud)[0] is not resource:

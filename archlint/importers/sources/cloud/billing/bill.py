@@ -16,8 +16,10 @@ Item = tuple[str, float | None]
 
 def number(value: Value, default: float | None = 0) -> float | None:
     """Return the number, `default` if none is set, or None if it is set to an unknown value."""
-    stated = value.number()
-    return None if value.is_hidden else default if stated is None else stated
+    amount = value.number()
+    if value.is_hidden:
+        return None
+    return default if amount is None else amount
 
 
 def text(value: Value, default: str) -> str:
@@ -63,10 +65,13 @@ class Bill:
         up_to = f"{self._prefix}billing.up_to"
         if not count and not most:
             return
-        before = self._statement.add(total, item, count, self._origin) - count
-        if (most or 0) > count or self._statement.counted(up_to, item):
-            more = max(most or 0, count) + (0 if self._statement.counted(up_to, item) else before)
-            self._statement.add(up_to, item, more, self._origin)
+        previous_total = self._statement.add(total, item, count, self._origin) - count
+        upper_bound = max(most or 0, count)
+        if self._statement.counted(up_to, item):
+            self._statement.add(up_to, item, upper_bound, self._origin)
+        elif upper_bound > count:
+            # The item's first upper bound must also cover the fixed amounts that were added earlier.
+            self._statement.add(up_to, item, upper_bound + previous_total, self._origin)
 
     def add_paid_elsewhere(self, item: str) -> None:
         """Add an item with a count of 0, to show that it is paid with another component."""
@@ -120,10 +125,14 @@ class Bill:
     def _matches_stated_instances(self, key: str, pools: Sequence[Pool]) -> bool:
         """Return whether the component's instances and its setting `key` already describe all the pools."""
         fixed = self.stated(INSTANCES)
-        bounds = [fixed if isinstance(fixed, int) else self.stated(f"{INSTANCES}.{end}") for end in ("min", "max")]
-        sums = [sum(pool.least or 0 for pool in pools), sum(pool.most or 0 for pool in pools)]
-        kinds = {(pool.machine, pool.disks) for pool in pools}
-        return bounds == sums and kinds == {(self.stated(f"settings.{key}"), pools[0].disks)}
+        minimum = fixed if isinstance(fixed, int) else self.stated(f"{INSTANCES}.min")
+        maximum = fixed if isinstance(fixed, int) else self.stated(f"{INSTANCES}.max")
+        if minimum != sum(pool.least or 0 for pool in pools):
+            return False
+        if maximum != sum(pool.most or 0 for pool in pools):
+            return False
+        machine = self.stated(f"settings.{key}")
+        return all(pool.machine == machine and pool.disks == pools[0].disks for pool in pools)
 
 
 BillersByType = Mapping[str, Callable[[Resource, Bill], None]]

@@ -67,8 +67,11 @@ def _bill_instance_group(resource: Resource, bill: Bill) -> None:
 def _read_node_pool(pool: Value, zones: int, is_default: bool = False) -> Pool:
     """Return the machine type, sizes and disks of a GKE node pool that runs in this many zones."""
     config = pool.at("node_config")
-    machine = text(config.get("machine_type"), "e2-medium") + " spot" * _is_spot(config)
-    machine += " windows" * text(config.get("image_type"), "").upper().startswith("WINDOWS")
+    machine = text(config.get("machine_type"), "e2-medium")
+    if _is_spot(config):
+        machine += " spot"
+    if text(config.get("image_type"), "").upper().startswith("WINDOWS"):
+        machine += " windows"
     least, most = nodes_of(pool, zones, is_default) or (None, None)
     return Pool(machine, least, most, (*_disk_items(config, NODE_GB, "pd-balanced"), *_attached_items(config)))
 
@@ -114,6 +117,7 @@ def _bill_valkey(resource: Resource, bill: Bill) -> None:
 
 def _bill_spanner(resource: Resource, bill: Bill) -> None:
     units = number(resource.get("processing_units")) or 0
+    # From 1,000 processing units up, the nodes are already counted as the component's instances.
     bill.add("node", units / 1000 if units < 1000 else 0)
     bill.setting("edition", resource.get("edition"), "standard")
 
