@@ -30,13 +30,11 @@ def state_dumps(draft: Draft, repositories: Sequence[Repository]) -> None:
     for engine, tools in _TOOLS.items():
         stores = [store for store in draft if engine in _engines_of(store)]
         without_backup = {
-            store.name: stated for store in stores if (stated := store.leaf("backup")) and stated.value == "none"
+            store.name: backup for store in stores if (backup := store.leaf("backup")) and backup.value == "none"
         }
-        jobs = (
-            [words for repository in repositories for words in _dump_commands(tools, repository)]
-            if without_backup
-            else []
-        )
+        if not without_backup:
+            continue
+        jobs = [words for repository in repositories for words in _dump_commands(tools, repository)]
         stores_per_job = [{store.name for store in stores if _is_named_by_words(store.name, words)} for words in jobs]
         for store in stores:
             if store.name in without_backup and any(store.name in names or not names for names in stores_per_job):
@@ -57,9 +55,13 @@ def _is_named_by_words(name: str, words: set[str]) -> bool:
 
 def _dump_commands(tools: re.Pattern[str], repository: Repository) -> Iterator[set[str]]:
     """Yield the words of each command in the repository that runs a dump tool."""
-    paths = (path for path in repository.matching(_BACKUP_PATHS) if not path.endswith(_SETS_UP_NOTHING))
-    # Pipelines count, because they also run on schedules.
-    for path in (path for path in paths if purpose_of(path.replace(".github/", "")) is None):
+    for path in repository.matching(_BACKUP_PATHS):
+        # Skip tests and examples. Pipelines count, because they also run on schedules.
+        if path.endswith(_SETS_UP_NOTHING) or purpose_of(path.replace(".github/", "")) is not None:
+            continue
         file = repository.file(path)
-        for line in filter(tools.search, file.text.replace("\\\n", " ").splitlines() if file else ()):
-            yield set(_WORD.findall(line.lower()))
+        if file is None:
+            continue
+        for line in file.text.replace("\\\n", " ").splitlines():
+            if tools.search(line):
+                yield set(_WORD.findall(line.lower()))

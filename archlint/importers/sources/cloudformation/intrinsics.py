@@ -1,6 +1,6 @@
 """Evaluates the intrinsic functions of a template, as far as the template alone decides them.
 
-A value that depends on a resource becomes a `Link`. A value that depends on something unstated becomes an empty `Link`.
+A value that depends on a resource becomes a `Link`. A value that depends on an unknown input becomes an empty `Link`.
 """
 
 from __future__ import annotations
@@ -84,10 +84,12 @@ def _resolve_mapping(value: Fields, scope: Scope, depth: int) -> Fields:
     for key, inner in value.items():
         evaluated = resolve(inner, scope, depth)
         if isinstance(evaluated, str | int | float) and (place := scope.place_of(inner)) is not None:
+            # Point at the parameter or mapping entry, where a user would change the value.
             resolved.put(key, place.with_value(evaluated))
         elif evaluated is not NOTHING:
             resolved[key] = evaluated
-            resolved.keys_at[key], resolved.values_at[key] = value.keys_at[key], value.values_at[key]
+            resolved.keys_at[key] = value.keys_at[key]
+            resolved.values_at[key] = value.values_at[key]
     return resolved
 
 
@@ -309,7 +311,7 @@ def decide(value: Any, scope: Scope, depth: int = 0) -> bool | None:
     results = [decide(operand, scope, depth + 1) for operand in argument]
     if name == "Not":
         return None if results[0] is None else not results[0]
-    decisive = name == "Or"
+    decisive = name == "Or"  # one true operand decides `Or`, and one false operand decides `And`
     if decisive in results:
         return decisive
     return None if None in results else not decisive

@@ -47,13 +47,15 @@ def production_templates(repository: Repository, files: Mapping[str, SourceFile]
         from_var_files |= _parameters_in(_first_document(file))
     for path, template in templates.items():
         repository.deploys(path, FORM)
-        # A definition in OpenAPI is the gateway's, and describes no service of its own.
-        included = (definition_of(resource).text() or "" for resource in template["Resources"].values())
-        repository.claim(filter(None, (repository.resolve(posixpath.dirname(path), name) for name in included if name)))
+        # An included OpenAPI definition belongs to its gateway, so it mustn't be imported as a separate service.
+        definitions = [definition_of(resource).text() for resource in template["Resources"].values()]
+        definition_paths = [repository.resolve(posixpath.dirname(path), name) for name in definitions if name]
+        repository.claim([definition for definition in definition_paths if definition])
         environment = _environment_parameters(repository, template)
         values = environment | _parameters_from_samconfig(repository, path)
         values |= _choose_parameters(repository, parameter_files.get(path, {}))
         values |= from_var_files
+        # If a pipeline token fills an environment parameter, assume that it names the wanted environment.
         values |= {name: part for name, part in environment.items() if is_set_by_pipeline(values[name].text())}
         yield Deployed(files[path], values)
 
@@ -107,6 +109,7 @@ def _parameter_files(repository: Repository, templates: Mapping[str, Part]) -> d
         if _PARAMETER_FILE_WORDS.isdisjoint(words) and not any(map(environments.kind_of, words)):
             continue
         values = _parameters_in(next(iter(repository.documents(path)), None))
+        # Rank by the length of the common folder, then by the words that the paths share.
         nearness = {
             template: (len(posixpath.commonpath([path, template])), len(words & _words_in_path(template)))
             for template, names in declared.items()
@@ -145,7 +148,8 @@ def _names_another_environment(repository: Repository, name: str, value: Part) -
 
 def _is_environment_parameter(name: str) -> bool:
     """Return whether a parameter's name says that it selects the environment."""
-    return not _ENVIRONMENT_WORDS.isdisjoint([word for word in words_of_name(name) if word not in _FILLERS][-1:])
+    words = [word for word in words_of_name(name) if word not in _FILLERS]
+    return bool(words) and words[-1] in _ENVIRONMENT_WORDS
 
 
 def _is_environment_name(text: str) -> bool:
@@ -162,12 +166,13 @@ def _parameters_from_samconfig(repository: Repository, template: str) -> Paramet
     alternatives: dict[str, Parameters] = {}
     for name, commands in config.items() if config else ():
         if not (name == "default" or _is_environment_name(name) or repository.wanted.matches(name)):
-            continue  # the section of one person
+            continue  # a developer's personal section
         for command in ("global", "deploy"):
-            stated = commands.at(command, "parameters", "parameter_overrides")
-            for part in (stated, *stated.each()):
+            overrides = commands.at(command, "parameters", "parameter_overrides")
+            for part in (overrides, *overrides.each()):
                 values = _parse_assignments(part, words_of([part.text() or ""])) | dict(part.items())
-                alternatives |= {name: alternatives.get(name, {}) | values} if values else {}
+                if values:
+                    alternatives[name] = alternatives.get(name, {}) | values
     return _choose_parameters(repository, alternatives)
 
 
@@ -186,6 +191,7 @@ def _environment_parameters(repository: Repository, template: Part) -> Parameter
         if not _is_environment_parameter(name) and len(environment_names) < 2:
             continue
         chosen = default if repository.wanted.matches(default) else repository.choose(choices)
+        # Any value is allowed and all known values name environments, so use the wanted one's name.
         if chosen is None and not allowed and environment_names == choices:
             chosen = repository.wanted.name
         if chosen is not None:
@@ -197,13 +203,18 @@ def _values_in_use(value: object, template: Part) -> Iterator[tuple[str, str]]:
     """Yield each parameter name with a value that a condition compares it to, or that a mapping has a key for."""
     name, argument = function_of(value) or ("", None)
     if name == "Equals" and isinstance(argument, list):
-        yield from (
-            (_ref_target(operand), other) for operand in argument for other in argument if isinstance(other, str)
-        )
+        literals = [operand for operand in argument if isinstance(operand, str)]
+        for operand in argument:
+            for literal in literals:
+                yield _ref_target(operand), literal
     elif name == "FindInMap" and isinstance(argument, list) and len(argument) > 2 and isinstance(argument[0], str):
-        table = template["Mappings"][argument[0]]
-        yield from ((_ref_target(argument[1]), key) for key, _ in table.items())
-        yield from ((_ref_target(argument[2]), key) for row in table.values() for key, _ in row.items())
+        table_name, row_key, column_key = argument[:3]
+        table = template["Mappings"][table_name]
+        for key, _ in table.items():
+            yield _ref_target(row_key), key
+        for row in table.values():
+            for key, _ in row.items():
+                yield _ref_target(column_key), key
     if isinstance(value, dict | list):
         for inner in value.values() if isinstance(value, dict) else value:
             yield from _values_in_use(inner, template)

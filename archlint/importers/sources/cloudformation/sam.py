@@ -43,7 +43,8 @@ def with_globals(resource: Part, template: Template) -> Part:
     shared = template.part["Globals"][type.rpartition("::")[2]]
     for name in ignored.each():
         shared = without(shared, name.text() or "")
-    # What every function is told says of none that it uses it, unless its role is made elsewhere.
+    # Global variables reach every function, so they don't show which one uses a resource. Keep them only for a
+    # function whose role is defined elsewhere.
     return merged(properties, shared if properties["Role"] else without(shared, "Environment"))
 
 
@@ -290,12 +291,9 @@ def _draft_implicit_destinations(resource: Resource, component: Component, cloud
         destination = resource.at("EventInvokeConfig", "DestinationConfig").get(key)
         type = destination.get("Type").text() or ""
         target = destination.get("Destination")
-        if (
-            type in _CREATED
-            and not target
-            and isinstance(destination.part.value, dict)
-            and "Destination" not in (destination.part.value)
-        ):
+        fields = destination.part.value
+        has_only_type = not target and isinstance(fields, dict) and "Destination" not in fields
+        if type in _CREATED and has_only_type:
             technology = _CREATED[type]
             name = f"{component.name}-{'success' if key == 'OnSuccess' else 'failure'}"
             broker = draft.component("brokers", name, destination.origin)
@@ -303,8 +301,9 @@ def _draft_implicit_destinations(resource: Resource, component: Component, cloud
             broker.topic(name, destination.origin)
             component.item("publishes", f"{name}/{name}", destination.origin, on_failure="drop")
         elif type == "EventBridge" and (target.template() or "").endswith("event-bus/default"):
-            nothing = Value(target.part["\0"], cloud)
-            bus = aws_events.bus_of(nothing, cloud, draft, destination.origin)
+            # An absent name means the default bus.
+            absent_name = Value(target.part["\0"], cloud)
+            bus = aws_events.bus_of(absent_name, cloud, draft, destination.origin)
             if bus is not None:
                 component.item("publishes", topics.topic_of(bus), destination.origin, on_failure="drop")
 
@@ -316,9 +315,9 @@ def _draft_connector(connector: _Connector, cloud: Cloud) -> None:
     source = connector.source if not part["Source"] else _resource_at_end(part["Source"], template, cloud)
     destinations = part["Destination"]
     destination_list = list(destinations.each()) if destinations.is_list else [destinations]
-    permissions = [destination.text() for destination in part["Permissions"].each()]
-    for permission in destination_list:
-        target = _resource_at_end(permission, template, cloud)
+    permissions = [permission.text() for permission in part["Permissions"].each()]
+    for destination in destination_list:
+        target = _resource_at_end(destination, template, cloud)
         if source is None or target is None or source.component is None or target.component is None:
             continue
         if source.component.section in ("services", "jobs"):

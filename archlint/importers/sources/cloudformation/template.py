@@ -90,7 +90,7 @@ class Template:
             return NOTHING
         if name.startswith(_PSEUDO):
             return UNKNOWN
-        if name in self.part["Parameters"].value if self.part["Parameters"].is_mapping else False:
+        if self.part["Parameters"].is_mapping and name in self.part["Parameters"].value:
             return self._parameter_value(name)
         return self._link_to_resource(name.partition(".")[0])  # SAM has `!Ref Function.Alias` and `!Ref Api.Stage`
 
@@ -102,7 +102,8 @@ class Template:
         condition = resource["Condition"].text()
         if condition is not None and self.condition(condition) is False:
             return UNKNOWN
-        return Link(f"${{{self.id(name)}{'.' * bool(attribute)}{attribute}}}", (self.id(name),))
+        reference = f"{self.id(name)}.{attribute}" if attribute else self.id(name)
+        return Link("${" + reference + "}", (self.id(name),))
 
     def chosen_or_default(self, name: str) -> Part:
         """Return the chosen value of a parameter, or else its default."""
@@ -116,10 +117,13 @@ class Template:
         if name == "Ref" and isinstance(argument, str) and argument not in self.given:
             return self.chosen_or_default(argument) or None
         if name == "FindInMap" and isinstance(argument, list):
-            return self.part["Mappings"].at(*(str(resolve(key, self, depth + 1)) for key in argument[:3])) or None
+            keys = [str(resolve(key, self, depth + 1)) for key in argument[:3]]
+            return self.part["Mappings"].at(*keys) or None
         if name == "If" and isinstance(argument, list) and len(argument) == 3 and isinstance(argument[0], str):
-            decided = self.condition(argument[0])
-            return None if decided is None else self.place_of(argument[1 if decided else 2], depth + 1)
+            condition, if_true, if_false = argument
+            decided = self.condition(condition)
+            if decided is not None:
+                return self.place_of(if_true if decided else if_false, depth + 1)
         return None
 
     def _parameter_value(self, name: str) -> Any:
@@ -174,7 +178,7 @@ class Template:
     def condition(self, name: str) -> bool | None:
         """Return whether the named condition is true, or None if that is unknown."""
         if name not in self._conditions:
-            self._conditions[name] = None  # one that stands on itself is not decided
+            self._conditions[name] = None  # a condition that refers to itself stays unknown
             self._conditions[name] = decide(self.part["Conditions"][name].value, self)
         return self._conditions[name]
 
@@ -221,7 +225,11 @@ def definition_of(resource: Part) -> Part:
 
 
 def is_template(part: Part) -> bool:
-    resources: Mapping[str, Any] = part["Resources"].value if part["Resources"].is_mapping else {}
-    types = [resource.get("Type") for resource in resources.values() if isinstance(resource, Fields)]
-    known = [type for type in types if isinstance(type, str) and type.startswith(("AWS::", "Custom::", "Alexa::"))]
-    return bool(known) or bool(part["AWSTemplateFormatVersion"] and part["Resources"].is_mapping)
+    resources = part["Resources"]
+    if not resources.is_mapping:
+        return False
+    for resource in resources.value.values():
+        type = resource.get("Type") if isinstance(resource, Fields) else None
+        if isinstance(type, str) and type.startswith(("AWS::", "Custom::", "Alexa::")):
+            return True
+    return bool(part["AWSTemplateFormatVersion"])

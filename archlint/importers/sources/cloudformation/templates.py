@@ -20,12 +20,12 @@ _NESTED = {"AWS::CloudFormation::Stack": "TemplateURL", "AWS::Serverless::Applic
 def templates_of(sources: Sources) -> list[Template]:
     """Return a template for each use of a file, with nested stacks and exports linked."""
     exports = Exports()
-    stated = [(file, part) for file in sources.files for part in file.documents if is_template(part)]
+    documents = [(file, part) for file in sources.files for part in file.documents if is_template(part)]
     templates = [
         Template(part, str(index), exports, file.parameters if isinstance(file, Deployed) else None)
-        for index, (file, part) in enumerate(stated)
+        for index, (file, part) in enumerate(documents)
     ]
-    for template, (file, _) in zip(templates, stated, strict=True):
+    for template, (file, _) in zip(templates, documents, strict=True):
         if isinstance(file, Deployed):
             template.variable_inputs = file.variable_inputs
     for parent in templates:
@@ -40,10 +40,10 @@ def _link_nested_stacks(parent: Template, templates: list[Template], exports: Ex
     """Find the template of each stack that `parent` nests, and link it. Skip those that are not found."""
     for name, resource in parent.resources():
         property = _NESTED.get(resource["Type"].text() or "")
-        location = resource["Properties"][property or ""]
-        path = location.text() if property else None
         if property is None:
             continue
+        location = resource["Properties"][property]
+        path = location.text()
         uploaded = _template_at_url(location, parent, templates)
         if uploaded is not None:
             _nest_child(parent, name, resource, uploaded, templates)
@@ -80,7 +80,9 @@ def _nest_child(parent: Template, name: str, resource: Part, child: Template, te
     if child.parent is not None:
         child = child.copy(str(len(templates)))
         templates.append(child)
-    parent.children[name], child.parent, child.nested_as = child, parent, name
+    parent.children[name] = child
+    child.parent = parent
+    child.nested_as = name
     child.given = parent.parameters_for(resource["Properties"]["Parameters"])
 
 

@@ -62,11 +62,14 @@ def recognises(file: SourceFile) -> bool:
 def _are_compose_services(services: Part) -> bool:
     """Return whether the entries under `services` have the keys of Compose. Other tools have `services` too."""
     mappings = [service for service in services.values() if service.is_mapping]
-    return bool(mappings) and all(
-        any(key in service.value for key in _TYPICAL_SERVICE_KEYS)
-        and not any(key.islower() and key not in _SERVICE_KEYS and not key.startswith("x-") for key in service.value)
-        for service in mappings
-    )
+    for service in mappings:
+        keys = service.value.keys()
+        if keys.isdisjoint(_TYPICAL_SERVICE_KEYS):
+            return False
+        for key in keys:
+            if key.islower() and key not in _SERVICE_KEYS and not key.startswith("x-"):
+                return False
+    return bool(mappings)
 
 
 def choose(repository: Repository, files: Mapping[str, SourceFile], draft: Draft) -> list[Stack]:

@@ -29,6 +29,7 @@ def clusters_of(
     services: Mapping[str, Service], kinds: Mapping[str, Kind], reaches: Mapping[str, Sequence[Reach]]
 ) -> dict[str, list[str]]:
     """Return the services of each cluster that has several members, keyed by its first member."""
+    # Union-find, in which each cluster's root is its earliest service.
     parent: dict[str, str] = {
         key: key for key, kind in kinds.items() if _can_form_cluster(kind) and not _is_single_node(services[key])
     }

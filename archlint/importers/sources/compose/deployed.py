@@ -134,7 +134,7 @@ def _merge_layers(value: Layers) -> object:
 
 
 def _scalar(value: Layers) -> Part | None:
-    """Return a layered scalar as a `Part`, unknown if a variable hides it; None if it is not stated."""
+    """Return a layered scalar as a `Part`, unknown if a variable hides it; None if it isn't set."""
     return placed(value.known() or UNKNOWN, value.origin) if value and value.origin else None
 
 
@@ -155,8 +155,9 @@ def _volumes(service: Service, project: Project) -> Iterator[tuple[str, dict[str
         volume = declared[mount.source]
         if volume.parts and mount.target:
             name = mount.source if volume["external"].known() == "true" else f"{prefix}_{mount.source}"
-            stated = volume["name"] or volume["external"]["name"]
-            body = {"name": stated.known() or UNKNOWN_TEXT if stated else name}
+            if explicit_name := volume["name"] or volume["external"]["name"]:
+                name = explicit_name.known() or UNKNOWN_TEXT
+            body = {"name": name}
             if mount.is_read_only:
                 body["read_only"] = "true"
             yield mount.target, body, item.origin

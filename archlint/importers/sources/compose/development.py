@@ -77,8 +77,9 @@ def facts_of(documents: Sequence[Part]) -> list[ComposeService]:
 def _variables(service: Layers) -> Iterator[tuple[str, str, bool]]:
     """Yield the name and value of each environment variable, and whether its line has no `$`."""
     for variable in environment_of(service["environment"], service.scope):
-        value = (variable.text.known if variable.text is not None else None) or ""
-        yield variable.key, value, "$" not in variable.origin.file.text[variable.origin.start :].partition("\n")[0]
+        value = variable.text.known if variable.text is not None else None
+        line = variable.origin.file.text[variable.origin.start :].partition("\n")[0]
+        yield variable.key, value or "", "$" not in line
 
 
 def _literal_words(stated: Layers) -> str:

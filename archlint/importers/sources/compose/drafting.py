@@ -93,8 +93,8 @@ class Drafting:
         run_to_completion = {
             name
             for service in self._services.values()
-            for name, stated in service.dependencies.items()
-            if stated["condition"].known() == _COMPLETED
+            for name, dependency in service.dependencies.items()
+            if dependency["condition"].known() == _COMPLETED
         }
         kinds = {key: kind_of(service, key in run_to_completion) for key, service in self._services.items()}
         directory = Directory(self._services, self._project.section("configs"))
@@ -102,14 +102,15 @@ class Drafting:
         for proxy, reach in proxy_routes(self._services):
             reaches[proxy].append(reach)
         typed_reaches: dict[str, list[Reach]] = {key: [] for key in kinds}
-        for reach in (reach for service_reaches in reaches.values() for reach in service_reaches if reach.technology):
-            typed_reaches[reach.to].append(reach)
+        for reach in chain.from_iterable(reaches.values()):
+            if reach.technology:
+                typed_reaches[reach.to].append(reach)
         self._kinds = {
             key: _kind_by_addresses(kind, self._services[key], typed_reaches[key]) for key, kind in kinds.items()
         }
         self._clusters = clusters_of(self._services, self._kinds, reaches)
         self._name_components()
-        # In a part of a project, what nothing calls is no entry: its callers may stand in the other files.
+        # In a partial project, an uncalled service isn't an entry point, because its callers may be in missing files.
         self._is_partial_project = any(service.is_layer for service in self._services.values())
         self._is_deployed_elsewhere = any(map(self._is_deployed_otherwise, self._names.values()))
         self._components = {key: self._draft_component(key) for key in self._services if self._first_member(key) == key}
@@ -150,7 +151,7 @@ class Drafting:
         return replace(program, labelled=labels_behind_proxy(service, self._services))
 
     def _is_deployed_otherwise(self, name: str) -> bool:
-        """Return whether another source, nearer to production, has stated the instances of this service.
+        """Return whether another source, nearer to production, has set this service's instance count.
 
         Then the Compose project shows only connections, and not how the services run.
         """
@@ -258,11 +259,8 @@ class Drafting:
             or first_node.is_layer
             or not self._draft.is_whole
         )
-        if not (may_run_elsewhere or self._is_split_by_profiles) and component.section not in (
-            "jobs",
-            "clients",
-            "externals",
-        ):
+        has_host = component.section not in ("jobs", "clients", "externals")
+        if has_host and not may_run_elsewhere and not self._is_split_by_profiles:
             component.state("domains.host", HOST, first_node.origin.noted("Compose runs every service on one host"))
         slug = kind.technology.slug if kind.technology is not None else None
         state_facts(first_node, component)
@@ -270,25 +268,27 @@ class Drafting:
             state_absences(first_node, component, in_swarm=self._project.in_swarm)
         self._record_exposure(first_node, component.name)
         if slug is not None:
-            stated_keys: dict[str, None] = {}
-            for member in nodes:
-                service = self._services[member]
-                configs = self._project.section("configs")
-                mounted = (
-                    settings_in_mounts(service, slug, configs)
-                    if kind.section in HOLDS_DATA or slug == "pgbouncer"
-                    else ()
-                )
-                for name, value, origin in (*settings_of(service, slug), *mounted):
-                    if name not in stated_keys:
-                        stated_keys[name] = None
-                        component.entry("settings", name, value, origin)
+            self._state_settings(component, nodes, slug, read_mounts=kind.section in HOLDS_DATA or slug == "pgbouncer")
         if slug in ("elasticsearch", "opensearch"):
             state_heap_from_files(component, mounted_jvm_options(first_node, self._project.section("configs")))
         if slug == "kafka":
             members = [self._services[node] for node in self._clusters.get(key, [key])]
             state_kafka(component, first_node, members)
         return component
+
+    def _state_settings(self, component: Component, nodes: Sequence[str], slug: str, *, read_mounts: bool) -> None:
+        """Set the technology's settings from the nodes' variables, commands and mounted files. The first value wins."""
+        seen = set()
+        configs = self._project.section("configs")
+        for node in nodes:
+            service = self._services[node]
+            settings = list(settings_of(service, slug))
+            if read_mounts:
+                settings += settings_in_mounts(service, slug, configs)
+            for name, value, origin in settings:
+                if name not in seen:
+                    seen.add(name)
+                    component.entry("settings", name, value, origin)
 
     def _record_exposure(self, service: Service, name: str) -> None:
         """Record in the draft whether the service is a worker, an entry for users, or only for operators."""
@@ -315,15 +315,15 @@ class Drafting:
         if any(count is None for count in counts):
             return
         known = [count for count in counts if count is not None]
-        origin = known[0][1]
+        replicas, origin, is_explicit = known[0]
         if len(nodes) > 1:
             origin = self._services[nodes[0]].origin.noted(f"one cluster: {listed(nodes, most=_MAX_NAMES)}")
         port = self._services[nodes[0]].fixed_port
-        if known[0][0] > 1 and port is not None and not self._in_swarm:
-            problem = f"'{component.name}' has {known[0][0]} replicas on one host port, so only the first can start"
+        if replicas > 1 and port is not None and not self._in_swarm:
+            problem = f"'{component.name}' has {replicas} replicas on one host port, so only the first can start"
             message = f"{problem}. Publish the port through a proxy instead"
             self._draft.note(message, port.origin, kind="replicas-share-port", subjects=[component.name])
-        is_default = len(known) == 1 and not known[0][2]
+        is_default = len(known) == 1 and not is_explicit
         has_several_profiles = (
             self._is_split_by_profiles and len(_known_texts(self._services[key].spec["profiles"])) > 1
         )
@@ -349,8 +349,9 @@ class Drafting:
             if reach.to not in by_target or (by_target[reach.to].telemetry and not reach.telemetry):
                 by_target[reach.to] = reach
         connections = _Connections(by_target, address_hints(service), Counter(map(self._slug, service.dependencies)))
-        for name, stated in service.dependencies.items():
-            self._draft_depends_on(component, service, name, stated, connections)
+        for name, dependency in service.dependencies.items():
+            self._draft_depends_on(component, service, name, dependency, connections)
+        # A variable such as `CART_ADDR` suggests a call even if its value is unknown.
         for name in self._services:
             if name not in by_target and self._first_member(name) != self._first_member(key):
                 hint = hint_for(connections.hints, name, None)
@@ -364,24 +365,24 @@ class Drafting:
         component: Component,
         service: Service,
         name: str,
-        stated: Layers,
+        dependency: Layers,
         connections: _Connections,
     ) -> None:
         """Draft one entry of `depends_on`: a dependency at start-up or at run time, or an assumed call.
 
         An assumed call is only added to `connections.addresses`; the caller drafts it.
         """
-        origin = stated.origin
+        origin = dependency.origin
         reaches = connections.addresses
         if name not in self._services:
-            if stated["required"].flag() is not False:
+            if dependency["required"].flag() is not False:
                 message = undefined_dependency(component.name, name)
                 self._draft.note(message, origin, kind="undescribed-dependency", subjects=[component.name, name])
             return
         if self._first_member(name) == self._first_member(service.key) or origin is None:
             return
         kind = self._kinds[name]
-        runs_to_completion = stated["condition"].known() == _COMPLETED or kind.section == "jobs"
+        runs_to_completion = dependency["condition"].known() == _COMPLETED or kind.section == "jobs"
         slug = self._slug(name)
         if name not in reaches and not runs_to_completion:
             hint = hint_for(connections.hints, name, slug if connections.technologies[slug] == 1 else None)
@@ -401,9 +402,9 @@ class Drafting:
             (kind.section in HOLDS_DATA or slug == "pgbouncer") and slug != "zookeeper" and not runs_to_completion
         )
         if name in reaches and self._becomes_dependency(component, name):
-            return
+            return  # `_add_edge` adds this dependency
         target = self._names[name]
-        required = False if stated["required"].flag() is False else None
+        required = False if dependency["required"].flag() is False else None
         if (component.name, target) in self._dependency_pairs:
             return
         if is_needed_at_runtime and name not in reaches:
@@ -411,7 +412,7 @@ class Drafting:
             component.depend(
                 target, origin.noted("it holds data, so it is also needed after startup"), required=required
             )
-        elif runs_to_completion or stated["condition"].known() == "service_healthy":
+        elif runs_to_completion or dependency["condition"].known() == "service_healthy":
             self._dependency_pairs[component.name, target] = None
             component.depend(target, origin, phase="startup", required=required)
 
@@ -452,7 +453,9 @@ class Drafting:
         # Their connections are elsewhere: in their code, or in other files.
         connected = {reach.to for others in reaches.values() for reach in others}
         for key, service in self._services.items():
-            connected.update(service.dependencies, (key,) if reaches[key] or service.dependencies else ())
+            connected.update(service.dependencies)
+            if reaches[key] or service.dependencies:
+                connected.add(key)
         connected_components = {self._first_member(key) for key in connected if key in self._services}
         unconnected = [key for key in self._components if key not in connected_components]
         if unconnected and len(self._components) > 1:
@@ -480,7 +483,9 @@ class Drafting:
 
 def _kind_by_addresses(kind: Kind, service: Service, reaches: Sequence[Reach]) -> Kind:
     """Return the kind with the store technology that other services' addresses imply, if it has none yet."""
-    for reach in reaches if kind.technology is None and kind.section in ("datastores", "services") else ():
+    if kind.technology is not None or kind.section not in ("datastores", "services"):
+        return kind
+    for reach in reaches:
         # A port says less than a scheme, so it counts only for a service that is named like a store.
         is_named = kind.section == "datastores"
         technology = (

@@ -23,7 +23,7 @@ from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
 
 _BYTES = re.compile(r"(\d+(?:\.\d+)?)\s*(?:([kmgtp])i?b?|b)?", re.IGNORECASE)
 DEFAULT_STOP_GRACE = 10
-"""Seconds, where `stop_grace_period` is not stated."""
+"""The default `stop_grace_period`, in seconds."""
 _POWERS = "kmgtp"
 _DURABLE_BROKERS = frozenset({"kafka", "redpanda", "pulsar", "rabbitmq"})
 """Brokers that people rely on to keep messages on disk."""
@@ -103,8 +103,8 @@ def _state_restart(service: Service, component: Component) -> None:
 
 
 def state_absences(service: Service, component: Component, *, in_swarm: bool) -> None:
-    """State what a service means by leaving settings out: it is not restarted, or its data is not persistent."""
-    # Docker restarts a container only if that is stated. Swarm always restarts it.
+    """Set the fields that follow from omitted settings: the service isn't restarted, or its data isn't persistent."""
+    # Docker restarts a container only if it has a restart policy. Swarm always restarts it.
     has_policy = service.spec.at("deploy", "restart_policy") or service.spec["restart"]
     if not (has_policy or in_swarm or is_for_swarm(service) or service.runs_once):
         component.state("restart", "none", service.origin.noted("no `restart` policy, so Docker won't restart it"))
@@ -167,6 +167,7 @@ def _unmounted_data_folder(service: Service, targets: list[str | None]) -> str |
     if folder is None or any(spec[key] for key in ("command", "entrypoint", "env_file", "configs", "build")):
         return None
     for item, target in zip(_persistent_mounts(service), targets, strict=True):
+        # An unknown mount may hold the data, and a MySQL configuration may move it.
         if target is None or target.startswith("/etc/mysql"):
             return None
         is_named = item["source"] if item.is_mapping else item.text() != target
@@ -248,10 +249,13 @@ def settings_of(service: Service, slug: str) -> Iterator[tuple[str, str | int, O
     """Yield the key, value and origin of each known setting of the technology in a service's variables and command."""
     for variable in service.environment.values():
         value = variable.text.known if variable.text is not None else None
-        for pair in () if value is None else settings_in_variable(slug, service.image_text, variable.key, value):
-            yield (*pair, variable.origin)
-    arguments = service.arguments
-    if len(arguments) > 2 and arguments[0][1].endswith("sh") and arguments[1][1].endswith("c"):
-        arguments = [(arguments[2][0], word) for word in words_of([without_comments(arguments[2][1])])]
-    for index, key, setting in settings_in_arguments(slug, [word for _, word in arguments]):
-        yield key, setting, arguments[index][0].origin
+        if value is not None:
+            for key, setting in settings_in_variable(slug, service.image_text, variable.key, value):
+                yield key, setting, variable.origin
+    parts = [part for part, _ in service.arguments]
+    words = service.words
+    if len(words) > 2 and words[0].endswith("sh") and words[1].endswith("c"):  # `sh -c SCRIPT`
+        words = words_of([without_comments(words[2])])
+        parts = [parts[2]] * len(words)
+    for index, key, setting in settings_in_arguments(slug, words):
+        yield key, setting, parts[index].origin

@@ -49,10 +49,17 @@ def first_existing(repository: Repository, folder: str, names: tuple[str, ...]) 
 
 def files_listed_in(repository: Repository, env_file: str) -> list[str]:
     """Return the files that `COMPOSE_FILE` names in an env file; empty if one of them is missing."""
-    exists = repository.is_file(env_file) and repository.resolve("", env_file) is not None
-    file = repository.file(env_file) if exists else None
-    stated = {key: text.known for key, text, _ in (variables_of(file, {}) if file else ()) if text is not None}
-    names = filter(None, re.split("[:;]", with_slashes(stated.get("COMPOSE_FILE") or "")))
-    paths = [posixpath.normpath(posixpath.join(posixpath.dirname(env_file), name)) for name in names]
-    # What lies outside is named too: whoever reads the files leaves it out, and tells of it.
-    return paths if all(repository.resolve("", path) is None or repository.is_file(path) for path in paths) else []
+    if not repository.is_file(env_file) or repository.resolve("", env_file) is None:
+        return []
+    file = repository.file(env_file)
+    if file is None:
+        return []
+    variables = {key: text.known for key, text, _ in variables_of(file, {}) if text is not None}
+    names = re.split("[:;]", with_slashes(variables.get("COMPOSE_FILE") or ""))
+    paths = [posixpath.normpath(posixpath.join(posixpath.dirname(env_file), name)) for name in names if name]
+    for path in paths:
+        # Keep paths outside the repository, because the code that reads the files skips and reports them.
+        is_inside = repository.resolve("", path) is not None
+        if is_inside and not repository.is_file(path):
+            return []
+    return paths

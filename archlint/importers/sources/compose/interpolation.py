@@ -58,7 +58,7 @@ def _substitute(text: str, variables: Mapping[str, str], missing: dict[str, None
     pieces: list[str] = []
     position, length = 0, 0
     while length <= MAX_LENGTH and (match := _BEGIN.search(text, position)) is not None:
-        pieces += [text[position : match.start()], piece := ""]
+        pieces.append(text[position : match.start()])
         escaped, bare, braced, operator = match.groups()
         position = match.end()
         if escaped:
@@ -71,8 +71,8 @@ def _substitute(text: str, variables: Mapping[str, str], missing: dict[str, None
             position = end
             piece = _apply_operator(braced, operator, alternative, variables, missing, depth)
         else:
-            piece = UNKNOWN  # not a form that there is
-        pieces[-1] = piece
+            piece = UNKNOWN  # invalid syntax
+        pieces.append(piece)
         length += len(piece)
     return "".join([*pieces, text[position:]])
 

@@ -27,7 +27,7 @@ class Scope:
         self.origins: dict[str, Origin] = {}
         """Where the chosen environment sets each variable."""
         self.of_developers: set[str] = set()
-        """Variables that only the developers' `.env` sets. Its hosts show connections, and its figures nothing."""
+        """Variables that only the developers' `.env` sets. Its hosts show connections, but its numbers are ignored."""
 
     def seen_from(self, file: SourceFile, path: str) -> str:
         """Convert a path that is relative to the project's folder into one relative to the folder of `file`."""
@@ -60,7 +60,7 @@ class Scope:
 
 
 class Layers:
-    """One value as several files state it, the lowest layer first. If none states it, it is false and has no items."""
+    """One value across several files, lowest layer first. If no file sets it, it is false and has no items."""
 
     __slots__ = ("name", "parts", "scope")
 

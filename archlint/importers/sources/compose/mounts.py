@@ -62,18 +62,24 @@ def mounted_jvm_options(service: Service, configs: Layers) -> Iterator[Text]:
 def settings_in_mounts(service: Service, slug: str, configs: Layers) -> Iterator[tuple[str, str | int, Origin]]:
     """Yield the key, value and origin of each setting in the mounted files of a store or pooler, last line first."""
     files = mounted_files(service, configs)
-    for file in reversed([file for file in files if file.name.endswith((".conf", ".cnf", ".ini"))]):
+    for file in reversed(files):
+        if not file.name.endswith((".conf", ".cnf", ".ini")):
+            continue
         for offset, key, value in reversed(list(settings_in_file(slug, file.text))):
             yield key, value, Origin(file, offset, offset + len(key))
     for item in service.spec["configs"].each():
         content = configs[item["source"].text() or ""]["content"].last
         if content is not None and is_configuration(item["target"].text() or ""):
-            settings = reversed(list(settings_in_file(slug, content.text() or "")))
-            yield from ((key, value, content.origin) for _, key, value in settings)
-    for item in service.spec["volumes"].each() if not files else ():
+            for _, key, value in reversed(list(settings_in_file(slug, content.text() or ""))):
+                yield key, value, content.origin
+    if files:
+        return
+    for item in service.spec["volumes"].each():
         volume = volume_of(item)
-        if (volume.is_outside or volume.source.startswith("$")) and is_configuration(volume.target):
-            yield from ((*setting, item.origin) for setting in settings_of_unseen_file(slug))
+        is_unreadable = volume.is_outside or volume.source.startswith("$")
+        if is_unreadable and is_configuration(volume.target):
+            for key, value in settings_of_unseen_file(slug):
+                yield key, value, item.origin
 
 
 def _hosts_passed_by_variable(text: str) -> Iterator[str]:

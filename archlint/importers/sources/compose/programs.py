@@ -66,34 +66,34 @@ def _variable_value(variable: Variable, service: Service) -> Value:
     text = _program_text(variable.text)
     origin = variable.origin
     line = origin.file.text[origin.start : origin.start + 300].partition("\n")[0]
-    is_development_figure = text.isdecimal() and any(
+    is_development_number = text.isdecimal() and any(
         f"${name}" in line or f"${{{name}" in line for name in service.spec.scope.of_developers
     )
-    return Value(UNKNOWN_TEXT if is_development_figure else text, origin)
+    return Value(UNKNOWN_TEXT if is_development_number else text, origin)
 
 
-def _command_words(stated: Layers) -> tuple[Value, ...] | None:
-    """Return the words of a `command` or `entrypoint`, or None if it is not stated."""
-    part = stated.last
+def _command_words(command: Layers) -> tuple[Value, ...] | None:
+    """Return the words of a `command` or `entrypoint`, or None if it isn't set."""
+    part = command.last
     if part is None:
         return None
     if part.is_list:
-        return tuple(Value(_program_text(stated.scope.text(item)), item.origin) for item in part.each() if item.text())
-    return tuple(Value(word, part.origin) for word in words_of([_program_text(stated.text())])) if part.text() else ()
+        return tuple(Value(_program_text(command.scope.text(item)), item.origin) for item in part.each() if item.text())
+    return tuple(Value(word, part.origin) for word in words_of([_program_text(command.text())])) if part.text() else ()
 
 
-def _build(stated: Layers) -> Build | None:
+def _build(build: Layers) -> Build | None:
     """Return the context, Dockerfile, target and arguments of a service's `build`, or None if it has none."""
-    part = stated["context"].last or stated.last
+    part = build["context"].last or build.last
     if part is None:
         return None
-    context = "." if part.is_mapping else _program_text(stated.scope.text(part))
+    context = "." if part.is_mapping else _program_text(build.scope.text(part))
     arguments = {
         argument.key: Value(_program_text(argument.text), argument.origin)
-        for argument in environment_of(stated["args"], stated.scope)
+        for argument in environment_of(build["args"], build.scope)
     }
-    path = stated.scope.seen_from(part.file, context)
-    return Build(path, part.origin, stated["dockerfile"].known(), stated["target"].known(), arguments)
+    path = build.scope.seen_from(part.file, context)
+    return Build(path, part.origin, build["dockerfile"].known(), build["target"].known(), arguments)
 
 
 def _mounts(service: Service, configs: Layers) -> Iterator[Mount]:

@@ -76,10 +76,10 @@ class Project:
         self._draft = draft
         self.scope = Scope()
         self.files: list[SourceFile] = []
-        self._stated: dict[str, list[Part]] = {}
+        self._service_layers: dict[str, list[Part]] = {}
         self._top: list[Part] = []
         self.profiles: set[str] = set()
-        """Those that are asked for."""
+        """The active profiles."""
         self.wanted = Wanted(sources.inventory.choice.environment)
         self._env_file = ".env"
         """The file in which the user can set the variables of the wanted environment."""
@@ -165,7 +165,7 @@ class Project:
                 self._include(item, file, variables, (*including, file))
             self._top.append(document)
             for name, service in document["services"].items():
-                self._stated.setdefault(name, []).append(service)
+                self._service_layers.setdefault(name, []).append(service)
 
     def _read_dotenv(self, file: SourceFile, folder: str, path: str = ".env") -> Mapping[str, str]:
         """Return the variables of the env file `path` in `folder`; empty if it is missing or cannot be read."""
@@ -195,7 +195,7 @@ class Project:
                 continue
             try:
                 included = self._sources.beside(self.scope.seen_from(file, path), file)
-                self._refuse_cycle(included, including)
+                self._reject_cycle(included, including)
             except SourceError as error:
                 self._draft.error(f"failed to include `{path}` ({error})", part.origin)
                 reason = "an `include` couldn't be read"
@@ -237,16 +237,17 @@ class Project:
             include_variables |= self._read_dotenv(included, folder)
         return folder, {**include_variables, **variables}
 
-    def _refuse_cycle(self, included: SourceFile, including: tuple[SourceFile, ...]) -> None:
+    def _reject_cycle(self, included: SourceFile, including: tuple[SourceFile, ...]) -> None:
         """Raise SourceError if files include each other in a cycle, or the chain is too long."""
         if included in including or len(including) > MAX_CHAIN:
-            chain = [*including[including.index(included) if included in including else 0 :], included]
+            start = including.index(included) if included in including else 0
+            chain = [*including[start:], included]
             names = " -> ".join(file.name for file in chain[:6])
             raise SourceError(included.name, f"includes are circular or nested too deeply: {names}")
 
     def services(self) -> dict[str, Layers]:
         """Return each service by name, with the layers of all files and of the services that it extends."""
-        return {name: Layers(self._layers_with_bases(name), self.scope, name) for name in self._stated}
+        return {name: Layers(self._layers_with_bases(name), self.scope, name) for name in self._service_layers}
 
     def section(self, name: str) -> Layers:
         """Return a top-level section, such as `networks`, in all files."""
@@ -254,7 +255,7 @@ class Project:
 
     def _layers_with_bases(self, name: str) -> list[Part]:
         """Return the layers of a service, preceded by those of the services that it extends."""
-        services: Mapping[str, list[Part]] = self._stated
+        services: Mapping[str, list[Part]] = self._service_layers
         levels = [services[name]]
         chain = [(levels[0][0].file.name, name)]
         while (extends := _extends(levels[-1])) is not None:

@@ -103,7 +103,8 @@ def kind_of(service: Service, is_awaited_to_end: bool) -> Kind:
         return Kind("externals", None, service.origin)
     recognised = _technology(service)
     if recognised is not None:
-        return Kind(recognised[0].section, *recognised)
+        technology, origin = recognised
+        return Kind(technology.section, technology, origin)
     if _is_named_as_a_store(service):
         return Kind("datastores", None, service.origin.noted("its name suggests a datastore"))
     return Kind("services", None, service.origin)
@@ -137,6 +138,7 @@ def _technology(service: Service) -> tuple[KnownTechnology, Origin] | None:
     technology = of_image(text, service.container_ports())
     if technology is not None:
         return (technology, image_origin) if "redis-sentinel" not in service.words[:1] else None
+    # An unknown image such as `${POSTGRES_IMAGE}` may still name its technology.
     raw = service.spec["image"].last
     variable = _VARIABLE_IMAGE.match(str(raw.value)) if raw is not None else None
     if variable is not None and text.startswith(UNKNOWN):
@@ -149,7 +151,7 @@ def _technology(service: Service) -> tuple[KnownTechnology, Origin] | None:
 def _is_store_proxy(service: Service) -> bool:
     """Return whether the service is a pooler, proxy or tunnel in front of a store."""
     # Such a service often takes the name of its store, so that the clients keep their address.
-    image = service.program[1]
+    _, image = service.program
     last_word = re.split(r"[-_.]", image)[-1]
     return names_a_pooler(service.key, image) or last_word in word_list("before a store")
 
@@ -190,7 +192,7 @@ def _technology_by_name(service: Service) -> tuple[KnownTechnology, Origin] | No
     technology = of_slug(name)
     if technology is None or technology.section not in HOLDS_DATA or is_namesake(name, service.container_ports()):
         return None
-    image = service.program[1]
+    _, image = service.program
     if image and UNKNOWN not in service.image_text:
         words = set(re.split(r"[-_.]", image))
         if not image.startswith(service.tokens[0][:5]) or words & _COMPANION_WORDS:

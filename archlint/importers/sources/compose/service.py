@@ -53,12 +53,12 @@ class Service:
 
     @cached_property
     def image(self) -> Text | None:
-        """Return the image with its variables filled in, or None if none is stated."""
+        """Return the image with its variables filled in, or None if it isn't set."""
         return self.spec["image"].text()
 
     @property
     def image_text(self) -> str:
-        """Return the image as a string, or "" if none is stated."""
+        """Return the image as a string, or "" if it isn't set."""
         return self.image.value if self.image is not None else ""
 
     @cached_property
@@ -66,6 +66,7 @@ class Service:
         """Return the owner ("" if none) and name of the image, in lower case, without registry and tag."""
         path = (self.image.value if self.image else "").partition("@")[0]
         head, _, tag = path.rpartition(":")
+        # A slash after the last colon means that it is a registry's port, not a tag.
         parts = (path if "/" in tag or not head else head).lower().split("/")
         return (parts[-2] if len(parts) > 1 else "", parts[-1])
 
@@ -80,11 +81,14 @@ class Service:
         arguments: list[tuple[Part, str]] = []
         for key in ("entrypoint", "command"):
             part = self.spec[key].last
-            for item in () if part is None else part.each() if part.is_list else (part,):
+            if part is None:
+                continue
+            items = part.each() if part.is_list else [part]
+            for item in items:
                 text = self.spec.scope.text(item)
                 if text is not None:
-                    is_list = part is not None and part.is_list
-                    arguments += [(item, word) for word in ([text.value] if is_list else words_of([text.value]))]
+                    words = [text.value] if part.is_list else words_of([text.value])
+                    arguments += [(item, word) for word in words]
         return arguments
 
     @cached_property
@@ -135,13 +139,14 @@ class Service:
         """Return the host's port in an entry of `ports`, or "" if it names none."""
         text = self.spec.scope.text(port["published"] if port.is_mapping else port)
         parts = (text.known or "").split(":") if text is not None else []
+        # The short syntax is `[IP:]HOST:CONTAINER`.
         return "".join(parts[-1:] if port.is_mapping else parts[-2:-1])
 
     @property
     def is_layer(self) -> bool:
         """Return whether the service only adds to one in a file that was not given: it has no image or build.
 
-        Whatever it leaves out may be stated in that file.
+        Whatever it leaves out may be set in that file.
         """
         return not any(self.spec[key] for key in ("image", "build", "provider"))
 
@@ -209,7 +214,7 @@ class Service:
 
     @cached_property
     def networks(self) -> dict[str, Layers] | None:
-        """Return the service's networks by name: `default` if none is stated, None if they are unknown.
+        """Return the service's networks by name: `default` if it lists none, None if they are unknown.
 
         They are unknown with a `network_mode` such as `host`.
         """

@@ -57,7 +57,7 @@ class Projects:
         self._draft = draft
         self._wanted = repository.wanted
         self._verdicts: dict[str, Entry] = {}
-        """On files that are for developers, unless a project that is read uses them."""
+        """Why each development file is left out. Ignored for files that a chosen project uses."""
         non_empty = repository.select((path for path, file in files.items() if file.documents), FORM, are_read=False)
         self._paths = [file.path for file in repository.keep(ComposeFile(path, FORM) for path in non_empty)]
         self._bases = [path for path in self._paths if _BASE_WORDS.issuperset(distinctive_words(path))]
@@ -70,8 +70,10 @@ class Projects:
         repository = self._repository
         projects = [self._describe_project(layers) for layers in candidates if layers[-1] not in used_paths]
         rejected = repository.judge(projects)
-        for project, verdict in rejected.items():  # the files of one that is only less likely are spare layers
-            self._verdicts.update(dict.fromkeys(project.layers if verdict.role == "development" else (), verdict))
+        for project, verdict in rejected.items():
+            # The files of a project that is rejected for another reason are recorded as spare layers below.
+            if verdict.role == "development":
+                self._verdicts.update(dict.fromkeys(project.layers, verdict))
         chosen = [project for project in projects if project not in rejected]
         chosen.sort(
             key=lambda project: (
@@ -91,7 +93,7 @@ class Projects:
         return [self._stack(project.layers, replaced) for project in chosen]
 
     def _describe_project(self, layers: Sequence[str]) -> Project:
-        """Return the description of these layers by which selection judges the project."""
+        """Return the facts about these layers that selection uses to keep or reject the project."""
         drafted_technologies = {str(other.stated("technology")) for other in self._draft if other.section == "services"}
         has_jobs = any(other.section == "jobs" for other in self._draft)
         services = facts_of(self._documents(layers))
@@ -143,19 +145,24 @@ class Projects:
     def _layers_in(self, folder: str) -> list[str]:
         """Return the files of the folder's project, the lowest layer first. A base may be in another folder."""
         paths = [path for path in self._paths if posixpath.dirname(path) == folder]
-        if stated := sorted(filter(self._repository.is_stated, paths), key=lambda path: len(distinctive_words(path))):
-            return list(dict.fromkeys((*self._base_layers(stated[0]), *stated)))
+        user_chosen = sorted(filter(self._repository.is_stated, paths), key=lambda path: len(distinctive_words(path)))
+        if user_chosen:
+            return list(dict.fromkeys((*self._base_layers(user_chosen[0]), *user_chosen)))
         paths.sort(key=lambda path: self._wanted.rank(self._repository.name_of(path)))
         named = [path for path in paths if self._wanted.matches(posixpath.basename(path))]
         named = [path for path in named if is_wanted(self._repository, path)]
         if (env_file := self._env_file_in(folder)) and (listed := self._listed_in(env_file)):
             return listed
-        if named := named or [path for path in paths if self._is_deployment_file(path)]:
+        if not named:
+            named = [path for path in paths if self._is_deployment_file(path)]
+        if named:
+            main, *alternatives = named
             stacks = [path for path in paths if path not in named and self._is_swarm_stack([path])]
-            return self._with_other_services([*self._base_layers(named[0]), named[0]], [*named[1:], *stacks])
-        if not self._is_for_other_environment(env_file := posixpath.join(folder, ".env")) and (
-            listed := self._listed_in(env_file)
-        ):
+            return self._with_other_services([*self._base_layers(main), main], [*alternatives, *stacks])
+
+        # Nothing is specific to the wanted environment, so use what a plain `docker compose up` would.
+        dotenv = posixpath.join(folder, ".env")
+        if not self._is_for_other_environment(dotenv) and (listed := self._listed_in(dotenv)):
             return listed
         default, override = (first_existing(self._repository, folder, names) for names in (DEFAULTS, OVERRIDES))
         if default in paths:
@@ -197,37 +204,44 @@ class Projects:
         # A file with the same services is an alternative, not a further part.
         for path in others:
             services = services_in(self._documents([path]))
-            if services.keys().isdisjoint(services_in(self._documents(layers))) and not self._undefined_services(
-                [*layers, path]
-            ):
+            are_all_new = services.keys().isdisjoint(services_in(self._documents(layers)))
+            if are_all_new and not self._undefined_services([*layers, path]):
                 layers = [*layers, path]
         return layers
 
     def _undefined_services(self, layers: Sequence[str]) -> set[str]:
         """Return the services that the layers change or depend on, but do not define by an image or a build."""
-        services = services_in(self._documents(layers))
-        described = {name for name, spec in services.items() if any(spec[key] for key in _DEFINING_KEYS)}
-        if any(document["include"] for document in self._documents(layers)):
-            return set()
-        needed = {name for spec in services.values() for name, _ in spec["depends_on"].items()}
-        needed.update(item.text() or "" for spec in services.values() for item in spec["depends_on"].each())
-        return {name for name in (*services, *needed) if name not in described and "$" not in name}
+        documents = self._documents(layers)
+        if any(document["include"] for document in documents):
+            return set()  # an included file may define any service
+        services = services_in(documents)
+        defined = set()
+        needed = set(services)
+        for name, spec in services.items():
+            if any(spec[key] for key in _DEFINING_KEYS):
+                defined.add(name)
+            dependencies = spec["depends_on"]  # a mapping or a list
+            needed.update(dict(dependencies.items()))
+            for item in dependencies.each():
+                needed.add(item.text() or "")
+        return {name for name in needed - defined if "$" not in name}
 
     def _base_layers(self, path: str) -> list[str]:
         """Return the layers under a file: those that a command in the repository names, or else the base it needs."""
-        if stated := self._base_layers_in_commands(path):
-            return stated
+        if from_commands := self._base_layers_in_commands(path):
+            return from_commands
         undefined = self._undefined_services([path])
         folder = posixpath.dirname(path)
         bases = [other for other in self._bases if other != path and _is_above(other, folder)]
         bases.sort(key=lambda other: (-other.count("/"), _BASE_WORDS.isdisjoint(distinctive_words(other))))
         for base in bases:
-            # Beside an override, or named as a base, a file is written to be under each environment.
-            has_override = first_existing(self._repository, folder, OVERRIDES) or not _BASE_WORDS.isdisjoint(
+            # A file that is named as a base, or has an override next to it, is meant to be shared by all environments.
+            is_shared = first_existing(self._repository, folder, OVERRIDES) or not _BASE_WORDS.isdisjoint(
                 distinctive_words(base)
             )
-            is_neutral = posixpath.dirname(base) == folder and has_override and distinctive_words(path)
-            if undefined - self._undefined_services([base, path]) or (is_neutral and self._verdict_on(base) is None):
+            is_shared_base = posixpath.dirname(base) == folder and is_shared and distinctive_words(path)
+            defined_by_base = undefined - self._undefined_services([base, path])
+            if defined_by_base or (is_shared_base and self._verdict_on(base) is None):
                 return [base]
         return []
 
@@ -237,7 +251,8 @@ class Projects:
         for folder, names in self._commands if is_wanted(self._repository, path) else ():
             for start in dict.fromkeys((folder, self._repository.folder, posixpath.dirname(path))):
                 layers = [posixpath.normpath(posixpath.join(start, name)) for name in names]
-                layers = [layer for layer in layers if layer in self._paths or layer not in self._files]  # by a branch
+                # Drop files that selection rejected, which another branch of the script may have added.
+                layers = [layer for layer in layers if layer in self._paths or layer not in self._files]
                 if path in layers[1:] and all(layer in self._paths for layer in layers):
                     candidates.append(layers[: layers.index(path)])
         # Take the shortest list, because longer ones add optional files.
@@ -282,8 +297,12 @@ class Projects:
         first = posixpath.dirname(layers[0])
         last = posixpath.dirname(layers[-1])
         environment_file = self._env_file_in(last) or self._env_file_in(first)
-        paths = [path for path in (first_existing(self._repository, first, (".env",)), environment_file) if path]
-        paths = [path for path in paths if path == environment_file or not self._is_for_other_environment(path)]
+        dotenv = first_existing(self._repository, first, (".env",))
+        paths = []
+        if dotenv and not self._is_for_other_environment(dotenv):
+            paths.append(dotenv)
+        if environment_file:
+            paths.append(environment_file)
         return [file for path in paths if (file := self._repository.file(path))]
 
 
@@ -293,10 +312,12 @@ def _files_by_line(script: str) -> Iterator[list[str]]:
     This includes the files in variables that the line uses or appends to, as in Makefiles and justfiles.
     """
     variables: dict[str, list[str]] = {}
+    # Join continued lines and multi-line arrays.
     script = _OPEN_BRACKET.sub(lambda match: " ".join(match[0].split()), re.sub(r"\\\r?\n", " ", script))
     for line in script.splitlines():
         assigned = _ASSIGNMENT.match(line.lstrip())
         names: list[str] = []
+        # With `+=`, keep the variable's name, so that its earlier files are included.
         rest = line.lstrip()[assigned.end() :] if assigned and assigned[2] != "+" else line
         is_command = _COMMAND.search(line)
         for word in re.split(r"[\s:;=\"'`(){}+]+", rest):

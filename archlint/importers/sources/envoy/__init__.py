@@ -67,7 +67,8 @@ def _draft_proxy(document: Part, file: SourceFile, is_only_file: bool, draft: Dr
         for key in TELEMETRY_KEYS
         for cluster, used_at in clusters_named_in(field_at(document, key))
     ]
-    uses.sort(key=lambda use: not use.repeats_a_write)  # of several routes to one cluster, the first stands
+    # The first route to a cluster wins, so start with those that retry writes.
+    uses.sort(key=lambda use: not use.repeats_a_write)
     for use in uses:
         if (cluster_used := clusters.get(use.cluster)) is not None:
             state_use(proxy, cluster_used, use, draft)
@@ -85,7 +86,8 @@ def _proxy_name(document: Part, file: SourceFile, is_only_file: bool, draft: Dra
     folder = as_name(os.path.basename(os.path.dirname(os.path.abspath(file.path)))) if file.path else ""
     name = stem if stem and stem not in _GENERIC_NAMES else "envoy"
     existing = draft.find(name)
-    return f"{folder}-{name}" if folder and (existing is not None or (name == "envoy" and not is_only_file)) else name
+    is_ambiguous = existing is not None or (name == "envoy" and not is_only_file)
+    return f"{folder}-{name}" if folder and is_ambiguous else name
 
 
 def _state_control_plane(document: Part, proxy: Component, clusters: dict[str, Cluster]) -> None:

@@ -42,17 +42,14 @@ def _state_timeout_and_retries(call: Statement, route: Part, virtual_host: Part 
         policy = field_at(virtual_host, "retry_policy")
     retries, retry_on, per_try = (field_at(policy, name) for name in ("num_retries", "retry_on", "per_try_timeout"))
     count = (retries["value"] or retries).integer() if retries else 1
-    # Without `retry_on` no failure is retried, and the only try ends with `per_try_timeout`.
+    # Without `retry_on` no failure is retried, and the only attempt ends with `per_try_timeout`.
     is_single = bool(policy) and (count == 0 or not retry_on)
     total_seconds, timeout_origin = _route_timeout(route, draft)
-    if (
-        is_single
-        and (per_try_seconds := seconds_in(per_try))
-        and total_seconds is not None
-        and (total_seconds == 0 or per_try_seconds < total_seconds)
-    ):
-        total_seconds = per_try_seconds
-        timeout_origin = per_try.origin
+    if is_single and total_seconds is not None:
+        attempt_seconds = seconds_in(per_try)
+        if attempt_seconds and (total_seconds == 0 or attempt_seconds < total_seconds):
+            total_seconds = attempt_seconds
+            timeout_origin = per_try.origin
     if total_seconds is not None:
         call.state("timeout", duration(total_seconds) if total_seconds else "none", timeout_origin)
     if is_single:
@@ -63,7 +60,7 @@ def _state_timeout_and_retries(call: Statement, route: Part, virtual_host: Part 
     call.state("retries.attempts", None if count is None else count + 1, (retries or policy).origin.noted(note))
     call.state("retries.on", retried_on(retry_conditions(policy)) or None, retry_on.origin)
     call.state("retries.per_try_timeout", duration_of(per_try), per_try.origin)
-    if not per_try and total_seconds:  # the route's timeout covers all tries
+    if not per_try and total_seconds:  # the route's timeout covers all attempts
         call.state(
             "retries.per_try_timeout", duration(total_seconds), timeout_origin.noted("capped by the overall timeout")
         )
@@ -76,17 +73,17 @@ def _state_timeout_and_retries(call: Statement, route: Part, virtual_host: Part 
 
 def _route_timeout(route: Part, draft: Draft) -> tuple[Decimal | None, Origin]:
     """Return the timeout of a route in seconds, and its origin. 0 means no timeout, and None means unknown."""
-    stated = route["timeout"]
+    timeout = route["timeout"]
     if grpc := field_at(route, "max_grpc_timeout"):
         draft.note(
             "ignored the route timeout because `max_grpc_timeout` lets each gRPC request set its own", grpc.origin
         )
         return None, grpc.origin
-    if not stated:
+    if not timeout:
         return Decimal(15), route["cluster"].origin.noted("Envoy's default")
-    if seconds_in(stated) is None:
-        draft.note("ignored a route timeout that isn't a duration such as `1.5s`", stated.origin)
-    return seconds_in(stated), stated.origin
+    if seconds_in(timeout) is None:
+        draft.note("ignored a route timeout that isn't a duration such as `1.5s`", timeout.origin)
+    return seconds_in(timeout), timeout.origin
 
 
 def _state_limits(call: Statement, cluster: Part, has_no_route: bool) -> None:

@@ -80,10 +80,11 @@ def _section_and_name(cluster: Cluster, technology: tuple[Section, str] | None) 
     host = hosts[0] if len(hosts) == 1 else ""
     if host and _PUBLIC.fullmatch(host) and technology is None:
         return "externals", as_name(host)
-    host_name = host if host and host not in _OWN_HOSTS and not _ADDRESS.fullmatch(host) else ""
-    return technology[0] if technology else "services", as_name(host_name.partition(".")[0]) or as_name(
-        cluster.name
-    ) or "upstream"
+    section: Section = technology[0] if technology else "services"
+    is_dns_name = host not in _OWN_HOSTS and not _ADDRESS.fullmatch(host)
+    if is_dns_name and (name := as_name(host.partition(".")[0])):
+        return section, name
+    return section, as_name(cluster.name) or "upstream"
 
 
 def _state_instances_and_zones(cluster: Cluster, target: Component) -> None:
@@ -107,10 +108,11 @@ def _state_instances_and_zones(cluster: Cluster, target: Component) -> None:
 
 
 def _state_health_check(cluster: Part, target: Component) -> None:
+    """Set the target's load balancer health check from the cluster's first one."""
     for check in field_at(cluster, "health_checks").each():
-        stated = target.item("health_check", "balancer", field_at(cluster, "health_checks").origin)
+        probe = target.item("health_check", "balancer", field_at(cluster, "health_checks").origin)
         for name, key in (("interval", "interval"), ("timeout", "timeout")):
-            stated.state(name, duration_of(check[key]), check[key].origin)
+            probe.state(name, duration_of(check[key]), check[key].origin)
         failures = field_at(check, "unhealthy_threshold")
-        stated.state("failures", failures.integer(), failures.origin)
+        probe.state("failures", failures.integer(), failures.origin)
         return

@@ -32,7 +32,9 @@ def duration_of(part: Part) -> str | None:
 def settings_of(envoy_filter: Part) -> Part:
     """Return the configuration of a filter, from `typed_config` or `config`."""
     typed = field_at(envoy_filter, "typed_config")
-    return typed["value"] if typed["value"].is_mapping else typed if typed else envoy_filter["config"]
+    if typed["value"].is_mapping:
+        return typed["value"]
+    return typed or envoy_filter["config"]
 
 
 def retry_conditions(policy: Part) -> str:

@@ -7,7 +7,7 @@ from types import MappingProxyType
 
 RETRIED: Mapping[str, tuple[str, ...]] = MappingProxyType(
     {
-        # Envoy's own words: `5xx` holds every answer of 500 and above, and none at all.
+        # Envoy's `5xx` covers every 5xx response, and also getting no response.
         "5xx": ("5xx", "connect", "reset", "timeout"),
         "gateway-error": ("5xx",),
         "reset": ("reset", "timeout"),

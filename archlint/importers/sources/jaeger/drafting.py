@@ -30,10 +30,10 @@ class Tracing:
         self._covered_spans: set[int] = set()
         self._messages: list[tuple[Span, Message]] = []
         self._brokers: list[str] = []
-        """Of each message the name of its broker."""
+        """The broker's name for each entry of `_messages`."""
         self._times: dict[str, list[float]] = {}
         self._trace_ids: dict[str, set[str]] = {}
-        """Of each component the traces whose times count."""
+        """By component: the IDs of the traces that its durations come from."""
 
     def read(self) -> None:
         """Add the services, peers, brokers, calls and latencies that the spans show to the graph."""
@@ -121,7 +121,9 @@ class Tracing:
 
     def _add_call_to_peer(self, span: Span, peer: Peer, names: PeerNames) -> None:
         source = self._traces.name(span)
-        target = self._traces.find(peer.name) or self._traces.find(peer.host) if peer.kind == "other" else None
+        target = None
+        if peer.kind == "other":
+            target = self._traces.find(peer.name) or self._traces.find(peer.host)
         if target is None:
             section = peer.section
             if peer.kind == "other" and peer.host is not None and is_outside(peer.host):

@@ -72,7 +72,7 @@ class Message:
 def host_of(span: Span) -> str | None:
     """Return the host name that a span calls, without its port. Return None for an IP address."""
     cluster = (span.tag("upstream_cluster.name", "upstream_cluster") or "").split("|")
-    if len(cluster) == 4:
+    if len(cluster) == 4:  # Istio's `direction|port|subset|host`
         return cluster[3] or None
     url = span.tag("http.url", "url.full")
     for text in (*(span.tags.get(key) for key in _HOSTS), url if url and "://" in url else None):
@@ -162,7 +162,7 @@ def _topic(span: Span) -> str | None:
         "messaging.rabbitmq.destination.routing_key",
         "messaging.rabbitmq.routing_key",
     )
-    # Of an address or a resource name of AWS, only the queue.
+    # Reduce a URL or ARN to the queue's name.
     return re.split(r"[/:]", name)[-1] if name and re.match(r"https?://|arn:", name) else name
 
 

@@ -60,9 +60,9 @@ def jaeger_traces(part: Part) -> Iterator[Part]:
 
 def read_jaeger_spans(part: Part) -> Iterator[Span]:
     for trace in jaeger_traces(part):
-        names = {key: process["serviceName"].text() or "" for key, process in trace["processes"].items()}
+        service_by_process = {key: process["serviceName"].text() or "" for key, process in trace["processes"].items()}
         for span in trace["spans"].each():
-            service = names.get(span["processID"].text() or "") or span["process"]["serviceName"].text()
+            service = service_by_process.get(span["processID"].text() or "") or span["process"]["serviceName"].text()
             if service and span["spanID"]:
                 yield _read_jaeger_span(span, service)
 
