@@ -41,7 +41,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
 def _validate(workspace: Part, draft: Draft) -> bool:
     """Report duplicate container names and views of unknown relationships. Return whether there are none.
 
-    Structurizr itself refuses both.
+    Structurizr itself rejects both.
     """
     errors = [*_repeated_names(workspace["model"]), *_unknown_relationships(workspace)]
     for message, part in errors:
@@ -226,7 +226,7 @@ class _Workspace:
             if component is None or component.section == "clients":
                 continue
             if least == most == 1:
-                continue  # what the tool writes where nobody says a number
+                continue  # Structurizr's default, so it isn't evidence of a single instance
             if least == most or (least > 1 and component.section != "services"):  # stores have no range
                 component.state(INSTANCES, least, instance.origin)
             elif most < math.inf:
@@ -244,9 +244,10 @@ class _Workspace:
         most = most * high
         for instance in node["containerInstances"].each():
             id = instance["containerId"].text() or ""
-            before = counts.get(id, (0, 0, node))
-            part = node["instances"] if node["instances"] else instance
-            counts[id] = (before[0] + least, before[1] + most, part if before[0] == 0 else before[2])
+            total_least, total_most, place = counts.get(id, (0, 0, node))
+            if total_least == 0:
+                place = node["instances"] or instance
+            counts[id] = (total_least + least, total_most + most, place)
         for inner in node["children"].each():
             self._count_instances(inner, least, most, counts)
 

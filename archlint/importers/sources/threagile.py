@@ -68,7 +68,7 @@ def _draft_model(model: Part, draft: Draft) -> None:
                 target,
                 link.origin,
                 description=link["description"].text(),
-                access=None if read_only is None else "read" if read_only else "write",
+                access={True: "read", False: "write", None: None}[read_only],
                 protocol=link["protocol"].text(),
                 phase="deploy" if link["usage"].text() == "devops" else None,
                 required=False if is_monitoring else None,

@@ -210,10 +210,10 @@ def _values_in_use(value: object, template: Part) -> Iterator[tuple[str, str]]:
     elif name == "FindInMap" and isinstance(argument, list) and len(argument) > 2 and isinstance(argument[0], str):
         table_name, row_key, column_key = argument[:3]
         table = template["Mappings"][table_name]
-        for key, _ in table.items():
+        for key in dict(table.items()):
             yield _ref_target(row_key), key
         for row in table.values():
-            for key, _ in row.items():
+            for key in dict(row.items()):
                 yield _ref_target(column_key), key
     if isinstance(value, dict | list):
         for inner in value.values() if isinstance(value, dict) else value:

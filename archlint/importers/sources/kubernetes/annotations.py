@@ -22,9 +22,12 @@ GKE_CLASSES = ("gce", "gce-internal")
 
 def idle_timeout(ingress: Object) -> int | None:
     """Return the idle timeout in seconds that the annotation of an Ingress gives its ALB, or None."""
-    pairs = (pair.partition("=") for pair in (ingress.annotation(_ATTRIBUTES).text() or "").split(","))
-    timeouts = (text.strip() for key, _, text in pairs if key.strip() == "idle_timeout.timeout_seconds")
-    return next((int(text) for text in timeouts if text.isdecimal() and len(text) < 10), None)
+    for attribute in (ingress.annotation(_ATTRIBUTES).text() or "").split(","):
+        key, _, value = attribute.partition("=")
+        seconds = value.strip()
+        if key.strip() == "idle_timeout.timeout_seconds" and seconds.isdecimal() and len(seconds) < 10:
+            return int(seconds)
+    return None
 
 
 def share_a_group(item: Object, other: Object) -> bool:
@@ -56,24 +59,26 @@ def state_annotations(ingress: Object, network: Component, call: Statement) -> N
 
 def state_resent_writes(item: Object, objects: Objects, network: Component, call: Statement) -> None:
     """State the retries of ingress-nginx if an annotation or its ConfigMap lets it repeat POST and PATCH."""
-    cases = item.annotation(_NEXT_UPSTREAM)
-    tries = item.annotation(f"{_NEXT_UPSTREAM}-tries")
-    switch = cases if "non_idempotent" in (cases.text() or "") else None
+    conditions = item.annotation(_NEXT_UPSTREAM)
+    attempts = item.annotation(f"{_NEXT_UPSTREAM}-tries")
+    enabled_by = conditions if "non_idempotent" in (conditions.text() or "") else None
     for config in objects.of("ConfigMap") if network.stated("technology") in ("nginx", "ingress-nginx") else ():
         data = config.part["data"]
         if data["retry-non-idempotent"].flag():
-            switch = switch or data["retry-non-idempotent"]
-            cases = cases or data["proxy-next-upstream"]
-            tries = tries or data["proxy-next-upstream-tries"]
-    words = (cases.text() or "") if cases else "error timeout"
+            enabled_by = enabled_by or data["retry-non-idempotent"]
+            conditions = conditions or data["proxy-next-upstream"]
+            attempts = attempts or data["proxy-next-upstream-tries"]
+    words = (conditions.text() or "") if conditions else "error timeout"
     failures = [failure for word, failure in _FAILURES_AFTER_SENDING.items() if word in words]
-    if switch is None or not failures or tries.integer() == 1:
+    if enabled_by is None or not failures or attempts.integer() == 1:
         return
     if network.stated("retries") is None:
-        default_origin = switch.origin.based_on("default of ingress-nginx")
-        network.state("retries.attempts", tries.integer() or 3, tries.origin if tries.integer() else default_origin)
-        network.state("retries", {"on": failures, "writes": True}, switch.origin)
-    call.state("access", "write", switch.origin.noted("writes are retried too"))
+        default_origin = enabled_by.origin.based_on("default of ingress-nginx")
+        network.state(
+            "retries.attempts", attempts.integer() or 3, attempts.origin if attempts.integer() else default_origin
+        )
+        network.state("retries", {"on": failures, "writes": True}, enabled_by.origin)
+    call.state("access", "write", enabled_by.origin.noted("writes are retried too"))
 
 
 def state_backend_timeout(service: Object, objects: Objects, call: Statement) -> None:
@@ -99,7 +104,7 @@ def state_middlewares(item: Object, route: Part, objects: Objects, call: Stateme
 
 def _state_retry_middleware(retry: Part, call: Statement) -> None:
     """State the attempts and failures of a Traefik retry, and `access: write` if it repeats writes too."""
-    # Without `status`, Traefik repeats only what it could not send. It counts the first try among its attempts.
+    # Without `status`, Traefik only retries requests that it couldn't send. `attempts` includes the first one.
     resends = any((status.text() or "").startswith("5") for status in retry["status"].each())
     failures = ["connect", "5xx"] if resends else ["connect"]
     call.state("retries", {"attempts": retry["attempts"].integer(), "on": failures}, retry["attempts"].origin)

@@ -58,7 +58,7 @@ def _has_opt_in(canary: Object) -> bool:
 
 
 def _after_switch(ingress: Object, main: Entry, canary: Entry, pods: _Pods) -> Iterator[Entry]:
-    """Yield the canary in place of the main Service, and that one too if it is more likely to have no pod."""
+    """Yield the entries of a rule whose canary has all traffic. The main Service stays if it has fewer pods."""
     yield replace(main, service=canary.service, namespace=canary.namespace, origin=canary.origin, replaces=main.service)
     default_backend = nginx_annotation(ingress, "default-backend").text()
     has_fallback = default_backend and pods.redundancy(replace(main, service=default_backend))
@@ -85,7 +85,7 @@ class _Pods:
         return min(sum(filter(None, counts)), _REDUNDANT)
 
     def covers(self, main: Entry, canary: Entry) -> bool:
-        """Return whether the main Service does the canary's work: that is stopped, or runs the same image."""
+        """Return whether the canary can be ignored, because it has no pods or runs the main Service's image."""
         images = {image_name(workload.main) for workload in self._behind(main)}
         return not self.redundancy(canary) or any(image_name(copy.main) in images for copy in self._behind(canary))
 

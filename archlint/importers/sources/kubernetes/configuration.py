@@ -79,10 +79,13 @@ def recognise_stores(workloads: Sequence[Workload], objects: Objects) -> None:
         for service, selected in services.get(workload, ())
         if len(selected) == 1
     }
-    for caller in workloads if by_service else ():
+    if not by_service:
+        return
+    for caller in workloads:
         for evidence in _addresses_of_pod(caller, objects):
-            name, namespace, *_ = (*evidence.address.host.split("."), caller.namespace)
-            store = by_service.get((name, namespace))
+            labels = evidence.address.host.split(".")
+            namespace = labels[1] if len(labels) > 1 else caller.namespace
+            store = by_service.get((labels[0], namespace))
             if store is None or store is caller or store.runs is not None:
                 continue
             if technology := store_behind(evidence.address.scheme, store.item.name, store.image):
@@ -113,23 +116,23 @@ def state_calls(workload: Workload, directory: Directory, objects: Objects, oper
         if target is None or target.name == component.name:
             continue
         component.given_address(target.name, evidence.origin)
-        if target not in evidence_by_target or (
-            _is_telemetry(evidence_by_target[target]) and not _is_telemetry(evidence)
-        ):
+        earlier = evidence_by_target.get(target)
+        if earlier is None or (_is_telemetry(earlier) and not _is_telemetry(evidence)):
             evidence_by_target[target] = evidence
-    only = only_addresses(evidence_by_target)
+    single_address_targets = only_addresses(evidence_by_target)
+    # The first call to a component wins, so the addresses of read replicas go last.
     for target, evidence in sorted(evidence_by_target.items(), key=lambda pair: pair[0].reads_only):
         if evidence.is_scraped or (workload.watches and target.name not in operated):
             origin = evidence.origin.noted("only monitored, not required")
             component.depend(target.name, origin, phase="control", required=False)
             continue
         is_optional = _is_telemetry(evidence) or target.name in operated
-        is_tied = target in only and not is_optional and workload.section != "jobs"
-        _add_call(component, reached_target(target, draft) if is_tied else target, evidence, is_optional)
-    names = {target.name for target in evidence_by_target}
+        has_no_alternative = target in single_address_targets and not is_optional and workload.section != "jobs"
+        _add_call(component, reached_target(target, draft) if has_no_alternative else target, evidence, is_optional)
+    called_names = {target.name for target in evidence_by_target}
     for evidence in _addresses_of_init_containers(workload, objects):
         target = directory.host(evidence.address.host, workload.namespace)
-        if target is not None and target.name != component.name and target.name not in names:
+        if target is not None and target.name != component.name and target.name not in called_names:
             component.depend(target.name, evidence.origin.noted("waits for it at startup"), phase="startup")
 
 
@@ -318,7 +321,8 @@ def expand_variables(text: str, known: dict[str, str]) -> str:
 
 def _addresses_in_setting(name: str, text: str) -> Iterable[Address]:
     """Return the addresses in the value of a setting. A bare word counts only if the name says that it is a host."""
-    if _NUMBER.fullmatch(text) and "." not in text and not _is_address_setting(name):
+    is_quantity = _NUMBER.fullmatch(text) and "." not in text  # with a dot, it may be an IP address
+    if is_quantity and not _is_address_setting(name):
         return ()
     if len(text) > _MAX_TEXT_LENGTH or is_secret(name) or is_about_callers(name):
         return ()

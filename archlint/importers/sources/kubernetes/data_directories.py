@@ -64,6 +64,7 @@ def _most_pods(store: Component, workload: Workload) -> int | None:
 
 
 def _overlapping_deploy(workload: Workload) -> Origin | None:
+    """Return the origin of a rollout strategy that starts a new pod before the old one stops, or None."""
     strategy = workload.item.spec["strategy"]
     if workload.kind != "Deployment" or workload.is_partial or not is_certain(strategy):
         return None

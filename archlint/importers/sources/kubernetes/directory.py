@@ -92,11 +92,13 @@ class Directory:
     def backend(self, namespace: str, service: str) -> Target | None:
         """Return the target of a Service that a route names, or None."""
         # A Service without a namespace may be applied to the namespace of the route.
-        namespaces = [
-            namespace,
-            *([] if namespace in self._namespaces else self._possible_namespaces(namespace, namespace)),
-        ]
-        return next(filter(None, (self.named(candidate, service) for candidate in namespaces)), None)
+        namespaces = [namespace]
+        if namespace not in self._namespaces:
+            namespaces += self._possible_namespaces(namespace, namespace)
+        for candidate in namespaces:
+            if target := self.named(candidate, service):
+                return target
+        return None
 
     def host(self, host: str, namespace: str, hops: int = 4) -> Target | None:
         """Return the target of a host name for a pod in `namespace`, as the cluster's DNS finds it, or None.
@@ -122,10 +124,10 @@ class Directory:
         service_namespace = rest[0] if rest else namespace
         target = self._look_up(service_namespace, service, hops)
         if target is None and rest and service_namespace not in self._namespaces and service_namespace not in _DOMAINS:
-            candidates = (
-                self._look_up(other, service, hops) for other in self._possible_namespaces(service_namespace, namespace)
-            )
-            target = next(filter(None, candidates), None)
+            # No file names this namespace, so it may be where the objects without a known one are applied.
+            for candidate in self._possible_namespaces(service_namespace, namespace):
+                if target := self._look_up(candidate, service, hops):
+                    return target
         return target
 
     def _possible_namespaces(self, namespace: str, caller_namespace: str) -> list[str]:
@@ -168,7 +170,8 @@ def register_services(
     unselected = list[Object]()
     external_services = list[Outside]()
     ambiguous = list[Object]()
-    names: dict[int, list[str]] = {}
+    # Equal selectors share one result from `pods.selected`, so its ID is the cache key.
+    names_by_selection: dict[int, list[str]] = {}
     for service in objects.of("Service"):
         selector = selector_of_service(service.spec["selector"])
         is_external = service.spec["type"].text() == "ExternalName" or not service.spec["type"].text()
@@ -179,25 +182,25 @@ def register_services(
             directory.add_pod(service.namespace, service.name, pod)  # it wins over the target of all pods
         if selector is not None:
             selected = pods.selected(service.namespace, selector)
-            if id(selected) not in names:
-                listening = [
-                    workload for workload in selected if workload.main["ports"]
-                ]  # a worker may have the labels of its server
+            if id(selected) not in names_by_selection:
+                # Prefer workloads with ports, because a worker may have the same labels as its server.
+                listening = [workload for workload in selected if workload.main["ports"]]
                 servers = listening or selected
                 running = [workload for workload in servers if not is_scaled_to_zero(workload)]
-                names[id(selected)] = sorted({(workload.follows or workload).name for workload in running or servers})
-            workload_names = names[id(selected)]
-            if workload_names:
-                directory.add(
-                    service.namespace,
-                    service.name,
-                    Target(service.name if service.name in workload_names else workload_names[0]),
+                names_by_selection[id(selected)] = sorted(
+                    {(workload.follows or workload).name for workload in running or servers}
                 )
-                ambiguous += [service] if len(workload_names) > 1 and service.name not in workload_names else []
-            elif directory.named(service.namespace, service.name) is None and not _register_if_uncertain(
-                service, directory, pods
-            ):
-                unselected.append(service)
+            workload_names = names_by_selection[id(selected)]
+            if service.name in workload_names:
+                directory.add(service.namespace, service.name, Target(service.name))
+            elif workload_names:
+                directory.add(service.namespace, service.name, Target(workload_names[0]))
+                if len(workload_names) > 1:
+                    ambiguous.append(service)
+            elif directory.named(service.namespace, service.name) is None:
+                may_select_pods = _register_if_uncertain(service, directory, pods)
+                if not may_select_pods:
+                    unselected.append(service)
         elif pod is not None:
             continue
         elif service.spec["selector"].is_unknown and not external:

@@ -291,8 +291,9 @@ def _state_disk(workload: Workload, objects: Objects) -> None:
     for volume in workload.pod["volumes"].each():
         name = volume["persistentVolumeClaim"]["claimName"].text()
         claim_object = objects.find("PersistentVolumeClaim", workload.namespace, name) if name else None
-        claims += [claim_object.spec] if claim_object is not None else []
-        claims += [volume["ephemeral"]["volumeClaimTemplate"]["spec"]]
+        if claim_object is not None:
+            claims.append(claim_object.spec)
+        claims.append(volume["ephemeral"]["volumeClaimTemplate"]["spec"])
     is_known = is_whole(workload.item.spec["volumeClaimTemplates"]) and is_whole(workload.pod["volumes"])
     if (
         workload.section == "datastores"
@@ -304,7 +305,11 @@ def _state_disk(workload: Workload, objects: Objects) -> None:
     elif is_known and (folder := _unmounted_data_folder(workload)):
         origin = workload.main["volumeMounts"].origin.noted(f"no volume holds {folder}")
         workload.at.state("disk.persistent", False, origin)
-    sizes = [(byte_count, part) for claim in claims if (byte_count := amount(part := _requested_storage(claim)))]
+    sizes = []
+    for claim in claims:
+        part = _requested_storage(claim)
+        if byte_count := amount(part):
+            sizes.append((byte_count, part))
     if sizes:
         byte_count, part = max(sizes, key=lambda pair: pair[0])
         workload.at.state("disk.size", size(int(byte_count)), part.origin)
@@ -335,8 +340,11 @@ def _unmounted_data_folder(workload: Workload) -> str | None:
     if not folder or may_be_moved or not is_certain(main):
         return None
     paths = [PurePosixPath(mount["mountPath"].text() or "/") for mount in main["volumeMounts"].each()]
-    overlaps = any(path.is_relative_to(folder) or PurePosixPath(folder).is_relative_to(path) for path in paths)
-    return folder if paths and not overlaps and not any(path.is_relative_to("/etc/mysql") for path in paths) else None
+    for path in paths:
+        overlaps = path.is_relative_to(folder) or PurePosixPath(folder).is_relative_to(path)
+        if overlaps or path.is_relative_to("/etc/mysql"):  # a mounted MySQL configuration may move the data
+            return None
+    return folder if paths else None
 
 
 def _requested_storage(claim: Part) -> Part:
@@ -376,7 +384,7 @@ def _draft_blocking_budgets(objects: Objects, draft: Draft) -> None:
 
 
 def _note_selector_mismatches(workloads: Sequence[Workload], draft: Draft) -> None:
-    """Add a note on workloads whose selector does not match their own pods, which the cluster refuses."""
+    """Add a note on workloads whose selector does not match their own pods, which the cluster rejects."""
     mismatched = [
         workload.item
         for workload in workloads

@@ -79,8 +79,9 @@ def state_entries(objects: Objects, workloads: Sequence[Workload], directory: Di
             call = clients.call(target.name, entry.origin)
             if any(item.annotation(name).text() == "ip" for name in _TARGET_TYPES):
                 direct_targets.add(target.name)
-            logins.setdefault(target.name, []).append(_login_annotation(item))
-            exposure = Exposure.INTERNAL if logins[target.name][-1] else exposures[entry.replaces or entry.service]
+            login = _login_annotation(item)
+            logins.setdefault(target.name, []).append(login)
+            exposure = Exposure.INTERNAL if login else exposures[entry.replaces or entry.service]
             draft.exposures[target.name] = max(exposure, draft.exposures.get(target.name, exposure))
             if entry.rule is not None:
                 _state_rule(call, entry.rule)
@@ -88,15 +89,15 @@ def state_entries(objects: Objects, workloads: Sequence[Workload], directory: Di
                 state_middlewares(item, entry.route, objects, call)
             if item.kind == "Ingress" and (service := objects.find("Service", entry.namespace, entry.service)):
                 state_backend_timeout(service, objects, call)
-            if (
-                call.stated("through") is None
-                and (network := _separate_alb(item, objects, draft) or _network_before(item, entry, draft)) is not None
-            ):
-                call.state("through", [network.name], (entry.through or entry).origin)
-                state_annotations(item, network, call)
-                if draft.is_whole and (controller := _controller(item, entry, controllers)) is not None:
-                    network.depend(controller.name, controller.origin.noted("its controller"))
-                    draft.controllers.add(controller.name)
+            if call.stated("through") is None:
+                network = _separate_alb(item, objects, draft) or _network_before(item, entry, draft)
+                if network is not None:
+                    call.state("through", [network.name], (entry.through or entry).origin)
+                    state_annotations(item, network, call)
+                    controller = _controller(item, entry, controllers) if draft.is_whole else None
+                    if controller is not None:
+                        network.depend(controller.name, controller.origin.noted("its controller"))
+                        draft.controllers.add(controller.name)
             for gateway in filter(None, map(draft.find, call.stated("through") or ())):
                 state_resent_writes(item, objects, gateway, call)
     for workload in (
@@ -124,7 +125,7 @@ def _login_annotation(item: Object) -> Origin | None:
 def _state_staff_only(workload: Workload, logins: Sequence[Origin | None]) -> None:
     """State `staff_only` for an operations tool, or a workload whose entries all need a login.
 
-    It is stated only without a readiness probe, where a check depends on it. `logins` has the origin of each entry's
+    It is only set without a readiness probe, where a check depends on it. `logins` has the origin of each entry's
     login, or None.
     """
     origin = workload.origin.noted("an operations tool") if workload.is_for_operators else logins[0]
@@ -190,13 +191,18 @@ def _state_unreachable(workloads: Sequence[Workload], objects: Objects) -> None:
 
     Ports for metrics do not count.
     """
-    serving = (service for service in objects.of("Service") if not are_for_metrics(service.spec["ports"]))
-    services = ((service.namespace, service.spec["selector"]) for service in serving)
-    selectors = Selectors((namespace, selector) for namespace, selector in services if selector)
+    serving = [service for service in objects.of("Service") if not are_for_metrics(service.spec["ports"])]
+    selectors = Selectors(
+        (service.namespace, service.spec["selector"]) for service in serving if service.spec["selector"]
+    )
     for workload in workloads:
-        is_known = workload.containers and not (workload.is_partial or workload.follows or workload.kind == KNATIVE)
-        is_selected = any(selectors.possible(workload.namespace, workload.pod_labels))
-        if is_known and not (workload.may_listen or is_selected) and workload.at.stated("scheduling.selected") is None:
+        if not workload.containers or workload.is_partial:
+            continue
+        if workload.follows or workload.kind == KNATIVE:
+            continue
+        if workload.may_listen or any(selectors.possible(workload.namespace, workload.pod_labels)):
+            continue
+        if workload.at.stated("scheduling.selected") is None:
             origin = workload.origin.noted("no port, and no Service selects it")
             workload.at.state("scheduling.selected", "none", origin)
 
@@ -266,14 +272,12 @@ def _gateway(reference: Part, draft: Draft) -> Component:
     """Add and return the network for an ingress class or a Gateway. The files rarely say how many of it run."""
     text = as_name(reference.text() or "")
     existing = draft.find(text)
-    name = (
-        f"{text}-ingress"
-        if reference.name != "name" or (existing is not None and existing.section != "networks")
-        else text
-    )
+    is_ingress_class = reference.name != "name"  # a Gateway comes from the `name` key of a parent reference
+    is_taken = existing is not None and existing.section != "networks"
+    name = f"{text}-ingress" if is_ingress_class or is_taken else text
     network = draft.component("networks", name, reference.origin)
     network.state("kind", "gateway", reference.origin)
-    if reference.name != "name":
+    if is_ingress_class:
         technology = "cloud-load-balancing" if text in GKE_CLASSES else Catalogue().resolve(text)
         network.state("technology", technology, reference.origin)
     return network

@@ -21,10 +21,15 @@ _ALL_PATHS = ("", "/", "/*", "/(.*)", "/?(.*)")
 
 def main_hosts(objects: Objects) -> set[str]:
     """Return the hosts `example.com` and `www.example.com` of the domain that has most of the public hosts."""
-    hosts = {host for item in objects.of("Ingress", "HTTPRoute") for host, _, _ in _routes(item)}
-    hosts = {host for host in hosts if not _is_private(host)}
-    covered = Counter(host.split(".", labels)[-1] for host in hosts for labels in range(min(host.count("."), 9) + 1))
-    return {host for host in hosts if 2 * covered[host.removeprefix("www.")] > len(hosts)}
+    all_hosts = {host for item in objects.of("Ingress", "HTTPRoute") for host, _, _ in _routes(item)}
+    hosts = {host for host in all_hosts if not _is_private(host)}
+    # Count each host under itself and under its parent domains.
+    hosts_in_domain: Counter[str] = Counter()
+    for host in hosts:
+        labels = host.split(".", maxsplit=9)
+        for start in range(len(labels)):
+            hosts_in_domain[".".join(labels[start:])] += 1
+    return {host for host in hosts if hosts_in_domain[host.removeprefix("www.")] > len(hosts) / 2}
 
 
 def exposures_by(item: Object, main: set[str]) -> defaultdict[str | None, Exposure]:
@@ -60,9 +65,12 @@ def _is_private(name: str) -> bool:
 def _routes(item: Object) -> Iterator[tuple[str, str, str | None]]:
     """Yield the host, path and Service name of each rule of an Ingress or an HTTPRoute."""
     for rule in item.spec["rules"].each():
+        # An Ingress rule has a host and paths.
         for path in rule["http"]["paths"].each():
             service = path["backend"]["service"]["name"] or path["backend"]["serviceName"]
             yield rule["host"].text() or "", path["path"].text() or "", service.text()
+        # An HTTPRoute rule applies to all of the route's hosts.
         prefix = min((match["path"]["value"].text() or "" for match in rule["matches"].each()), default="")
         for host in item.spec["hostnames"].each():
-            yield from ((host.text() or "", prefix, backend["name"].text()) for backend in rule["backendRefs"].each())
+            for backend in rule["backendRefs"].each():
+                yield host.text() or "", prefix, backend["name"].text()

@@ -52,8 +52,12 @@ def note_duplicates(objects: Objects, draft: Draft) -> None:
     duplicates = [(dropped, kept) for dropped, kept in objects.twice if not _is_ignored_kind(dropped.kind)]
     if duplicates:
         dropped, kept = duplicates[0]
-        more = f", and {len(duplicates) - 1} more objects have duplicates" if len(duplicates) > 2 else ""
-        more = f", and {name_object(duplicates[1][0])} has a duplicate too" if len(duplicates) == 2 else more
+        more = ""
+        if len(duplicates) == 2:
+            second, _ = duplicates[1]
+            more = f", and {name_object(second)} has a duplicate too"
+        elif len(duplicates) > 2:
+            more = f", and {len(duplicates) - 1} more objects have duplicates"
         message = (
             f"{name_object(dropped)} is also defined in {kept.origin}{more}. "
             "The more complete definition is used unless a kustomization selects one (`--from kustomize`)"
@@ -82,10 +86,11 @@ def unread_custom_resources(objects: Objects) -> list[Object]:
 
     A Template of OpenShift has these signs under `objects`. If nothing else runs, any unknown object may.
     """
-    kinds = (kind for kind in objects.kinds if kind not in _READ_KINDS and not _is_ignored_kind(kind))
-    items = [item for item in objects.of(*kinds) if not item.kind.endswith(_RUN_ON_DEMAND)]
+    items = list(objects.of(*_unknown_permanent_kinds(objects)))
     running = [
-        item for item in items if _has_sign_of_running(item.spec, 5) or _has_sign_of_running(item.part["objects"], 7)
+        item
+        for item in items
+        if _has_sign_of_running(item.spec, depth=5) or _has_sign_of_running(item.part["objects"], depth=7)
     ]
     if running or any(objects.of(*SERVING, *WORKING)):
         return running
@@ -94,8 +99,14 @@ def unread_custom_resources(objects: Objects) -> list[Object]:
 
 def unsupported_objects(objects: Objects) -> list[Object]:
     """Return the objects of unknown kinds for which an operator may run something permanently."""
-    kinds = (kind for kind in objects.kinds if kind not in _READ_KINDS and not _is_ignored_kind(kind))
-    return list(objects.of(*(kind for kind in kinds if may_start_pods(kind) and not kind.endswith(_RUN_ON_DEMAND))))
+    kinds = filter(may_start_pods, _unknown_permanent_kinds(objects))
+    return list(objects.of(*kinds))
+
+
+def _unknown_permanent_kinds(objects: Objects) -> list[str]:
+    """Return the kinds that are neither read nor ignored, except those that only run on demand."""
+    unknown = [kind for kind in objects.kinds if kind not in _READ_KINDS and not _is_ignored_kind(kind)]
+    return [kind for kind in unknown if not kind.endswith(_RUN_ON_DEMAND)]
 
 
 def _has_sign_of_running(part: Part, depth: int) -> bool:

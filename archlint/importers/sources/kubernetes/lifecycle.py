@@ -47,7 +47,7 @@ def state_lifecycle(workload: Workload) -> None:
 def state_unordered_migrations(workloads: Sequence[Workload]) -> None:
     """State `once-unordered` migrations for a Deployment that starts together with a migration Job of its image.
 
-    Nothing is stated if an annotation or an init container may put them in order.
+    Nothing is set if an annotation or an init container may put them in order.
     """
     for job in (workload for workload in workloads if workload.kind == "Job" and workload.image):
         commands = startup.commands_of(_arguments(job.main["command"], job.main["args"]))
@@ -108,12 +108,15 @@ def _state_proxy_stops_first(workload: Workload, container: Part, *, is_awaited:
     for them.
     """
     hook = container.at("lifecycle", "preStop")
+    if hook:
+        commands = startup.commands_of(_arguments(hook.at("exec", "command")))
+        if commands and any(commands[0].runs(("nginx", "-s", signal)) for signal in ("quit", "stop")):
+            workload.at.state("deploy.proxy_stops_first", True, hook.origin)
+        return
     image = container["image"].text() or ""
-    first = startup.commands_of(_arguments(hook.at("exec", "command")))[:1]
-    quits = any(command.runs(("nginx", "-s", word)) for command in first for word in ("quit", "stop"))
-    is_plain = is_proxy(image) and "nginx" in image.rpartition("/")[2] and not container["command"]
-    if quits or (is_awaited and is_plain and container["ports"] and not hook):
-        workload.at.state("deploy.proxy_stops_first", True, hook.origin if quits else container.origin)
+    is_stock_nginx = is_proxy(image) and "nginx" in image.rpartition("/")[2] and not container["command"]
+    if is_awaited and is_stock_nginx and container["ports"]:
+        workload.at.state("deploy.proxy_stops_first", True, container.origin)
 
 
 def has_stop_hook(workload: Workload) -> bool:
@@ -144,5 +147,5 @@ def _state_default_rollout(workload: Workload) -> None:
     if rolls and any(map(component.stated, _DECIDED_BY_ROLLOUT)):
         origin = workload.origin.based_on("default of Kubernetes")
         component.state("deploy.max_surge", "25%", origin, default=True)
-        if component.stated("deploy.migrations"):  # of a single pod it is 0
+        if component.stated("deploy.migrations"):  # 25% of a single pod rounds down to 0
             component.state("deploy.max_unavailable", "25%", origin, default=True)

@@ -42,14 +42,19 @@ def state_standalone(versions: Sequence[Workload], objects: Objects) -> None:
     configuration.
     """
     first = versions[0]
-    if first.at.stated(INSTANCES) != 1 and (origin := single_node_setting(first, objects)):
+    if first.at.stated(INSTANCES) == 1:
+        return
+    if origin := single_node_setting(first, objects):
         first.at.state("replication.mode", "none", origin.noted("each node runs alone"))
-    if first.runs is None or first.runs.technology.slug not in _NEED_PEERS or first.at.stated(INSTANCES) == 1:
+    if first.runs is None or first.runs.technology.slug not in _NEED_PEERS:
         return
     config_keys = ("command", "args", "env", "envFrom", "volumeMounts")
-    configured = any(container[key] for version in versions for container in version.containers for key in config_keys)
-    if not configured and all(version.kind == "Deployment" and version.shows_all_containers for version in versions):
-        first.at.state("replication.mode", "none", first.origin.noted("no ensemble is configured"))
+    for version in versions:
+        if version.kind != "Deployment" or not version.shows_all_containers:
+            return
+        if any(container[key] for container in version.containers for key in config_keys):
+            return
+    first.at.state("replication.mode", "none", first.origin.noted("no ensemble is configured"))
 
 
 def state_unreplicated(versions: Sequence[Workload], program: Program, objects: Objects) -> None:

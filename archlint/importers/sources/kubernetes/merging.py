@@ -56,11 +56,11 @@ def _merge_versions(objects: Objects, pods: Labelled[Workload]) -> None:
         selector = selector_of_service(service.spec["selector"])
         if selector is None or service.spec["clusterIP"].text() == "None":
             continue
-        everything = pods.selected(service.namespace, selector)
-        if id(everything) in seen:  # another Service selects the same: the first names what they are
+        matching = pods.selected(service.namespace, selector)
+        if id(matching) in seen:  # an earlier Service selects the same pods, and gives them its name
             continue
-        seen.add(id(everything))
-        selected = [workload for workload in everything if workload.follows is None]
+        seen.add(id(matching))
+        selected = [workload for workload in matching if workload.follows is None]
         versions = [workload for workload in selected if workload.section == "services"]
         if len(versions) > 1 and len(versions) == len(selected) and _are_versions(versions):
             _merge_as_one_component(versions, service.name)
@@ -72,12 +72,18 @@ def _merge_versions(objects: Objects, pods: Labelled[Workload]) -> None:
 
 def _are_members_of_one_store(workloads: Sequence[Workload], objects: Objects) -> bool:
     """Return whether the workloads run the same store technology and major version, and none is a single node."""
-    if not all(workload.is_store and not single_node_setting(workload, objects) for workload in workloads):
-        return False
-    technologies = [workload.runs.technology for workload in workloads if workload.runs is not None]
-    majors = {technology.version.partition(".")[0] for technology in technologies if technology.version}
+    slugs = set()
+    majors = set()
+    for workload in workloads:
+        if not workload.is_store or single_node_setting(workload, objects):
+            return False
+        if workload.runs is not None:
+            technology = workload.runs.technology
+            slugs.add(technology.slug)
+            if technology.version:
+                majors.add(technology.version.partition(".")[0])
     # Two major versions are two stores, as during a migration.
-    return len({technology.slug for technology in technologies}) == 1 and len(majors) <= 1
+    return len(slugs) == 1 and len(majors) <= 1
 
 
 def _are_versions(workloads: Sequence[Workload]) -> bool:

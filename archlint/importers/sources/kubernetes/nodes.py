@@ -29,8 +29,8 @@ def state_claims(workload: Workload, objects: Objects) -> None:
     storage = {claim.name: _storage_of(claim, objects) for claim in claims}
     claims = [claim for claim in claims if not _NETWORK_STORAGE.search(storage[claim.name])]
     pod = workload.pod
-    is_placed = all(is_certain(pod[key]) for key in ("affinity", "nodeSelector", "nodeName"))
-    if not claims or not is_placed or workload.kind in ("Job", "Pod", "DaemonSet"):
+    is_placement_known = all(is_certain(pod[key]) for key in ("affinity", "nodeSelector", "nodeName"))
+    if not claims or not is_placement_known or workload.kind in ("Job", "Pod", "DaemonSet"):
         return
     origin = claims[0].spec["accessModes"][0].origin
     workload.at.state("scheduling.claims", list(dict.fromkeys(_claim_name(claim, objects) for claim in claims)), origin)
@@ -42,11 +42,16 @@ def state_claims(workload: Workload, objects: Objects) -> None:
 
 def state_host_port(workload: Workload) -> None:
     """State `scheduling.host_port` for a service that stops all pods at once, because the port is a reason for that."""
-    ports = [port["hostPort"] for container in workload.containers for port in container["ports"].each()]
-    network = workload.pod["hostNetwork"]
-    host_port = next((port for port in ports if port.integer()), network if ports and network.flag() else None)
-    if host_port is not None and workload.section == "services" and workload.stops_at_once:
-        workload.at.state("scheduling.host_port", True, host_port.origin)
+    ports = [port for container in workload.containers for port in container["ports"].each()]
+    host_ports = [port["hostPort"] for port in ports if port["hostPort"].integer()]
+    if host_ports:
+        setting = host_ports[0]
+    elif ports and workload.pod["hostNetwork"].flag():
+        setting = workload.pod["hostNetwork"]
+    else:
+        return
+    if workload.section == "services" and workload.stops_at_once:
+        workload.at.state("scheduling.host_port", True, setting.origin)
 
 
 def _exclusive_claims(workload: Workload, objects: Objects) -> Iterator[Object]:
@@ -54,8 +59,10 @@ def _exclusive_claims(workload: Workload, objects: Objects) -> Iterator[Object]:
     for volume in workload.pod["volumes"].each():
         name = volume["persistentVolumeClaim"]["claimName"].text()
         claim = objects.find("PersistentVolumeClaim", workload.namespace, name) if name else None
-        modes = [] if claim is None else [mode.text() for mode in claim.spec["accessModes"].each()]
-        if claim is not None and modes and all(mode in ("ReadWriteOnce", "ReadWriteOncePod") for mode in modes):
+        if claim is None:
+            continue
+        modes = {mode.text() for mode in claim.spec["accessModes"].each()}
+        if modes and modes <= {"ReadWriteOnce", "ReadWriteOncePod"}:
             yield claim
 
 

@@ -57,4 +57,5 @@ def _subsets_of(service: Object, production: Production) -> dict[str | None, Sel
 
 def _is_host_of(service: Object, host: str | None, namespace: str) -> bool:
     """Return whether a host name that is used in this namespace, if it is known, refers to the Service."""
+    # Appending the caller's namespace completes a bare name, and has no effect on a qualified one.
     return f"{host}.{namespace or service.namespace}".split(".")[:2] == [service.name, service.namespace]

@@ -58,11 +58,11 @@ def _state_probes(component: Component, workload: Workload) -> None:
         for kind, key in PROBES
     }
     missing = [key for kind, key in PROBES if probes[kind] is None and kind != "startup"]
-    # Sidecars that a missing chart adds do not probe the port of a server that is written out, and has no probe.
-    is_bare = not workload.is_partial and not any(probes.values()) and _is_named_server(workload)
+    # An unread chart may add sidecars, but they won't probe a fully declared server that has no probe of its own.
+    is_unprobed_server = not workload.is_partial and not any(probes.values()) and _is_named_server(workload)
     is_hidden = any(container[key].is_unknown for container in containers for key in missing)
-    if missing and (is_hidden or not (workload.shows_all_containers or is_bare)):
-        return  # a list of probes says that there are no others
+    if missing and (is_hidden or not (workload.shows_all_containers or is_unprobed_server)):
+        return  # listing only the known probes would imply that the others don't exist
     for kind, probe in probes.items():
         if probe is not None:
             _state_probe(component, kind, probe)
@@ -88,11 +88,11 @@ def _state_probe(component: Component, kind: str, probe: Part) -> None:
         health_check.state("failures", failures, probe["failureThreshold"].origin)
 
 
-def _state_probe_target(probe: Statement, stated: Part, container: Part) -> None:
+def _state_probe_target(probe: Statement, definition: Part, container: Part) -> None:
     """State how deep a liveness probe checks, and whether it uses the container's only port."""
-    http_get = stated["httpGet"]
+    http_get = definition["httpGet"]
     ports = list(container["ports"].each())
-    command = stated.at("exec", "command").each() if is_certain(stated["timeoutSeconds"]) else ()
+    command = definition.at("exec", "command").each() if is_certain(definition["timeoutSeconds"]) else ()
     startup.state_probe_depth(probe, [(word.text() or "", word.origin) for word in (http_get["path"], *command)])
     only_port = (ports[0]["name"].text(), ports[0]["containerPort"].text()) if len(ports) == 1 else ()
     if http_get.is_mapping and http_get["port"].text() in only_port:
@@ -125,7 +125,7 @@ def _state_compute(component: Component, workload: Workload, defaults: Defaults)
     """State the CPU and memory requests and limits of a pod, or `none` where the main container has none."""
     if not workload.shows_all_containers:
         return
-    is_stated = {section: _state_sums(component, workload, section, defaults) for section in ("requests", "limits")}
+    main_has = {section: _state_sums(component, workload, section, defaults) for section in ("requests", "limits")}
     main_limit, origin = _container_resource(workload.main, "limits", "memory", defaults)
     is_summed = workload.section == "services" and component.stated("scheduling.limits.memory") is not None
     # Settings that size memory are those of the main container, whatever its sidecars have.
@@ -135,9 +135,9 @@ def _state_compute(component: Component, workload: Workload, defaults: Defaults)
     resources = workload.main["resources"]
     if resources.is_mapping and resources.origin.file.name != absence_origin.file.name:  # values or a patch give them
         absence_origin = resources.origin
-    if not is_stated["limits"]:
+    if not main_has["limits"]:
         component.state("scheduling.limits", "none", absence_origin.noted("no limits"))
-        if not is_stated["requests"]:
+        if not main_has["requests"]:
             component.state("scheduling.requests", "none", absence_origin.noted("no requests"))
 
 
@@ -148,14 +148,16 @@ def _state_sums(component: Component, workload: Workload, section: str, defaults
     """
     main_has_any = False
     for resource in ("cpu", "memory"):
-        stated = [_container_resource(container, section, resource, defaults) for container in workload.containers]
-        known = [(value, origin) for value, origin in stated if value is not None]
+        per_container = [
+            _container_resource(container, section, resource, defaults) for container in workload.containers
+        ]
+        known = [(value, origin) for value, origin in per_container if value is not None]
         main_value, _ = _container_resource(workload.main, section, resource, defaults)
         written_value = workload.main["resources"][section][resource]
         main_has_any = (
             main_has_any or main_value is not None or not is_certain(written_value) or is_no_quantity(written_value)
         )
-        if not known or len(known) < len(stated):
+        if not known or len(known) < len(per_container):
             continue
         total = sum((value for value, _ in known), Decimal(0))
         origin = known[0][1]
@@ -192,9 +194,9 @@ def _state_placement(component: Component, workload: Workload) -> None:
     over_zones += [origin for key, origin in spread if key in ZONE_KEYS]
     over_hosts = [origin for key, origin in spread if key in HOST_KEYS]
     for strength in ("required", "preferred"):
-        for stated, origin in on_hosts:
+        for rule_strength, origin in on_hosts:
             is_strongest = strength == "required" or is_placement_certain(workload)
-            if stated == strength and is_strongest and component.stated("scheduling.anti_affinity") is None:
+            if rule_strength == strength and is_strongest and component.stated("scheduling.anti_affinity") is None:
                 component.state("scheduling.anti_affinity", strength, origin)
     if over_zones:
         component.state("scheduling.spread", "zone", over_zones[0])

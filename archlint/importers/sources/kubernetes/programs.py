@@ -143,12 +143,12 @@ def _deploy_defaults(workload: Workload) -> Iterator[tuple[str, Value]]:
         yield "deploy.drain", Value(f"{GRACE}s", origin)
 
 
-def _command_words(stated: Part, variables: dict[str, str]) -> tuple[Value, ...] | None:
+def _command_words(command: Part, variables: dict[str, str]) -> tuple[Value, ...] | None:
     """Return the words of `command` or `args` with their variables filled in, or None if there are none."""
-    if stated.is_unknown:
-        return (Value.of(stated),)
+    if command.is_unknown:
+        return (Value.of(command),)
     return (
-        tuple(Value(expand_variables(word.text, variables), word.origin) for word in map(Value.of, stated.each()))
+        tuple(Value(expand_variables(word.text, variables), word.origin) for word in map(Value.of, command.each()))
         or None
     )
 
@@ -158,7 +158,7 @@ def environment_of(container: Part, namespace: str, objects: Objects) -> Environ
     variables: dict[str, Value] = {}
     hidden: Hidden = "nothing" if is_whole(container["env"]) and is_whole(container["envFrom"]) else "file"
     if container["envFrom"].is_unknown and container["env"].is_list and is_whole(container["env"]):
-        hidden = "secret"  # the values of a chart that is elsewhere list the variables; it may add those of Secrets
+        hidden = "secret"  # a remote chart's values list the plain variables, so it can only add secret ones
     for source in container["envFrom"].each():
         is_secret = bool(source["secretRef"])
         reference = source["secretRef" if is_secret else "configMapRef"]

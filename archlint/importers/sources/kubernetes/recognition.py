@@ -108,6 +108,7 @@ def _technology_by_port(main: Part) -> Runs | None:
             continue
         words = " ".join(_name_hints(main, port)).lower()
         if _STORE.search(main["name"].text() or "") and not any(word in words for word, _ in candidates):
+            # The container is only named like a database, so assume the usual server for this port.
             words = candidates[-1][0]
         for word, slug in candidates:
             if word in words and (technology := of_slug(slug)) is not None:

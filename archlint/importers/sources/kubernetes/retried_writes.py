@@ -22,7 +22,7 @@ _LINKERD_ANNOTATIONS = ("retry.linkerd.io/http", "retry.linkerd.io/timeout", "re
 class _RetryPolicy:
     """The retries of a route.
 
-    `failures` may follow a write. `retries` excludes the first try, and is None if unknown.
+    `failures` may follow a write. `retries` excludes the first attempt, and is None if unknown.
     """
 
     failures: tuple[str, ...]
@@ -40,7 +40,7 @@ def state_retried_writes(objects: Objects, directory: Directory, draft: Draft) -
         target = directory.host(profile.name, profile.namespace)
         for rule in profile.spec["routes"].each():
             if target is not None and rule["isRetryable"].flag() and _takes_a_write(rule["condition"]):
-                policy = _RetryPolicy(("5xx",), None, rule["isRetryable"].origin)  # a budget limits the tries
+                policy = _RetryPolicy(("5xx",), None, rule["isRetryable"].origin)  # a budget limits the attempts
                 _state_policy(policy, target, draft, from_outside=False)
 
 
@@ -83,7 +83,7 @@ def _policy_of_linkerd(holder: Object | None) -> _RetryPolicy | None:
 
 
 def _failures(codes: Part, timeout: Part) -> tuple[str, ...]:
-    """Return which of "timeout" and "5xx" are retried, from the retried status codes and the timeout of one try."""
+    """Return which of "timeout" and "5xx" are retried, from the retried status codes and the per-attempt timeout."""
     failures = []
     if seconds_of(timeout.text() or ""):
         failures.append("timeout")

@@ -94,7 +94,7 @@ class Scaling:
 
     def __init__(self, objects: Objects, workloads: Sequence[Workload], strays: Strays[Workload], draft: Draft) -> None:
         self._scalers: dict[tuple[str, str, str], Scaler] = {}
-        self._patched = {left.name_of_all for left, _ in objects.twice if left.spec["replicas"]}
+        self._patched = {dropped.name_of_all for dropped, _ in objects.twice if dropped.spec["replicas"]}
         self._uncertain_namespaces: set[str] = set()
         """Namespaces with an autoscaler whose target is unknown."""
         without_target: list[Object] = []
@@ -107,12 +107,11 @@ class Scaling:
             if target["name"].is_unknown or target["kind"].is_unknown:
                 self._uncertain_namespaces.add(item.namespace)
                 continue
-            other = self._scalers.get((item.namespace, kind, name))
-            if other is not None:
+            earlier = self._scalers.get((item.namespace, kind, name))
+            if earlier is not None:
                 duplicates.append(item)
-            if other is None or (scaler.least or 0) < (
-                other.least or 0
-            ):  # they fight: the fewest pods are what may be left
+            # Competing autoscalers may leave only the lower minimum running.
+            if earlier is None or (scaler.least or 0) < (earlier.least or 0):
                 self._scalers[item.namespace, kind, name] = scaler
             if (item.namespace, kind, name) not in workload_keys:
                 without_target.append(item)
@@ -216,7 +215,7 @@ def _state_replicas_reset(versions: Sequence[Workload], scaling: Scaling) -> Non
     replicas = versions[0].item.spec["replicas"]
     count = replicas.integer()
     if count is not None and (count > 0 or (count == 0 and scaler.wakes)):
-        # Without its value, the template would print the chart's default: the line itself has to go.
+        # Point at the template's line, because removing only the value would print the chart's default.
         line = versions[0].item.spec.written_key("replicas")
         versions[0].at.state("deploy.replicas", count, line.also_at(replicas.origin))
 
@@ -250,7 +249,7 @@ def _bound_origins(scaler: Object, least: Part, most: Part) -> tuple[Origin, Ori
     """Return the origins of an autoscaler's minimum and maximum."""
 
     def origin_of(bound: Part) -> Origin:
-        """Return the origin of a bound, or that of the autoscaler if the bound is not stated."""
+        """Return the origin of a bound, or that of the autoscaler if the bound isn't set."""
         if bound.integer() is None:
             return scaler.origin.without(str(bound.name))
         return bound.origin.also_at(scaler.spec.written_key(str(bound.name)), scaler.origin)
@@ -360,7 +359,7 @@ def state_budgets(
         if not selected and is_certain(budget.spec["selector"]):
             unmatched.append(budget)
         key = budget.namespace, selector.key if selector is not None else None
-        if key in seen:  # the first of those that select the same stands
+        if key in seen:  # the first budget with this selector wins
             continue
         seen.add(key)
         for workload in selected:
@@ -370,12 +369,13 @@ def state_budgets(
     _state_no_budget(
         [workload for workload in workloads if workload.follows is None and workload not in covered], objects
     )
-    if unmatched := [
-        budget
-        for budget in unmatched
-        if not _state_stray(strays.budget(budget, _budget_selector(budget), _has_no_budget))
-    ]:
-        _note_unmatched_budgets(unmatched, draft)
+    unexplained = []
+    for budget in unmatched:
+        stray = strays.budget(budget, _budget_selector(budget), _has_no_budget)
+        if not _state_stray(stray):
+            unexplained.append(budget)
+    if unexplained:
+        _note_unmatched_budgets(unexplained, draft)
 
 
 def _has_no_budget(workload: Workload) -> bool:
@@ -385,9 +385,11 @@ def _has_no_budget(workload: Workload) -> bool:
 
 def _state_stray(stray: tuple[Workload, NoEffect] | None) -> bool:
     """Mark a safeguard as without effect on the workload that it is meant for. Return whether there is one."""
-    if stray is not None:
-        state_verdicts(stray[0].at, [stray[1]])
-    return stray is not None
+    if stray is None:
+        return False
+    workload, verdict = stray
+    state_verdicts(workload.at, [verdict])
+    return True
 
 
 def _state_no_budget(workloads: Sequence[Workload], objects: Objects) -> None:
@@ -408,20 +410,22 @@ def _state_no_budget(workloads: Sequence[Workload], objects: Objects) -> None:
 
 
 def _share_above_100(budget: Object) -> Part | None:
-    """Return the field of a budget that is above 100%, for which the cluster refuses the budget; or None."""
-    parts = (budget.spec["minAvailable"], budget.spec["maxUnavailable"])
-    return next(
-        (part for part in parts if isinstance(amount := count_or_share(part), str) and int(amount[:-1]) > 100), None
-    )
+    """Return the field of a budget that is above 100%, which makes the cluster reject it, or None."""
+    for part in (budget.spec["minAvailable"], budget.spec["maxUnavailable"]):
+        amount = count_or_share(part)
+        if isinstance(amount, str) and int(amount.removesuffix("%")) > 100:
+            return part
+    return None
 
 
 def _budget_selector(budget: Object) -> Selector | None:
     """Return the selector of a budget, or None if it selects no pod of any file."""
     # An empty selector selects all pods since `policy/v1`.
     selector = selector_of(budget.spec["selector"])
+    if selector is None or not selector.is_empty:
+        return selector
     is_v1beta1 = budget.part["apiVersion"].text() == "policy/v1beta1"
-    is_unknown = selector is not None and selector.is_empty and not is_certain(budget.spec["selector"])
-    return None if selector is None or is_unknown or (selector.is_empty and is_v1beta1) else selector
+    return None if is_v1beta1 or not is_certain(budget.spec["selector"]) else selector
 
 
 def _workloads_of_budget(budget: Object, selector: Selector | None, pods: Labelled[Workload]) -> list[Workload]:
@@ -466,5 +470,8 @@ def blocking_field(budget: Object) -> Part | None:
     """Return the field by which a budget allows no eviction at any number of pods, or None."""
     if _budget_selector(budget) is None or _share_above_100(budget) is not None:
         return None
-    blocking = ((budget.spec["maxUnavailable"], (0, "0%")), (budget.spec["minAvailable"], ("100%",)))
-    return next((part for part, values in blocking if count_or_share(part) in values), None)
+    if count_or_share(budget.spec["maxUnavailable"]) in (0, "0%"):
+        return budget.spec["maxUnavailable"]
+    if count_or_share(budget.spec["minAvailable"]) == "100%":
+        return budget.spec["minAvailable"]
+    return None

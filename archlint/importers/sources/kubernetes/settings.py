@@ -32,21 +32,30 @@ def state_settings(workload: Workload, objects: Objects) -> None:
         return
     slug = workload.runs.technology.slug
     main = workload.main
-    unseen = settings_of_unseen_file(slug) if _reads_an_unseen_file(workload, objects) else []
-    settings = [*((*pair, main.origin) for pair in unseen), *_settings_from_files(slug, workload, objects)]
+    settings: dict[str, tuple[str | int, Origin]] = {}
+    if _reads_an_unseen_file(workload, objects):
+        for key, placeholder in settings_of_unseen_file(slug):
+            settings[key] = placeholder, main.origin
+    for key, value, origin in _settings_from_files(slug, workload, objects):
+        settings[key] = value, origin
+
     variables = environment_of(main, workload.namespace, objects).variables
-    texts = {name: variable.text for name, variable in variables.items()}
     for name, variable in variables.items():
-        settings += [
-            (*pair, variable.origin) for pair in settings_in_variable(slug, workload.image, name, variable.text)
-        ]
-    parts = (part for key in ("command", "args") for part in main[key].each())
-    scripts = ((without_comments(fill_sizes(part.text() or "''", texts)), part.origin) for part in parts)
-    words = [(word, origin) for script, origin in scripts for word in words_of([script])]
-    settings += [
-        (key, value, words[index][1]) for index, key, value in settings_in_arguments(slug, [word for word, _ in words])
-    ]
-    for key, value, origin in {setting[0]: setting for setting in settings}.values():
+        for key, value in settings_in_variable(slug, workload.image, name, variable.text):
+            settings[key] = value, variable.origin
+
+    texts = {name: variable.text for name, variable in variables.items()}
+    words = []
+    word_origins = []
+    for part in (*main["command"].each(), *main["args"].each()):
+        script = without_comments(fill_sizes(part.text() or "''", texts))
+        script_words = words_of([script])
+        words += script_words
+        word_origins += [part.origin] * len(script_words)
+    for index, key, value in settings_in_arguments(slug, words):
+        settings[key] = value, word_origins[index]
+
+    for key, (value, origin) in settings.items():
         workload.at.entry("settings", key, value, origin)
 
 
@@ -57,8 +66,8 @@ def state_shared_heap(workload: Workload, objects: Objects) -> None:
         return
     variables = environment_of(workload.main, workload.namespace, objects).variables
     # A ConfigMap may also have the options of other programs.
-    own = [name for name in variables if name.startswith(("ES_", "ELASTICSEARCH_", "OPENSEARCH_"))]
-    state_memory(workload.at, (), {name: (variables[name].text, variables[name].origin) for name in own})
+    server_variables = [name for name in variables if name.startswith(("ES_", "ELASTICSEARCH_", "OPENSEARCH_"))]
+    state_memory(workload.at, (), {name: (variables[name].text, variables[name].origin) for name in server_variables})
     mounts = sorted(mounts_of(workload, objects), key=lambda mount: mount.target)
     files = [mount.source for mount in mounts if is_jvm_options(mount.target) and not isinstance(mount.source, str)]
     state_heap_from_files(workload.at, [(file.text() or "", file.origin) for file in files])
@@ -105,6 +114,6 @@ def _settings_from_files(slug: str, workload: Workload, objects: Objects) -> Ite
         for name, part in mounted_files(workload, objects)
         if name.endswith(("conf", "config", ".cnf", ".properties")) and not name.endswith(ACCESS_FILES)
     ]
-    # Among several other files a script chooses, so none of them is read.
+    # With several candidates, a script probably chooses one at startup, so read none.
     for file in files or (candidates if len(candidates) == 1 else ()):
         yield from ((key, value, file.origin) for _, key, value in settings_in_file(slug, file.text() or ""))

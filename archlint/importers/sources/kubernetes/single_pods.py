@@ -10,14 +10,18 @@ from archlint.importers.sources.kubernetes.directory import Target
 
 
 def reached_target(target: Target, draft: Draft) -> Target:
-    """Return the target, or the component of its one pod, which this adds. A store gets `failover: none` instead."""
-    whole = draft.find(target.name)
-    if target.pod is None or whole is None or whole.stated(INSTANCES) in (None, 1):
+    """Return what a caller depends on, given that the target's Service may select a single pod.
+
+    For a replicated service, add that pod as its own component and return it. A datastore or cache gets
+    `failover: none` instead.
+    """
+    stateful_set = draft.find(target.name)
+    if target.pod is None or stateful_set is None or stateful_set.stated(INSTANCES) in (None, 1):
         return target
     origin = target.pod.origin.noted("it selects one pod")
-    if whole.section != "services":
-        if whole.section != "brokers" and whole.stated("failover") is None:
-            whole.state("failover", "none", origin)
+    if stateful_set.section != "services":
+        if stateful_set.section != "brokers" and stateful_set.stated("failover") is None:
+            stateful_set.state("failover", "none", origin)
         return target
     pod = draft.component("services", target.pod.name, origin)
     pod.state(INSTANCES, 1, origin)

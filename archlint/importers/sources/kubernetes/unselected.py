@@ -26,9 +26,8 @@ def state_unselected(
     is_all_read &= draft.is_whole and not objects.templates and not objects.twice
     for service in services:
         namespace_workloads = [workload for workload in workloads if workload.namespace == service.namespace]
-        is_alone = all(
-            _folder(workload.item) != _folder(service) for workload in namespace_workloads
-        )  # its pods are in another repository
+        # If its folder has no workload, its pods are probably in another repository.
+        is_alone = all(_folder(workload.item) != _folder(service) for workload in namespace_workloads)
         if (
             is_all_read
             and not is_alone
@@ -55,8 +54,11 @@ def _may_match(service: Object, workload: Workload) -> bool:
         return False
     if workload.section == "jobs" and workload.item.name in selector.values():
         return True
-    is_member = workload.kind == "StatefulSet" or workload.is_store
-    return not labels or (any if is_member else all)(key in labels for key in selector)
+    if not labels:
+        return True
+    if workload.kind == "StatefulSet" or workload.is_store:
+        return any(key in labels for key in selector)
+    return all(key in labels for key in selector)
 
 
 def _draft_service_without_pods(service: Object, directory: Directory, draft: Draft) -> None:

@@ -75,7 +75,7 @@ def classify_events(queries: str, name: str, description: str = "", *, counts_go
     if limits:
         distinct = set(limits)
         return limits[0] if len(distinct) == 1 else Unclassified("its indicator has several thresholds")
-    # The count of a histogram of durations counts all requests, whatever they took.
+    # Ignore names such as `duration_seconds_count`, which count all requests regardless of their latency.
     query_words = _words(_COUNTER.sub(" ", re.sub(_STRING, lambda text: _outcome_or_time_word(text[0]), queries)))
     is_named_availability = bool(name_words & _AVAILABILITY_WORDS)
     subject_words = query_words if is_named_availability else query_words | _words(description)
@@ -86,11 +86,11 @@ def classify_events(queries: str, name: str, description: str = "", *, counts_go
         or _compares_with_limit(queries)
     ):
         return Unclassified("its indicator measures latency or another metric with an unknown threshold")
-    # Requests that have succeeded and are still bad were bad for another reason.
+    # If the bad events are successful requests, and nothing is subtracted, they aren't failures.
     is_of_successes = not counts_good and "-" not in re.sub(_STRING, "", queries) and _selects_only_successes(queries)
-    if is_named_availability or (
-        (name_words | query_words) & _OUTCOME_WORDS and not query_words & _OTHER_MEASURE_WORDS and not is_of_successes
-    ):
+    mentions_outcome = (name_words | query_words) & _OUTCOME_WORDS
+    counts_failures = mentions_outcome and not query_words & _OTHER_MEASURE_WORDS and not is_of_successes
+    if is_named_availability or counts_failures:
         return Availability()
     return Unclassified("its indicator isn't recognised as availability or latency")
 
@@ -155,7 +155,7 @@ def _without_labels(query: str) -> str:
 
 
 def _compares_with_limit(queries: str) -> bool:
-    """Return whether the queries compare a figure other than a status code with a limit."""
+    """Return whether the queries compare a value other than a status code with a limit."""
     return _COMPARISON.search(_STATUS_RANGE.sub("", re.sub(_STRING, "", queries))) is not None
 
 

@@ -30,7 +30,9 @@ def production_files(repository: Repository, applications: Mapping[str, object],
 
 def as_list(part: Part) -> list[Part]:
     """Return the items of a list, a single value as a list of one, or an empty list for a missing part."""
-    return list(part.each()) if part.is_list else [part] if part else []
+    if part.is_list:
+        return list(part.each())
+    return [part] if part else []
 
 
 def component_of(draft: Draft, name: str, image: Part, origin: Origin) -> Component:
@@ -71,11 +73,11 @@ def program_of(
     )
 
 
-def state_memory(component: Component, stated: Part, bare_unit: str = "") -> None:
+def state_memory(component: Component, limit: Part, bare_unit: str = "") -> None:
     """State the memory limit. Units are powers of 1024, and `bare_unit` applies to a number without a unit."""
-    size = bytes_of((stated.text() or "") + (bare_unit if stated.number() else ""))
+    size = bytes_of((limit.text() or "") + (bare_unit if limit.number() else ""))
     if size:
-        component.state("memory.limit", quantities.size(size), stated.origin)
+        component.state("memory.limit", quantities.size(size), limit.origin)
 
 
 def state_command(component: Component, command: Part, variables: Mapping[str, Part]) -> None:
@@ -84,11 +86,11 @@ def state_command(component: Component, command: Part, variables: Mapping[str, P
     state_startup(component, [(command.text() or "", command.origin)], values)
 
 
-def state_duration(statement: Statement, field: str, stated: Part, bare_unit: str = "s") -> None:
+def state_duration(statement: Statement, field: str, value: Part, bare_unit: str = "s") -> None:
     """State a non-zero duration in a field. `bare_unit` applies to a number without a unit."""
-    seconds = quantities.seconds_of((stated.text() or "") + (bare_unit if stated.number() else ""))
+    seconds = quantities.seconds_of((value.text() or "") + (bare_unit if value.number() else ""))
     if seconds:
-        statement.state(field, quantities.duration(seconds), stated.origin)
+        statement.state(field, quantities.duration(seconds), value.origin)
 
 
 def connect(component: Component, variables: Mapping[str, Part], hosts: Mapping[str, str], draft: Draft) -> None:

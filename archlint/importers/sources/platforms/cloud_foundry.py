@@ -53,7 +53,7 @@ def _is_manifest(part: Part) -> bool:
         application for application in part["applications"].each() if application["name"] or application["path"]
     ]
     has_distinctive_key = any(
-        key in stated.value for stated in (*applications, part) if stated.is_mapping for key in _DISTINCTIVE_KEYS
+        key in section.value for section in (*applications, part) if section.is_mapping for key in _DISTINCTIVE_KEYS
     )
     return bool(applications) and (has_distinctive_key or bool(part["inherit"]))
 
@@ -116,19 +116,28 @@ def _variables_for(repository: Repository, path: str, manifest: Part) -> dict[st
     """
     used = set(_VARIABLE.findall(manifest.file.text))
     folder = posixpath.dirname(path)
-    by_file = {}
-    for vars_path in repository.named("*.yml", "*.yaml") if used else ():
-        words = {word for segment in vars_path.split("/") for word in words_of(segment)}
-        if (words & {"vars", "variables"} or any(map(kind_of, words))) and not repository.purpose_of(vars_path):
-            values = {key: part for document in repository.documents(vars_path) for key, part in document.items()}
-            by_file[vars_path] = {} if "applications" in values else {key: values[key] for key in values if key in used}
-    enough = max(map(len, by_file.values()), default=0) / 2
-    fitting = [vars_path for vars_path, values in by_file.items() if len(values) > enough]
+    by_file = _variable_files(repository, used) if used else {}
+    half_of_best = max(map(len, by_file.values()), default=0) / 2
+    fitting = [vars_path for vars_path, values in by_file.items() if len(values) > half_of_best]
     near = [vars_path for vars_path in fitting if vars_path.startswith(f"{folder}/")]
     chosen = repository.choose(near or fitting, or_any=True)
     repository.add_inputs([chosen] if chosen else [])
     from_var_files = _variables_in(repository.given(repository.inventory.choice.var_files)) if used else {}
     return by_file.get(chosen or "", {}) | from_var_files
+
+
+def _variable_files(repository: Repository, used: set[str]) -> dict[str, dict[str, Part]]:
+    """Return the values of the `used` variables in each file that is named after variables or an environment."""
+    by_file = {}
+    for path in repository.named("*.yml", "*.yaml"):
+        words = {word for segment in path.split("/") for word in words_of(segment)}
+        has_fitting_name = words & {"vars", "variables"} or any(map(kind_of, words))
+        if not has_fitting_name or repository.purpose_of(path):
+            continue
+        values = {key: part for document in repository.documents(path) for key, part in document.items()}
+        is_manifest = "applications" in values
+        by_file[path] = {} if is_manifest else {key: values[key] for key in values if key in used}
+    return by_file
 
 
 def _variables_in(files: Iterable[SourceFile]) -> dict[str, Part]:
@@ -166,9 +175,9 @@ def _applications(manifest: Part) -> list[Part]:
 
 def _processes(application: Part) -> dict[str, Part]:
     """Return the processes of an application by type. `web` inherits the attributes of the application."""
-    stated = {entry["type"].text() or "": entry for entry in application["processes"].each()}
-    web = merged(application, stated["web"]) if "web" in stated else application
-    return {"web": web} | {type: process for type, process in stated.items() if type not in ("web", "")}
+    by_type = {entry["type"].text() or "": entry for entry in application["processes"].each()}
+    web = merged(application, by_type["web"]) if "web" in by_type else application
+    return {"web": web} | {type: process for type, process in by_type.items() if type not in ("web", "")}
 
 
 def draft_from(sources: Sources, draft: Draft) -> None:
@@ -196,7 +205,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
                 )
         hosts |= dict.fromkeys(filter(None, map(_host_of, application["routes"].each())), name)
     for component, application in running:
-        # An application knows its own address for the links that it writes.
+        # An application's own address is there to build links, so it isn't a call.
         own_hosts = set(map(_host_of, application["routes"].each()))
         connect(
             component,

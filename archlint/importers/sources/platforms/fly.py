@@ -51,7 +51,9 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
     repository.claim(repository.named(*_NAMES))
     for path in repository.select(repository.named(*_NAMES), FORM):
         try:
-            files |= {path: file} if recognises(file := repository.open(path)) else {}
+            file = repository.open(path)
+            if recognises(file):
+                files[path] = file
         except SourceError as error:
             repository.skip(Gap(path, FORM, error.cause))
     apps = {path: file.documents[0]["app"].text() or path for path, file in files.items()}
@@ -67,9 +69,9 @@ def draft_from(sources: Sources, draft: Draft) -> None:
         app = as_name(config["app"].text() or posixpath.basename(posixpath.dirname(config.file.name))) or "app"
         record_settings(draft, app, config)
         groups = dict(config["processes"].items()) or {"app": config["app"] or config}
-        for group, stated in groups.items():
+        for group, definition in groups.items():
             name = as_name(f"{app}-{group}") if len(groups) > 1 else app
-            component = component_of(draft, name, config.at("build", "image"), stated.origin)
+            component = component_of(draft, name, config.at("build", "image"), definition.origin)
             services = _sections_for_group([config["http_service"], *as_list(config["services"])], group)
             _state_services(component, services, draft)
             _state_machines(component, config, group)
@@ -84,7 +86,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             if services or len(groups) == 1:
                 hosts |= {f"{app}.{domain}".lower(): name for domain in _DOMAINS}
     for component, config in running:
-        # An application knows its own public address for the links that it writes.
+        # An application's own public address is there to build links, so it isn't a call.
         own_host = f"{config['app'].text()}.fly.dev"
         connect(
             component, dict(config["env"].items()), {host: hosts[host] for host in hosts if host != own_host}, draft
@@ -134,10 +136,10 @@ def _state_services(component: Component, services: list[Part], draft: Draft) ->
         for key in ("checks", "http_checks", "tcp_checks")
         for check in as_list(service[key])
     ]
-    for stated in checks[:1]:
-        check = component.item("health_check", "readiness", stated.origin)
+    for definition in checks[:1]:
+        check = component.item("health_check", "readiness", definition.origin)
         for field, key in (("interval", "interval"), ("timeout", "timeout"), ("startup_grace", "grace_period")):
-            state_duration(check, field, stated[key], "ms")
+            state_duration(check, field, definition[key], "ms")
 
 
 def _state_machines(component: Component, config: Part, group: str) -> None:

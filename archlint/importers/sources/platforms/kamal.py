@@ -65,7 +65,7 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
     destinations = {path: _destinations(repository, path) for path in bases}
     repository.claim((*bases, *(path for paths in destinations.values() for path in paths)))
     configs: dict[Application, tuple[str | None, Part]] = {}
-    # Of two for one service, that with destinations is the team's own; the other is for those who host it themselves.
+    # If a service has two configurations, prefer the one with destinations. The other is a sample for self-hosting.
     for path in sorted(repository.select(bases, FORM), key=lambda path: not destinations[path]):
         config: Part | None = bases[path]
         needs_destination = bases[path]["require_destination"].flag() or not bases[path]["servers"]
@@ -116,7 +116,9 @@ def _read_config(repository: Repository, path: str) -> Part | None:
 def _roles(config: Part) -> list[tuple[str, Part]]:
     """Return the name and part of each role. A plain list of servers is the role `web`."""
     servers = config["servers"]
-    return list(servers.items()) if servers.is_mapping else [("web", servers)] if servers else []
+    if servers.is_mapping:
+        return list(servers.items())
+    return [("web", servers)] if servers else []
 
 
 def _host_entries(role: Part) -> list[Part]:
@@ -146,11 +148,11 @@ def _hosts_of_accessory(accessory: Part, config: Part) -> list[str]:
 def _variables(*environments: Part) -> dict[str, Part]:
     """Merge `env` sections into variables by name. Later sections win, and a secret has no value."""
     variables: dict[str, Part] = {}
-    for stated in environments:
-        variables |= {key: part for key, part in stated.items() if key not in ("clear", "secret", "tags")}
-        variables |= dict(stated["clear"].items())
+    for section in environments:
+        variables |= {key: part for key, part in section.items() if key not in ("clear", "secret", "tags")}
+        variables |= dict(section["clear"].items())
         variables |= {
-            (secret.text() or "").partition(":")[0]: secret.with_value(None) for secret in stated["secret"].each()
+            (secret.text() or "").partition(":")[0]: secret.with_value(None) for secret in section["secret"].each()
         }
     return variables
 
@@ -162,14 +164,14 @@ def draft_from(sources: Sources, draft: Draft) -> None:
         _skip_computed_hosts(config, sources)
         hosts: dict[str, str] = {}
         accessories = {
-            _draft_accessory(config, as_name(f"{service}-{key}"), stated, hosts, draft): stated
-            for key, stated in config["accessories"].items()
+            _draft_accessory(config, as_name(f"{service}-{key}"), section, hosts, draft): section
+            for key, section in config["accessories"].items()
         }
-        for accessory, stated in accessories.items():
-            connect(accessory, _variables(stated["env"]), hosts, draft)
-            state_command(accessory, stated["cmd"], _variables(stated["env"]))
+        for accessory, section in accessories.items():
+            connect(accessory, _variables(section["env"]), hosts, draft)
+            state_command(accessory, section["cmd"], _variables(section["env"]))
             if accessory.section in _HOLDS_DATA:
-                draft.production.programs.append(_program_of_store(accessory, stated, hosts))
+                draft.production.programs.append(_program_of_store(accessory, section, hosts))
         for key, role in _roles(config):
             component = _draft_role(config, as_name(f"{service}-{key}"), key, role, draft)
             variables = _variables(config["env"], role["env"] if role.is_mapping else role.with_value(None))
@@ -180,8 +182,8 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             draft.production.programs.append(
                 program_of(component, build, config["image"], role["cmd"], variables, hosts)
             )
-            for accessory, stated in accessories.items():
-                _draft_use_of_accessory(component, variables, accessory, stated, draft)
+            for accessory, section in accessories.items():
+                _draft_use_of_accessory(component, variables, accessory, section, draft)
 
 
 def _skip_computed_hosts(config: Part, sources: Sources) -> None:
@@ -196,61 +198,62 @@ def _draft_role(config: Part, name: str, key: str, role: Part, draft: Draft) -> 
     """Draft a role as a service, an entry if it is behind the proxy, and return it."""
     component = draft.component("services", name, role.origin)
     _state_hosts(component, _host_names(role), (role["hosts"] or role) if role.is_mapping else role, draft)
-    stated = role if role.is_mapping else role.with_value(None)
-    _state_options(component, stated)
-    proxy = stated.first("proxy", "traefik")
+    section = role if role.is_mapping else role.with_value(None)
+    _state_options(component, section)
+    proxy = section.first("proxy", "traefik")
     is_primary = key == (config["primary_role"].text() or "web")
     if proxy.flag() is not False and (proxy or is_primary):
         draft.entries.setdefault(name, (proxy or config["proxy"] or role).origin)
         state_duration(component, "deploy.drain", config["drain_timeout"])
     else:
         draft.workers.add(name)
-        stop = stated["stop_timeout"] or config.first("stop_timeout", "drain_timeout")
+        stop = section["stop_timeout"] or config.first("stop_timeout", "drain_timeout")
         state_duration(component, "deploy.drain", stop)
     return component
 
 
-def _state_hosts(component: Component, hosts: list[str], stated: Part, draft: Draft) -> None:
+def _state_hosts(component: Component, hosts: list[str], section: Part, draft: Draft) -> None:
     """State one instance on each host, or add a note if ERB computes the hosts."""
     # A placeholder in a list may mean any number of hosts.
     if hosts and not any(UNKNOWN_TEXT in host for host in hosts):
         names = list(dict.fromkeys(map(as_name, hosts)))
-        component.state(INSTANCES, len(names), stated.origin.noted("one container on each host"))
-        component.state("domains.host", names[0] if len(names) == 1 else names, stated.origin)
+        component.state(INSTANCES, len(names), section.origin.noted("one container on each host"))
+        component.state("domains.host", names[0] if len(names) == 1 else names, section.origin)
     elif hosts:
         message = f"the hosts for '{component.name}' are computed in ERB. Set its `replicas` in a manifest"
-        draft.note(message, stated.origin, kind="computed-hosts", subjects=[component.name])
+        draft.note(message, section.origin, kind="computed-hosts", subjects=[component.name])
 
 
-def _state_options(component: Component, stated: Part) -> None:
+def _state_options(component: Component, section: Part) -> None:
     """State the memory limit and restart policy from a container's `options`."""
-    state_memory(component, stated.at("options", "memory"))
-    restart = stated.at("options", "restart")
+    state_memory(component, section.at("options", "memory"))
+    restart = section.at("options", "restart")
     if restart:
         component.state("restart", _RESTARTS.get((restart.text() or "").partition(":")[0]), restart.origin)
     else:
-        component.state("restart", "always", stated.origin.noted("Kamal starts containers with `unless-stopped`"))
+        component.state("restart", "always", section.origin.noted("Kamal starts containers with `unless-stopped`"))
 
 
-def _draft_accessory(config: Part, name: str, stated: Part, hosts: dict[str, str], draft: Draft) -> Component:
+def _draft_accessory(config: Part, name: str, section: Part, hosts: dict[str, str], draft: Draft) -> Component:
     """Draft an accessory as a component, add its addresses to `hosts`, and return it."""
-    component = component_of(draft, name, stated["image"], stated.origin)
-    places = _hosts_of_accessory(stated, config)
+    component = component_of(draft, name, section["image"], section.origin)
+    places = _hosts_of_accessory(section, config)
     # On several hosts each container of a store has data of its own: they are no copies of each other.
     if len(places) == 1 or component.section == "services":
-        _state_hosts(component, places, stated.first("host", "hosts", "role", "roles", "tag", "tags"), draft)
-    _state_options(component, stated)
-    port = (stated["port"].text() or "").split(":")[-2:][0]
-    hosts[(stated["service"].text() or name).lower()] = name
+        _state_hosts(component, places, section.first("host", "hosts", "role", "roles", "tag", "tags"), draft)
+    _state_options(component, section)
+    # Take the host's port from `PORT`, `HOST:CONTAINER` or `IP:HOST:CONTAINER`.
+    port = (section["port"].text() or "").split(":")[-2:][0]
+    hosts[(section["service"].text() or name).lower()] = name
     hosts |= {f"{host.lower()}:{port}": name for host in places}
-    if stated["proxy"].is_mapping:
-        draft.entries.setdefault(name, stated["proxy"].origin)
+    if section["proxy"].is_mapping:
+        draft.entries.setdefault(name, section["proxy"].origin)
     else:
         draft.workers.add(name)
     if slug := str(component.stated("technology") or "").partition("@")[0]:
-        _state_settings(component, slug, stated)
-    if component.section == "datastores" and not _mounts(stated):
-        component.state("disk.persistent", False, stated.origin.noted("no directory or volume holds its data"))
+        _state_settings(component, slug, section)
+    if component.section == "datastores" and not _mounts(section):
+        component.state("disk.persistent", False, section.origin.noted("no directory or volume holds its data"))
     return component
 
 
@@ -260,35 +263,35 @@ def _mounts(accessory: Part) -> list[Part]:
     return [mount for mounts in stated for mount in as_list(mounts)]
 
 
-def _program_of_store(store: Component, stated: Part, hosts: dict[str, str]) -> Program:
-    program = program_of(store, None, stated["image"], stated["cmd"], _variables(stated["env"]), hosts)
-    folders = ((mount["remote"] or mount).text() or UNKNOWN_TEXT for mount in _mounts(stated))
+def _program_of_store(store: Component, section: Part, hosts: dict[str, str]) -> Program:
+    program = program_of(store, None, section["image"], section["cmd"], _variables(section["env"]), hosts)
+    folders = ((mount["remote"] or mount).text() or UNKNOWN_TEXT for mount in _mounts(section))
     return replace(program, volumes=tuple(folder.partition(":")[2] or folder for folder in folders))
 
 
-def _state_settings(component: Component, slug: str, stated: Part) -> None:
+def _state_settings(component: Component, slug: str, section: Part) -> None:
     """State the technology's settings that an accessory's command and variables show."""
-    for _, key, value in settings_in_arguments(slug, words_of([stated["cmd"].text() or ""])):
-        component.entry("settings", key, value, stated["cmd"].origin)
-    for name, part in _variables(stated["env"]).items():
-        for setting in settings_in_variable(slug, stated["image"].text() or "", name, part.text() or ""):
+    for _, key, value in settings_in_arguments(slug, words_of([section["cmd"].text() or ""])):
+        component.entry("settings", key, value, section["cmd"].origin)
+    for name, part in _variables(section["env"]).items():
+        for setting in settings_in_variable(slug, section["image"].text() or "", name, part.text() or ""):
             component.entry("settings", *setting, part.origin)
 
 
 def _draft_use_of_accessory(
-    role: Component, variables: dict[str, Part], accessory: Component, stated: Part, draft: Draft
+    role: Component, variables: dict[str, Part], accessory: Component, section: Part, draft: Draft
 ) -> None:
     """Draft that a role depends on an accessory that holds data, or calls one that a variable is named after."""
     if role.holds("calls", accessory.name) or role.holds("depends_on", accessory.name) or accessory.name in draft.tools:
         return
     # Addresses are mostly secrets, so only the names of variables can show a use.
-    name_words = words_of_name(str(stated.name))
+    name_words = words_of_name(str(section.name))
     addresses = ([*name_words, word] for word in ("url", "host", "endpoint"))
     variable = next(
         (part for words in addresses for key, part in variables.items() if words_of_name(key) == words), None
     )
     if accessory.section in _HOLDS_DATA and "backup" not in name_words:
-        role.depend(accessory.name, stated.origin.noted("one of the application's datastores"))
+        role.depend(accessory.name, section.origin.noted("one of the application's datastores"))
     elif variable is not None:
         role.call(accessory.name, variable.origin.noted("inferred from the variable name"))
 

@@ -71,13 +71,23 @@ def _undeployed_processes(file: SourceFile, repository: Repository, draft: Draft
 
 def _may_have_a_worker(services: set[str], draft: Draft) -> bool:
     """Return whether one of the services may run background jobs."""
-    called = {name for client in draft if client.section == "clients" for name, _ in client.items("calls")}
+    if services & draft.workers:
+        return True
+    serving = {*draft.served, *draft.entries}
+    for component in draft:
+        if component.section == "clients":
+            serving.update(name for name, _ in component.items("calls"))
     # A service that is not known to take requests may be a worker, whatever its command is.
-    if services & draft.workers or not services <= {*called, *draft.served, *draft.entries}:
+    if services - serving:
         return True
     programs = [program for program in draft.production.programs if program.component in services]
-    words = (word.text for program in programs for word in (*(program.entrypoint or ()), *(program.command or ())))
-    return len(programs) < len(services) or _runs_jobs(" ".join(words))
+    if len(programs) < len(services):  # some commands are unknown
+        return True
+    words: list[Value] = []
+    for program in programs:
+        words += program.entrypoint or ()
+        words += program.command or ()
+    return _runs_jobs(" ".join(word.text for word in words))
 
 
 def _runs_jobs(command: str) -> bool:

@@ -106,8 +106,9 @@ class _Kiali:
         for edge in self._edges:
             source = edge["source"].text() or ""
             target = edge["target"].text() or ""
-            ends = self._nodes.get(source), self._nodes.get(target)
-            if ends[0] is not None and ends[1] is not None and ends[0].is_service and not ends[1].is_service:
+            if source not in self._nodes or target not in self._nodes:
+                continue
+            if self._nodes[source].is_service and not self._nodes[target].is_service:
                 backends.setdefault(source, []).append(target)
         return backends
 

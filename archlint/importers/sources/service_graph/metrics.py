@@ -55,9 +55,9 @@ class Series:
     @property
     def has_ends(self) -> bool:
         """Return whether the series has a label for a caller or callee, even an unknown one, and is not a bucket."""
-        return any(
-            any(map(self.labels.__contains__, end)) and "le" not in self.labels for pair in _END_LABELS for end in pair
-        )
+        if "le" in self.labels:
+            return False
+        return any(name in self.labels for sources, targets in _END_LABELS for name in (*sources, *targets))
 
 
 def is_exposition(file: SourceFile) -> bool:
@@ -90,9 +90,12 @@ def series_in_response(part: Part) -> Iterator[Series]:
     """Yield the series of a Prometheus response. A range gets its largest value, which shows any call at all."""
     for entry in _result_list(part).each():
         labels = {key: value.text() or "" for key, value in entry["metric"].items()}
-        values = [_parse_number(pair[1].text() or "") for pair in (entry["value"], *entry["values"].each())]
-        numbers = [value for value in values if value is not None]
-        yield Series(labels, max(numbers) if numbers else None, entry["metric"].origin)
+        numbers = []
+        for sample in (entry["value"], *entry["values"].each()):
+            number = _parse_number(sample[1].text() or "")  # a sample is [time, value]
+            if number is not None:
+                numbers.append(number)
+        yield Series(labels, max(numbers, default=None), entry["metric"].origin)
 
 
 def series_in_export(part: Part) -> Iterator[Series]:
@@ -119,7 +122,7 @@ def _parse_number(text: str) -> float | None:
         number = float(text)
     except ValueError:
         return None
-    return number if number == number else None  # not a number is equal to nothing
+    return number if number == number else None  # NaN isn't equal to itself
 
 
 def read_series(series: Iterable[Series], graph: Graph, draft: Draft) -> None:
@@ -141,7 +144,9 @@ def _add_call(series: Series, client: str, server: str, graph: Graph) -> None:
     # `connection_type` marks an end that sends no spans itself.
     kind = series.labels.get("connection_type", "")
     store = store_by_name(server) if kind == "database" else None
-    section: Section = (store.section if store is not None else "datastores") if kind == "database" else "services"
+    section: Section = "services"
+    if kind == "database":
+        section = store.section if store is not None else "datastores"
     # The client `user` is not a service.
     is_user = client == "user" and (kind == "virtual_node" or not kind)
     source = graph.add(client, series.origin, "clients" if is_user else "services")

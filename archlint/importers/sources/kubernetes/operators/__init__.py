@@ -60,7 +60,7 @@ def draft_components(resources: Sequence[Resource], around: DraftContext) -> Non
         state_blocking_budget(resource, component, around)
         if (verdict := missing_base_backup(resource.item, around.objects)) is not None:
             state_verdicts(component, [verdict])
-            if component.stated("backup.retention") or component.stated("backup.every"):  # nothing takes them
+            if component.stated("backup.retention") or component.stated("backup.every"):  # no backup actually runs
                 component.retract("backup")
     clusters = {
         (resource.namespace, resource.item.name): resource.name

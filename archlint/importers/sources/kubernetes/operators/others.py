@@ -282,27 +282,27 @@ def _may_lead(roles: Part) -> bool:
 def _state_nodes(resource: Resource, component: Component, shape: Shape) -> None:
     """State the instances of a resource as the sum of its node sets, or else as the operator's default."""
     spec = resource.spec
-    # A set that states no number has one member.
+    # A node set without a count has one member.
     default_per_set = 1 if EACH in shape.nodes else None
-    counts = (
-        [(count(part) if part else default_per_set, part.origin) for part in _values_at(spec, shape.nodes)]
-        if shape.nodes
-        else []
-    )
-    known_counts = [(number, origin) for number, origin in counts if number is not None]
-    if resource.item.plain_kind == "RedisCluster" and known_counts:
-        _state_shards(component, spec, known_counts[0][0])
-    elif shape.nodes and known_counts:
-        origin = (
-            known_counts[0][1].noted(f"total of {len(known_counts)} sets")
-            if len(known_counts) > 1
-            else known_counts[0][1]
-        )
-        component.state("instances", sum(number for number, _ in known_counts), origin)
-        if len(known_counts) > 1 and spec["sharding"]["enabled"].flag():  # each replica set of MongoDB is a shard
-            component.state("shards", len(known_counts), spec["sharding"]["enabled"].origin)
-    elif shape.otherwise is not None:
-        component.state("instances", shape.otherwise, resource.origin.noted("the operator's default"))
+    counts = []
+    origins = []
+    if shape.nodes:
+        for part in _values_at(spec, shape.nodes):
+            number = count(part) if part else default_per_set
+            if number is not None:
+                counts.append(number)
+                origins.append(part.origin)
+    if not counts:
+        if shape.otherwise is not None:
+            component.state("instances", shape.otherwise, resource.origin.noted("the operator's default"))
+    elif resource.item.plain_kind == "RedisCluster":
+        _state_shards(component, spec, counts[0])
+    elif len(counts) == 1:
+        component.state("instances", counts[0], origins[0])
+    else:
+        component.state("instances", sum(counts), origins[0].noted(f"total of {len(counts)} sets"))
+        if spec["sharding"]["enabled"].flag():  # each MongoDB replica set is a shard
+            component.state("shards", len(counts), spec["sharding"]["enabled"].origin)
 
 
 def _state_shards(component: Component, spec: Part, size: int) -> None:
@@ -328,7 +328,7 @@ def _values_at(part: Part, path: KeyPath) -> Iterator[Part]:
 
 
 def _first_value_at(part: Part, path: KeyPath) -> Part:
-    """Return the first stated value at a path, or an absent value."""
+    """Return the first value that is set at a path, or an absent value."""
     return next((candidate for candidate in _values_at(part, path) if candidate), part["-"])
 
 

@@ -163,7 +163,7 @@ def _state_backup(resource: Resource, component: Component) -> None:
 def _state_placement(resource: Resource, component: Component) -> None:
     """State the spread or anti-affinity of a CloudNativePG cluster.
 
-    If anything about scheduling is stated, also state the operator's default anti-affinity, budget and probes.
+    If any `scheduling` field is set, also set the operator's default anti-affinity, budget and probes.
     """
     affinity = resource.spec["affinity"]
     budget = resource.spec["enablePDB"]

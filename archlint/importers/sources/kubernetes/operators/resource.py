@@ -79,7 +79,7 @@ def state_settings(component: Component, settings: Part) -> None:
 def state_no_backup(resource: Resource, component: Component, around: DraftContext, *places: Part) -> None:
     """State `backup: none` if all `places` for backup settings are certainly empty.
 
-    Nothing is stated if the cluster has a backup tool for all volumes, such as Velero.
+    Nothing is set if the cluster has a backup tool for all volumes, such as Velero.
     """
     is_absent = all(is_certain(place) and not place.value for place in places) and is_certain(resource.spec)
     if is_absent and not any(kind.endswith(_BACKUP_TOOLS) for kind in around.objects.kinds):
@@ -89,7 +89,7 @@ def state_no_backup(resource: Resource, component: Component, around: DraftConte
 
 def state_memory(component: Component, resources: Part) -> None:
     """State the memory limit of one instance of a service."""
-    # How its operator places pods is not known, so nothing is stated under `scheduling`.
+    # It is unknown how the operator places pods, so `scheduling` stays unset.
     part = resources["limits"]["memory"]
     byte_count = amount(part)
     if byte_count:
@@ -119,8 +119,10 @@ def state_size(component: Component, part: Part) -> None:
 
 def count(part: Part, default: int | None = None) -> int | None:
     """Return a non-negative count, or else the operator's `default`; None if the value is unknown."""
-    stated_count = part.integer()
-    return stated_count if stated_count is not None and stated_count >= 0 else default if is_certain(part) else None
+    declared = part.integer()
+    if declared is not None and declared >= 0:
+        return declared
+    return default if is_certain(part) else None
 
 
 def technology(slug: str, version: str | None) -> str:

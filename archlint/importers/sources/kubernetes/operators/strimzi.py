@@ -121,13 +121,13 @@ def _roles(pool: Object) -> set[str | None]:
 
 def _state_sum(component: Component, field: str, pools: list[Object]) -> None:
     """State `field` as the sum of the pools' replicas, if all of them are certain."""
-    parts = [pool.spec["replicas"] for pool in pools if count(pool.spec["replicas"]) is not None]
-    if not parts or not all(is_certain(pool.spec["replicas"]) for pool in pools):
+    replica_fields = [pool.spec["replicas"] for pool in pools if count(pool.spec["replicas"]) is not None]
+    if not replica_fields or not all(is_certain(pool.spec["replicas"]) for pool in pools):
         return
-    origin = parts[0].origin
-    if len(parts) > 1:
+    origin = replica_fields[0].origin
+    if len(replica_fields) > 1:
         origin = origin.noted(f"pools {' and '.join(pool.name for pool in pools)} combined")
-    component.state(field, sum(part.integer() or 0 for part in parts), origin)
+    component.state(field, sum(part.integer() or 0 for part in replica_fields), origin)
 
 
 def _state_storage(component: Component, storage: Part) -> None:
@@ -145,17 +145,17 @@ def _state_storage(component: Component, storage: Part) -> None:
 def _state_placement(component: Component, kafka: Part, origin: Origin) -> None:
     """State the zone spread and anti-affinity of Kafka or ZooKeeper pods.
 
-    If anything about scheduling is stated, also state the disruption budget and probes that Strimzi adds.
+    If any `scheduling` field is set, also set the disruption budget and probes that Strimzi adds.
     """
     rack = kafka["rack"]["topologyKey"]
     if rack.text():
         component.state("scheduling.spread", "zone" if "zone" in (rack.text() or "") else None, rack.origin)
     pod = kafka["template"]["pod"]
     anti_affinity = pod["affinity"]["podAntiAffinity"]
-    stated = (
+    strengths = (
         strength for strength in ("required", "preferred") if anti_affinity[f"{strength}{_WHILE_SCHEDULED}"].is_list
     )
-    component.state("scheduling.anti_affinity", next(stated, None), anti_affinity.origin)
+    component.state("scheduling.anti_affinity", next(strengths, None), anti_affinity.origin)
     if component.stated("scheduling") is None:
         return
     budget = kafka["template"]["podDisruptionBudget"]["maxUnavailable"]
