@@ -21,27 +21,31 @@ from archlint.system.elements import Component, Element, Service, stated
 
 
 def service_availability(
-    service: Service, own: Traffic, served: Mapping[Element, Traffic], matching: Matching
+    service: Service, own_traffic: Traffic, served: Mapping[Element, Traffic], matching: Matching
 ) -> Figure | None:
     """Return the availability of a service that has metrics of its own, or None with a note."""
     history = matching.history
     # Only totals are compared, so the rate of each view is not queried.
-    others = [Traffic((source,), own.rate) for source in _seen_from_outside(service, own, matching)]
-    views = [view for view in others if not _missing_status_label(view, history)]
-    if _shows_failures(service, own, matching):
-        views = [own, *(view for view in views if not _may_be_chance(service, [view], history))]
+    outside_views = [
+        Traffic((source,), own_traffic.rate) for source in _seen_from_outside(service, own_traffic, matching)
+    ]
+    views = [view for view in outside_views if not _missing_status_label(view, history)]
+    if _shows_failures(service, own_traffic, matching):
+        views = [own_traffic, *(view for view in views if not _may_be_chance(service, [view], history))]
     if not views:
         return None
     worst = _worst(views, history)
-    figure = _certain_availability(service, [worst], matching)
-    if figure is None or _misses_an_outage(service, own, views, failure_share([worst], history), matching):
+    measurement = _certain_availability(service, [worst], matching)
+    if measurement is None or _misses_an_outage(service, own_traffic, views, failure_share([worst], history), matching):
         return None
-    # An outage hits each flow, so only the failures that the service counts can belong to one of them.
-    if is_misleading(availability(service, views[:1], history) or figure, own, served, matching):
+    # An outage affects every flow, so only the failures that the service counts itself can be specific to one flow.
+    if is_misleading(availability(service, views[:1], history) or measurement, own_traffic, served, matching):
         return None
-    if worst is own:
-        return figure
-    return replace(figure, basis=replace(figure.basis, remark=f"counted by a {worst.sources[0].convention.counted_by}"))
+    if worst is own_traffic:
+        return measurement
+    return replace(
+        measurement, basis=replace(measurement.basis, remark=f"counted by a {worst.sources[0].convention.counted_by}")
+    )
 
 
 def callee_availability(component: Component, callers: Sequence[Traffic], matching: Matching) -> Figure | None:
@@ -54,12 +58,12 @@ def callee_availability(component: Component, callers: Sequence[Traffic], matchi
     return _certain_availability(component, callers, matching)
 
 
-def _seen_from_outside(service: Service, own: Traffic, matching: Matching) -> Iterator[Requests]:
+def _seen_from_outside(service: Service, own_traffic: Traffic, matching: Matching) -> Iterator[Requests]:
     """Yield the requests to a service as its proxies, gateways and callers count them."""
     series = matching.series(service)
     # A configured `convention` chooses the load, but must not hide an outage.
     for convention in matching.mapping.conventions:
-        if convention.counted_by in ("proxy", "gateway") and convention.name != own.sources[0].convention.name:
+        if convention.counted_by in ("proxy", "gateway") and convention.name != own_traffic.sources[0].convention.name:
             with suppress(AmbiguousError):
                 yield from with_data(series.as_callee(convention), series, matching)[:1]
     yield from calls_to(service, matching)
@@ -69,21 +73,21 @@ def _worst(views: Sequence[Traffic], history: History) -> Traffic:
     """Return the view with the largest share of failures: the first, unless another one clearly has more."""
     worst = views[0]
     for view in views[1:]:
-        least = failure_share([worst], history) * SCRAPE_TOLERANCE
-        if failure_share([view], history) <= least:
+        threshold = failure_share([worst], history) * SCRAPE_TOLERANCE
+        if failure_share([view], history) <= threshold:
             continue
         # Only its rate shows how much time has data, and whether a counter jumps.
         traffic = traffic_of(view.sources, history)
-        if traffic is not None and failure_share([traffic], history) > least:
+        if traffic is not None and failure_share([traffic], history) > threshold:
             worst = traffic
     return worst
 
 
 def _misses_an_outage(
-    service: Service, own: Traffic | None, views: Sequence[Traffic], failing: float, matching: Matching
+    service: Service, own_traffic: Traffic | None, views: Sequence[Traffic], failing: float, matching: Matching
 ) -> bool:
-    """Return whether the share `failing` leaves out a time in which the service was not up. If so, note it."""
-    outages = uncounted_outages(service, own, views, matching)
+    """Return whether the service had downtime that the failure rate `failing` doesn't reflect. If so, note it."""
+    outages = uncounted_outages(service, own_traffic, views, matching)
     seconds = sum(outage.seconds for outage in outages)
     if seconds <= TOLERANCE * failing * matching.history.window.seconds:
         return False

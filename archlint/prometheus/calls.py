@@ -39,15 +39,15 @@ class CallFigures:
         """Yield the pool size, hold time and frequency of each call of a service. Raises AmbiguousError."""
         pools = self._pools(caller)
         for call in caller.calls:
-            # Metrics tell neither two calls to one target apart, nor two that share a pool.
-            is_only = sum(other.target is call.target for other in caller.calls) == 1
-            edge = self._edges.get((caller.name, call.target.name)) if is_only and call.target else None
+            # Metrics can't distinguish two calls to the same target, or two calls that share a pool.
+            is_only_call_to_target = sum(other.target is call.target for other in caller.calls) == 1
+            edge = self._edges.get((caller.name, call.target.name)) if is_only_call_to_target and call.target else None
             if pool := pools.get(call):
                 yield from self._pool_size(call, pool)
-                uses = self._hold_rate_query(pool, "count")
+                checkouts = self._hold_rate_query(pool, "count")
                 if list(pools.values()).count(pool) == 1 and (hold := self._hold_time(call, pool)):
                     yield hold
-                    yield from self._frequency(call, uses, None)  # a query is no use of the pool: one may make ten
+                    yield from self._frequency(call, checkouts, None)  # count checkouts: one may run many queries
                     continue
             if edge:
                 yield from self._frequency(call, edge[0].rate(), edge[0].failure_rate())
@@ -57,12 +57,14 @@ class CallFigures:
     def _frequency(self, call: Call, counted: str, failed: str | None) -> Iterator[Figure]:
         """Yield the `share` or `per_request` of a call, without its retries, if there is enough data.
 
-        `counted` and `failed` are the queries for the rates of all tries and of the failed tries.
+        `counted` and `failed` are the queries for the rates of all attempts and of failed attempts.
         """
         history = self._history
         requests = self._requests_that_make(call)
         hourly = history.hourly(counted) if requests else {}
-        first, last = min(hourly, default=0), max(hourly, default=0)  # its metric may be younger than the caller's
+        # The call's metric may be more recent than the caller's, so only compare the hours that it covers.
+        first = min(hourly, default=0)
+        last = max(hourly, default=0)
         request_count = sum(
             count
             for traffic in requests
@@ -73,19 +75,21 @@ class CallFigures:
         if calls < 1 or request_count < 1:
             return
         failure_share = history.total(failed) / calls if failed else 0
-        attempts = attempts_of(call)
-        tries = tries_per_request(failure_share, attempts or 1)
-        if attempts is None and calls > request_count:  # written as `per_request`, retries would count twice
-            tries = calls / max(request_count, calls * (1 - failure_share))
+        max_attempts = attempts_of(call)
+        mean_attempts = tries_per_request(failure_share, max_attempts or 1)
+        if max_attempts is None and calls > request_count:  # written as `per_request`, retries would count twice
+            mean_attempts = calls / max(request_count, calls * (1 - failure_share))
             if failure_share > MANY_FAILURES:
                 self._matching.note(
                     f"{name_element(call)} averages {calls / request_count:.2f} attempts per request, and "
                     f"{failure_share:.0%} fail. Some may be retries, so set its `retries` (`none` if it doesn't retry)"
                 )
         query = history.total_query(f"({counted}) / ({' + '.join(traffic.counted for traffic in requests)})")
-        remark = f"divided by {tries:.2f} attempts per call" if round(tries, 2) > 1 else ""
+        remark = f"divided by {mean_attempts:.2f} attempts per call" if round(mean_attempts, 2) > 1 else ""
         covered = min(requests[0].rate.covered, last - first + history.tile)
-        yield _calls_per_request(call, calls / request_count / tries, calls, basis_of(query, covered, history, remark))
+        yield _calls_per_request(
+            call, calls / request_count / mean_attempts, calls, basis_of(query, covered, history, remark)
+        )
 
     def _requests_that_make(self, call: Call) -> list[Traffic]:
         """Return the traffic of the caller, or of the flows, whose requests make this call.
@@ -95,10 +99,17 @@ class CallFigures:
         caller = call.caller
         if call.trigger != "request" or caller.consumes:
             return []
-        sources: Sequence[Element] = call.in_flows if call.made_for else [caller]
-        if call.made_for and (call.in_operations or any(flow.entry is not caller for flow in call.in_flows)):
+        if not call.made_for:
+            return [self._served[caller]] if caller in self._served else []
+        if call.in_operations:
             return []
-        return [self._served[source] for source in sources] if all(source in self._served for source in sources) else []
+        traffics = []
+        for flow in call.in_flows:
+            # A flow's traffic is only measured at its entry.
+            if flow.entry is not caller or flow not in self._served:
+                return []
+            traffics.append(self._served[flow])
+        return traffics
 
     # -- pools
 
@@ -139,7 +150,7 @@ class CallFigures:
         return pools
 
     def _pool_size(self, call: Call, pool: _Pool) -> Iterator[Figure]:
-        """Yield the figure `pool.size`: the newest value of the pool's size metric, if it is above 0."""
+        """Yield the measured `pool.size`: the newest value of the pool's size metric, if it is above 0."""
         query = f"max({self._matching.metric(pool.metrics.size)}{{{pool.matchers}}})"
         points, covered, day = self._history.newest_levels(query)
         if points and (size := round(points[max(points)])) > 0:
@@ -150,7 +161,7 @@ class CallFigures:
         return f"sum(rate({self._matching.metric(f'{pool.metrics.hold}_{suffix}')}{{{pool.matchers}}}[5m]))"
 
     def _hold_time(self, call: Call, pool: _Pool) -> Figure | None:
-        """Return the figure `pool.hold`: the mean time that a call holds a connection, or None without data."""
+        """Return the measured `pool.hold`: the mean time that a call holds a connection, or None without data."""
         history = self._history
         uses = self._hold_rate_query(pool, "count")
         spent = self._hold_rate_query(pool, "sum")
@@ -176,7 +187,7 @@ class CallFigures:
 
 
 def _calls_per_request(call: Call, ratio: float, calls: float, basis: Basis) -> Figure:
-    """Return the measured calls per request as a figure for either `per_request` or `share`."""
+    """Return the measured calls per request as either `per_request` or `share`."""
     # Only the product of `share` and `per_request` can be measured. It goes to the field that the manifest leaves open.
     share = call.spec.share or 1
     per_request = call.spec.per_request or 1
@@ -190,7 +201,7 @@ def _calls_per_request(call: Call, ratio: float, calls: float, basis: Basis) -> 
 
 
 def _is_pool_of(name: str, call: Call) -> bool:
-    """Return whether a measured pool belongs to a call: by the stated `pool.name`, else by the call's name."""
+    """Return whether a measured pool belongs to a call: by the declared `pool.name`, or else by the call's name."""
     if (stated_name := stated(call.spec, "pool.name")) is not None:
         return bool(stated_name == name)
     words = "".join(letter if letter.isalnum() else "-" for letter in name.lower())

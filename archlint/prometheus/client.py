@@ -31,7 +31,8 @@ Labels = Mapping[str, str]
 Points = dict[int, float]
 """Values by Unix time. Values that are not finite numbers are left out."""
 
-MOST_BYTES, MOST_SERIES = 32 * 2**20, 20_000
+MOST_BYTES = 32 * 2**20
+MOST_SERIES = 20_000
 """The limits for one response."""
 TIMEOUTS_IN_TOTAL = 60
 """A whole run may take this many times the timeout of one query."""
@@ -165,15 +166,15 @@ class Client:
         The points are at `start` and every `step` seconds up to `end`. A series may come in several parts. A native
         histogram is returned as its buckets.
         """
-        early = start % step
-        if not early or not self._aligns(start, step):
+        misalignment = start % step
+        if not misalignment or not self._aligns(start, step):
             return self._fetch_series(query, start, end, step)
         # Ask at the next multiples of the step, and look back from there.
-        late = step - early
+        shift = step - misalignment
         series = []
         if start < end:
-            shifted = self._fetch_series(with_offset(query, late), start + late, end - early, step)
-            series = [(labels, _moved_back(points, late)) for labels, points in shifted]
+            shifted = self._fetch_series(with_offset(query, shift), start + shift, end - misalignment, step)
+            series = [(labels, _moved_back(points, shift)) for labels, points in shifted]
         # The multiple after `end` may be in the future, which some servers drop. A step of one second moves nothing.
         return series + self._fetch_series(query, end, end, 1)
 
@@ -219,7 +220,7 @@ class Client:
         response = self._request_with_retries(path, form | extras)
         if response.status == 200:
             self._takes_extras.add(path)
-        # Google's server refuses parameters that it does not know. Others mean by 422 that a query is too large.
+        # Google's server rejects unknown parameters. On other servers, 422 means that a query is too large.
         elif extras and (response.status == 400 or (response.status == 422 and path not in self._takes_extras)):
             response = self._request_with_retries(path, form)
             if response.status == 200:
@@ -242,22 +243,24 @@ class Client:
                     raise
                 time.sleep(pause)
                 continue
-            # A range that is too slow for a gateway is as slow in the next try. Its halves are not.
+            # Retrying a range that timed out won't help, so return and let the caller split it in half.
             if response.status in _TIMEOUT_STATUSES and "query" in form and form["start"] != form["end"]:
                 return response
             # Prometheus itself answers 503 with JSON, for a query that takes too long.
             is_gateway = response.status in (502, 504) or (
                 response.status == 503 and not response.body.startswith(b"{")
             )
-            pause = (
-                next(rate_limit_pauses, None)
-                if response.status == 429
-                else next(gateway_pauses, None)
-                if is_gateway
-                else None
-            )
+            if response.status == 429:
+                pause = next(rate_limit_pauses, None)
+            elif is_gateway:
+                pause = next(gateway_pauses, None)
+            else:
+                pause = None
+            if pause is None:
+                return response
             retry_after = response.headers.get("Retry-After", "").strip()
-            if pause is None or (seconds := int(retry_after[:9]) if retry_after.isdecimal() else pause) > LONGEST_PAUSE:
+            seconds = int(retry_after[:9]) if retry_after.isdecimal() else pause
+            if seconds > LONGEST_PAUSE:
                 return response
             if response.status == 429:
                 self._parallel_queries = 1
@@ -268,7 +271,7 @@ class Client:
         if time.monotonic() > self._deadline:
             total = TIMEOUTS_IN_TOTAL * self._timeout
             raise self._error(f"didn't finish within {total:g}s; shorten --window or raise --timeout")
-        try:  # in a thread, because no timeout of a socket ends an answer that comes byte by byte
+        try:  # in a thread, because a socket timeout never fires on a response that arrives byte by byte
             return _run_in_thread(self._send, request).result(self._timeout)
         except (OSError, HTTPException, ValueError, zlib.error) as error:
             cause = error.reason if isinstance(error, URLError) else error
@@ -329,7 +332,11 @@ class Client:
         status = response.status
         is_html = response.body.removeprefix(b"\xef\xbb\xbf").lstrip()[:1] == b"<"
         text = "" if is_html else self._redacted(content.get("error") or response.body[:4096].decode(errors="replace"))
-        summary = f"{status}{f' ({text})' if text else ' with HTML' if is_html else ''}"
+        summary = f"{status}"
+        if text:
+            summary += f" ({text})"
+        elif is_html:
+            summary += " with HTML"
         if 300 <= status < 400:
             target = self._redacted(response.headers.get("Location", "").partition("?")[0])
             return self._error(f"redirects to {target}, but archlint doesn't follow redirects; use the final URL")

@@ -52,11 +52,12 @@ def _add_other_services(graph: Graph, matching: Matching) -> None:
     The measurement later prints a line of configuration for each added job.
     """
     servers = matching.servers()
-    used = {*servers, *(name_in(row, ["job"]) for rows in servers.values() for _, row in rows)}
+    known_names = {*servers, *(name_in(row, ["job"]) for rows in servers.values() for _, row in rows)}
     targets = [target for exporter in figure_rules().exporters for target in matching.targets(exporter)]
     programs = {matching.program_of(dict(row)) for row in matching.history.rows('up{job!=""}', matching.naming)}
-    others = (program for program in programs - set(map(matching.program_of, targets)) if program[1] not in used)
-    for index, (matchers, job) in enumerate(sorted(others)):
+    non_exporters = programs - set(map(matching.program_of, targets))
+    remaining = [(matchers, job) for matchers, job in non_exporters if job not in known_names]
+    for index, (matchers, job) in enumerate(sorted(remaining)):
         if index < _MAX_JOBS and own_metrics(f"{{{matchers}}}", matching):
             graph.add(job, _MEASURED)
         else:
@@ -76,6 +77,10 @@ def _add_calls(graph: Graph, convention: Convention, matching: Matching) -> None
         caller = name_in(row, callers)
         host = name_in(row, callees)
         if caller not in ("", "user") and host and not is_bare_address(host):
-            section: Section = "datastores" if is_store else "externals" if is_public(host) else "services"
+            section: Section = "services"
+            if is_store:
+                section = "datastores"
+            elif is_public(host):
+                section = "externals"
             callee = graph.add(host if section == "externals" else host.partition(".")[0], _MEASURED, section)
             graph.call(graph.add(caller, _MEASURED), callee, _MEASURED)

@@ -1,4 +1,4 @@
-"""Compares measured figures with those that a manifest states."""
+"""Compares measured values with those in a manifest."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ from archlint.system.fields import shown
 _ROUNDING = 1e-9
 
 
-def drift_from(system: System, figures: Iterable[Figure], edges: Edges) -> list[Drift]:
-    """Return the stated figures that differ from the measured ones, and the unstated calls, in manifest order."""
-    drifts = list(differences(system, figures))
+def drift_from(system: System, measurements: Iterable[Figure], edges: Edges) -> list[Drift]:
+    """Return the declared values that differ from the measured ones, and the undeclared calls, in manifest order."""
+    drifts = list(differences(system, measurements))
     for caller, callee in unstated_calls(system, edges):
         message = f"'{caller.name}' calls '{callee.name}', but the manifest doesn't declare that call"
         query = edges[caller.name, callee.name][0].rate()
@@ -29,27 +29,31 @@ def drift_from(system: System, figures: Iterable[Figure], edges: Edges) -> list[
     return sorted(drifts, key=lambda drift: (drift.place, drift.route))
 
 
-def differences(system: System, figures: Iterable[Figure]) -> Iterator[Drift]:
-    """Yield a drift for each stated value that lies outside of the range that the measurement allows."""
+def differences(system: System, measurements: Iterable[Figure]) -> Iterator[Drift]:
+    """Yield a drift for each declared value that lies outside of the range that the measurement allows."""
     data = merge_defaults(system.document.data or {})
-    for figure in figures:
-        path = figure.path
-        value = stated(figure.element.spec, figure.field)
-        if value is None and figure.field.startswith("replicas.") and stated(figure.element.spec, "replicas"):
+    for measurement in measurements:
+        path = measurement.path
+        value = stated(measurement.element.spec, measurement.field)
+        if value is None and measurement.field.startswith("replicas.") and stated(measurement.element.spec, "replicas"):
             path = path[:-1]  # a fixed number, where an autoscaler has bounds
-            value = number if isinstance(number := stated(figure.element.spec, "replicas"), int) else None
+            replicas = stated(measurement.element.spec, "replicas")
+            value = replicas if isinstance(replicas, int) else None
         bounds = _bounds(value)
-        if bounds is None or (bounds[0] <= figure.high * (1 + _ROUNDING) and bounds[1] >= figure.low * (1 - _ROUNDING)):
+        if bounds is None:
+            continue
+        low, high = bounds
+        if low <= measurement.high * (1 + _ROUNDING) and high >= measurement.low * (1 - _ROUNDING):
             continue
         text = shown(value_at(data, path), value)
-        label = figure.level or ("" if path == figure.path else figure.field)
-        measured = f"{figure.value} ({label})" if label else figure.value
+        label = measurement.level or ("" if path == measurement.path else measurement.field)
+        measured = f"{measurement.value} ({label})" if label else measurement.value
         message = f"`{format_route(path, data)}` is {text} in the manifest but was measured at {measured}"
-        yield _drift(system, "differs", path, message, figure.origin_with_query, text, str(figure.value))
+        yield _drift(system, "differs", path, message, measurement.origin_with_query, text, str(measurement.value))
 
 
 def _bounds(value: object) -> tuple[float, float] | None:
-    """Return the low and high end of a stated number, range or replica count, or None for any other value."""
+    """Return the low and high end of a declared number, range or replica count, or None for any other value."""
     if isinstance(value, Ranged):
         return value.low, value.high
     if isinstance(value, int | float):

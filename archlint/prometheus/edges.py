@@ -35,7 +35,7 @@ def conventions_of_callers(matching: Matching) -> Iterator[Convention]:
 def calls_to(target: Component, matching: Matching) -> Iterator[Requests]:
     """Yield the calls to a component from all callers, also those outside the manifest, in each convention.
 
-    Failures that are the caller's own fault count as answers.
+    Failures that are the caller's own fault count as successes.
     """
     for convention in conventions_of_callers(matching):
         for requests, _ in _as_callee(target, convention, matching):
@@ -136,15 +136,16 @@ def _with_unanswered(requests: Requests, rows: set[Row], matching: Matching) -> 
     """Return the calls to a target and their rows, together with the calls that found no instance of it."""
     convention = requests.convention
     history = matching.history
-    instance = next(MATCHER.finditer(requests.counted))
+    instance_matcher, instance_label = next(MATCHER.finditer(requests.counted)).group(0, 1)
     addresses = {dict(row).get(convention.called_as, "") for row in rows}.difference(_NO_SERVICE)
-    if not addresses or instance[1] == convention.called_as:
+    if not addresses or instance_label == convention.called_as:
         return requests, rows
+    # A call that reached no instance has the target's address, but its instance label is empty or `unknown`.
     called = one_of(convention.called_as, addresses)
-    if not history.exists(requests.counted.replace(instance[0], f"{one_of(instance[1], _UNKNOWN)}, {called}")):
+    if not history.exists(requests.counted.replace(instance_matcher, f"{one_of(instance_label, _UNKNOWN)}, {called}")):
         return requests, rows
-    names = {dict(row)[instance[1]] for row in rows}
-    widened = requests.replacing(instance[0], f"{one_of(instance[1], {*names, *_UNKNOWN})}, {called}")
+    names = {dict(row)[instance_label] for row in rows}
+    widened = requests.replacing(instance_matcher, f"{one_of(instance_label, {*names, *_UNKNOWN})}, {called}")
     return widened, history.rows(widened.counted, matching.naming)
 
 

@@ -28,32 +28,34 @@ _GENERIC_DATABASE_WORDS = word_set("any database") | {"store"}
 
 
 def exported_figures(component: Component, matching: Matching) -> Iterator[Figure]:
-    """Yield the figures that exporters show for a component, and for a broker's topics and their consumers.
+    """Yield the measurements that exporters show for a component, and for a broker's topics and their consumers.
 
     Raises AmbiguousError.
     """
     if server_of(component) is None:  # an exporter shows the whole server
-        yield from _element_figures(component, component, {component.kind}, matching)
+        yield from _element_measurements(component, component, {component.kind}, matching)
     topics = list(component.topics.values()) if isinstance(component, Broker) else []
     exporter = matching.series(component).exporter
     if isinstance(component, Broker) and exporter and exporter.queues:
         _note_queues(component, exporter, matching)
     for topic in topics:
-        yield from _topic_figures("load.peak", topic, topic, _rule_kinds("topic", len(topics)), matching)
+        yield from _topic_measurements("load.peak", topic, topic, _rule_kinds("topic", len(topics)), matching)
         for consume in topic.consumers:
-            yield from _topic_figures(
+            yield from _topic_measurements(
                 "peak_lag", consume, topic, _rule_kinds("consume", len(topic.consumers)), matching
             )
             _note_groups(consume, topic, matching)
 
 
-def _topic_figures(field: str, element: Element, topic: Topic, kinds: set[str], matching: Matching) -> list[Figure]:
-    """Return the figures of a topic or its consumer. If the broker is monitored and `field` is missing, note why."""
-    figures = list(_element_figures(element, topic.broker, kinds, matching))
+def _topic_measurements(
+    field: str, element: Element, topic: Topic, kinds: set[str], matching: Matching
+) -> list[Figure]:
+    """Measure a topic or its consumer. If the broker is monitored and `field` is missing, note why."""
+    measurements = list(_element_measurements(element, topic.broker, kinds, matching))
     exporter = matching.series(topic.broker).exporter
-    fields = {figure.field for figure in figures}
+    fields = {measurement.field for measurement in measurements}
     if exporter is None or field in fields or matching.metric(exporter.metric) not in matching.history.names:
-        return figures
+        return measurements
     if not any(rule.field == field for rule in _rules(topic.broker, kinds)):
         reason = "the broker doesn't report it separately"
     elif exporter.queues and topic.name.partition("/")[2] in _first_label_values(exporter.queues[0], matching):
@@ -64,7 +66,7 @@ def _topic_figures(field: str, element: Element, topic: Topic, kinds: set[str], 
             reason += f". If there was traffic, {exporter.without_queues}"
     name = f"'{element.owner.name}' on '{topic.name}'" if isinstance(element, Consume) else f"'{topic.name}'"
     matching.note_of(f"couldn't measure `{field}` for {{}} because {reason}", name)
-    return figures
+    return measurements
 
 
 def queues_of(exporter: Exporter, matchers: str, matching: Matching) -> list[str]:
@@ -134,19 +136,20 @@ def _rule_kinds(kind: str, count: int) -> set[str]:
 
 
 def _rules(host: Component, kinds: set[str]) -> Iterator[FigureRule]:
-    """Yield the figure rules for these kinds of element that apply to the technology of the host."""
+    """Yield the measurement rules for these kinds of element that apply to the technology of the host."""
     return (rule for rule in figure_rules().figures if rule.of in kinds and (not rule.runs or runs(host, *rule.runs)))
 
 
-def _element_figures(element: Element, host: Component, kinds: set[str], matching: Matching) -> Iterator[Figure]:
-    """Yield each field's figure from the first rule that gives one, and note why other fields are not measured.
+def _element_measurements(element: Element, host: Component, kinds: set[str], matching: Matching) -> Iterator[Figure]:
+    """Measure each field with the first rule that gives a value, and note why other fields are not measured.
 
     `host` is the component whose exporter has the metrics: the element itself, or its broker.
     """
     measured_keys: list[str] = []
-    refused: dict[str, str] = {}
+    skip_reasons: dict[str, str] = {}
     has_series: dict[str, bool] = {}
     for rule in _rules(host, kinds):
+        # A rule is skipped if its field, or a field below it, has been measured.
         key = f"{rule.shows}:{rule.field}."
         if any(other.startswith(key) for other in measured_keys):
             continue
@@ -160,18 +163,20 @@ def _element_figures(element: Element, host: Component, kinds: set[str], matchin
                     f"the load on {{}} was measured at the consumers because {rule.because}", f"'{element.name}'"
                 )
         elif filled.unless and matching.history.exists(filled.unless):
-            refused.setdefault(rule.field, rule.because)
+            skip_reasons.setdefault(rule.field, rule.because)
         elif rule.take == "slope" and matching.history.levels(filled.query)[1] < _SHORTEST_SLOPE:
-            refused.setdefault(rule.field, "it needs at least a day of data")
-        elif figure := _figure(element, filled, matching.history):
+            skip_reasons.setdefault(rule.field, "it needs at least a day of data")
+        elif measurement := _measure_by_rule(element, filled, matching.history):
             measured_keys.append(key)
             if _can_state(element, rule.field):
-                yield figure
+                yield measurement
             else:
-                matching.note(f"a replica of '{element.name}' lags by {figure.value}. Set `nodes` to import the lag")
+                matching.note(
+                    f"a replica of '{element.name}' lags by {measurement.value}. Set `nodes` to import the lag"
+                )
     if measured_keys and element is host:
         _note_missing([rule for rule in _rules(host, kinds) if not has_series.get(rule.field, True)], host, matching)
-    for field, reason in refused.items():
+    for field, reason in skip_reasons.items():
         if f":{field}." not in measured_keys:
             matching.note(f"couldn't measure `{field}` for '{element.name}' because {reason}")
 
@@ -192,10 +197,10 @@ def _note_missing(rules: Sequence[FigureRule], component: Component, matching: M
 
 
 def _can_state(element: Element, field: str) -> bool:
-    """Return whether the field may be written: a `replication.` field only if the element has stated replicas."""
+    """Return whether the field may be written: a `replication.` field only if the element declares replicas."""
     if not field.startswith("replication."):
         return True
-    # A lag would state a replication of which the manifest knows nothing.
+    # Setting a lag would imply replication that the manifest doesn't declare.
     spec = element.spec
     return bool(stated(spec, "replication") or stated(spec, "replica_of") or (stated(spec, "nodes") or 1) > 1)
 
@@ -203,20 +208,30 @@ def _can_state(element: Element, field: str) -> bool:
 def _filled_rules(rule: FigureRule, element: Element, host: Component, matching: Matching) -> Iterator[FigureRule]:
     """Yield the rule with this element's names filled into its queries, once for each variant that has data."""
     series = matching.series(host)
-    topic = element.topic if isinstance(element, Consume) else element if isinstance(element, Topic) else None
-    group = element.spec.group or element.owner.name if isinstance(element, Consume) else ""
+    topic = None
+    group = ""
+    if isinstance(element, Consume):
+        topic = element.topic
+        group = element.spec.group or element.owner.name
+    elif isinstance(element, Topic):
+        topic = element
     name = topic.name.partition("/")[2] if topic else ""
     queries = [
         series.filled(template or rule.query, topic=name, group=group)
         for template in (rule.query, rule.per, rule.at_least, rule.unless)
     ]
-    for *counts, unless in zip(*queries, strict=True):
-        if (narrowing := matching.narrowing(counts[0], series)) is not None:
-            narrowing = ", ".join(filter(None, (narrowing, _database_matcher(counts[0], host, matching))))
-            query, per, at_least = (with_matchers(count, narrowing) for count in counts)
-            yield replace(
-                rule, query=query, per=per, at_least=rule.at_least and at_least, unless=rule.unless and unless
-            )
+    for query, per, at_least, unless in zip(*queries, strict=True):
+        narrowing = matching.narrowing(query, series)
+        if narrowing is None:
+            continue
+        matchers = ", ".join(filter(None, (narrowing, _database_matcher(query, host, matching))))
+        yield replace(
+            rule,
+            query=with_matchers(query, matchers),
+            per=with_matchers(per, matchers),
+            at_least=rule.at_least and with_matchers(at_least, matchers),
+            unless=rule.unless and unless,
+        )
 
 
 def _database_matcher(query: str, store: Component, matching: Matching) -> str:
@@ -256,7 +271,10 @@ def database_of(store: Component, databases: Sequence[str]) -> str:
 
     For example, `orders` or `orders_production` is named like `orders-db`.
     """
-    similar = [name for name in databases if _distinctive_words(name) == _distinctive_words(store.name) != set()]
+    store_words = _distinctive_words(store.name)
+    if not store_words:
+        return ""
+    similar = [name for name in databases if _distinctive_words(name) == store_words]
     return similar[0] if len(similar) == 1 else ""
 
 
@@ -265,8 +283,8 @@ def _distinctive_words(name: str) -> set[str]:
     return set(re.split("[-_]", name.lower())) - _GENERIC_DATABASE_WORDS
 
 
-def _figure(element: Element, rule: FigureRule, history: History) -> Figure | None:
-    """Return the figure that a filled rule measures, in the way that its `take` says, or None without data."""
+def _measure_by_rule(element: Element, rule: FigureRule, history: History) -> Figure | None:
+    """Run a filled rule and reduce its samples as its `take` says. Return None without data."""
     if rule.take in ("peak", "mean"):
         rate = history.rate(rule.query)
         if rate is None or rate.peak <= 0:
@@ -278,14 +296,14 @@ def _figure(element: Element, rule: FigureRule, history: History) -> Figure | No
         part, whole, basis = _ratio(rule, history)
         return proportion(element, rule.field, part, whole, basis) if whole >= 1 and part >= 0 else None
     if rule.take == "wait":
-        return _backlog_wait_figure(element, rule, history)
+        return _backlog_wait_measurement(element, rule, history)
     if rule.take == "skew":
         return hottest_key(element, rule, history)
     if rule.take in ("last", "median"):
         points, covered, day = history.newest_levels(rule.query)
-        return _gauge_figure(element, rule, points, Basis(rule.query, day.end, day.seconds, covered))
+        return _gauge_measurement(element, rule, points, Basis(rule.query, day.end, day.seconds, covered))
     points, covered = history.levels(rule.query)
-    return _gauge_figure(element, rule, points, basis_of(rule.query, covered, history))
+    return _gauge_measurement(element, rule, points, basis_of(rule.query, covered, history))
 
 
 def _ratio(rule: FigureRule, history: History) -> tuple[float, float, Basis]:
@@ -295,8 +313,8 @@ def _ratio(rule: FigureRule, history: History) -> tuple[float, float, Basis]:
     return history.total(rule.query), history.total(rule.per), basis_of(query, rate.covered if rate else 0, history)
 
 
-def _backlog_wait_figure(element: Element, rule: FigureRule, history: History) -> Figure | None:
-    """Return the longest time that messages waited, as a figure, or None. It is never 0 if a message waited."""
+def _backlog_wait_measurement(element: Element, rule: FigureRule, history: History) -> Figure | None:
+    """Measure the longest time that messages waited, or return None. It is never 0 if a message waited."""
     leaving = history.rate(rule.per)
     if leaving is None:
         return None
@@ -325,6 +343,7 @@ def longest_wait(backlog: Backlog) -> float:
     # Backlog divided by rate would be endless while a consumer stands still, and hours for two messages in a quiet
     # night. So count the messages that leave.
     longest = 0.0
+    # Split the samples into consecutive runs: within one, `timestamp - index * step` is constant.
     for _, run in groupby(enumerate(times), lambda pair: pair[1] - pair[0] * step):
         backlog_times = [timestamp for _, timestamp in run]
         # The last ones leave before the next sample. Only a fine step is short enough to count for them.
@@ -333,11 +352,9 @@ def longest_wait(backlog: Backlog) -> float:
         for start, timestamp in enumerate(backlog_times):
             target = consumed[start] + waiting[timestamp]
             end = bisect_left(consumed, target)
-            steps = (
-                len(consumed) - 1
-                if end == len(consumed)
-                else end - (consumed[end] - target) / (consumed[end] - consumed[end - 1])
-            )
+            steps: float = len(consumed) - 1
+            if end < len(consumed):  # interpolate within the step in which the last message leaves
+                steps = end - (consumed[end] - target) / (consumed[end] - consumed[end - 1])
             longest = max(longest, (steps - start) * step)
         if backlog.is_fine:
             longest = max([longest, *(steps * step for steps in _standstills(backlog, backlog_times))])
@@ -355,8 +372,8 @@ def _standstills(backlog: Backlog, backlog_times: Sequence[int]) -> Iterator[flo
             yield before + len(steps) + 0.5
 
 
-def _gauge_figure(element: Element, rule: FigureRule, points: Points, basis: Basis) -> Figure | None:
-    """Return the last value, slope, median, p99 or maximum of a gauge as a figure, or None if it is not above 0."""
+def _gauge_measurement(element: Element, rule: FigureRule, points: Points, basis: Basis) -> Figure | None:
+    """Measure a gauge's last value, slope, median, p99 or maximum. Return None if it is not above 0."""
     if not points:
         return None
     ordered = sorted(points.values())
@@ -385,5 +402,6 @@ def _gauge_figure(element: Element, rule: FigureRule, points: Points, basis: Bas
     if low is None or high is None:
         if rule.unit != "count":
             return quantity(element, rule.field, value, rule.unit, basis)
-        low = high = value
+        low = value
+        high = value
     return Figure(element, rule.field, manifest_value(value, rule.unit), low, high, basis, rule.shows)

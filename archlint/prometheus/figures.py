@@ -1,4 +1,4 @@
-"""A measured figure: its text for the manifest, its range of uncertainty, and its origin."""
+"""A measured value: its text for the manifest, its range of uncertainty, and its origin."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _ORIGIN = re.compile(r"measured (\S++) on \S++ over (\d{1,9})([dhm])(?:, (\d{1,3
 
 @dataclass(frozen=True, slots=True)
 class Basis:
-    """What a figure rests on: a query over `seconds` that end at the Unix time `end`. `covered` seconds have data."""
+    """A measurement's source: a query over `seconds` up to the Unix time `end`. `covered` seconds have data."""
 
     query: str
     end: int
@@ -93,13 +93,13 @@ def earlier_measurement(origin: str) -> EarlierMeasurement | None:
 def quantity(
     element: Element, field: str, value: float, unit: Dimension, basis: Basis, events: float = math.inf
 ) -> Figure:
-    """Return a figure for a rate, a mean or a size. Its range is wider the fewer `events` it rests on."""
+    """Return a measured rate, mean or size. The fewer `events` it is based on, the wider its range."""
     spread = spread_of(events)
     return Figure(element, field, manifest_value(value, unit), value / (1 + spread), value * (1 + spread), basis)
 
 
 def proportion(element: Element, field: str, part: float, whole: float, basis: Basis) -> Figure:
-    """Return a figure for the share `part / whole`. If it is 100%, the value is written as a range."""
+    """Return the measured share `part / whole`. If it is 100%, the value is written as a range."""
     share = min(1.0, max(0.0, part / whole))
     # The uncertainty comes from the rarer outcome: 99.9% is far from 99%.
     rare = min(share, 1 - share) * whole
@@ -120,7 +120,7 @@ def may_be_chance(failures: int, requests: int, objective: float) -> bool:
 
 
 def spread_of(events: float) -> float:
-    """Return the relative uncertainty of a figure that rests on this many events, at least TOLERANCE."""
+    """Return the relative uncertainty of a value that is based on this many events, at least TOLERANCE."""
     return max(TOLERANCE, DEVIATIONS / math.sqrt(max(events, 1)))
 
 

@@ -368,6 +368,7 @@ class History:
             rows = self._points_by_labels(increase_over(query, self.tile), self.tile, self._days_with_metric(query))
             for end in range(self.window.end, self.window.start, -self.tile):
                 hour = Span(end - self.tile, end)
+                # Recount each hour that contains a counter jump.
                 if hour.without(jumps) != [hour]:
                     counts = self.counted_in(query, hour)
                     for row, points in rows.items():
@@ -422,7 +423,7 @@ class History:
         """Return the scrape interval in seconds, estimated from the most samples that a series has in five minutes."""
         step = min(2 * MINUTE, day.seconds)
         samples = max(self._points(f"max(count_over_time({selector}[5m]))", [day], step).values(), default=1)
-        return min(_SCRAPE_INTERVALS, key=lambda usual: abs(math.log(usual * max(samples, 1) / 300)))
+        return min(_SCRAPE_INTERVALS, key=lambda interval: abs(math.log(interval * max(samples, 1) / 300)))
 
     def _sample(self, query: str, step: int, days: Sequence[Span]) -> tuple[Points, int]:
         """Return the points of a query and their step. Data that covers only a short time is sampled in fine steps."""

@@ -46,7 +46,7 @@ class Matching:
         self._notes: dict[str, None] = {}
         self._grouped: list[tuple[str, str]] = []
         self.with_own_metrics: set[Component] = set()
-        """The services for whose own metrics a note has the settings."""
+        """The services with custom metrics, for which a note already suggests settings."""
         self._matched: defaultdict[str, set[Row]] = defaultdict(set)
         self._shared_jobs = _shared_jobs(history, mapping)
         self._naming_selectors = mapping.selectors
@@ -102,7 +102,7 @@ class Matching:
             return None
         self._matched[metric_of(selector)] |= rows
         labelled = [dict(row) for row in rows]
-        self._refuse_environments(selector, labelled, series)
+        self._reject_mixed_environments(selector, labelled, series)
         matchers = []
         for label in mapping.copies:
             if copies := _duplicate_values(labelled, label):
@@ -110,7 +110,7 @@ class Matching:
                 matchers.append(one_of(label, {row.get(label, "") for row in labelled}))
         return ", ".join(matchers)
 
-    def _refuse_environments(self, selector: str, rows: Sequence[dict[str, str]], series: Series) -> None:
+    def _reject_mixed_environments(self, selector: str, rows: Sequence[dict[str, str]], series: Series) -> None:
         """Raise AmbiguousError if the rows come from several environments and the selector chooses none of them."""
         selected_labels = {matcher[1] for matcher in MATCHER.finditer(selector)}
         for label in (*self.mapping.environments, *_JOB_LABELS):
@@ -310,7 +310,7 @@ def _toml_string(value: str) -> str:
 
 
 def _duplicate_values(rows: Sequence[dict[str, str]], label: str) -> set[str]:
-    """Return the values of a label that repeat an instance which a shorter value already has."""
+    """Return the label values, such as a second job, whose instances are already covered by a shorter value."""
     instances = defaultdict(set)
     for row in rows:
         if label in row:

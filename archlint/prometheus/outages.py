@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from itertools import groupby
 
 from archlint.prometheus.history import MINUTE, History, Span
 from archlint.prometheus.matching import Matching
@@ -17,39 +16,41 @@ _TARGETS = 'up{job!=""}'
 
 
 def uncounted_outages(
-    service: Service, own: Traffic | None, views: Sequence[Traffic], matching: Matching
+    service: Service, own_traffic: Traffic | None, views: Sequence[Traffic], matching: Matching
 ) -> list[Span]:
     """Return the times in which the service was not up, and none of the views counted its requests.
 
-    `own` is the traffic by its own metrics. `views` are all who count its requests.
+    `own_traffic` is the traffic by its own metrics. `views` are all who count its requests.
     """
     if stated(service.spec, "replicas.min") == 0:
         return []
     history = matching.history
-    counts = [
+    instance_queries = [
         query for query in matching.series(service).named(*_INSTANCE_COUNTS) if history.exists(first_selector(query))
     ]
-    down = {minute for query in counts for minute in history.minutes_with(f"{query} == 0")}
-    if own is not None:
-        down |= _minutes_without_metrics(own, counts, matching)
+    down = {minute for query in instance_queries for minute in history.minutes_with(f"{query} == 0")}
+    if own_traffic is not None:
+        down |= _minutes_without_metrics(own_traffic, instance_queries, matching)
     outages = sorted(_spans_of(down), key=lambda outage: -outage.seconds)
     uncounted = [
-        outage for outage in outages[:_MOST_EXAMINED] if not any(_counts(view, outage, history) for view in views)
+        outage
+        for outage in outages[:_MOST_EXAMINED]
+        if not any(_covers_outage(view, outage, history) for view in views)
     ]
     # Each outage takes a few queries. If the longest ones are counted, so are the others.
     return [*uncounted, *outages[_MOST_EXAMINED:]] if uncounted else []
 
 
-def _minutes_without_metrics(own: Traffic, counts: Sequence[str], matching: Matching) -> set[int]:
+def _minutes_without_metrics(own_traffic: Traffic, instance_queries: Sequence[str], matching: Matching) -> set[int]:
     """Return the minutes, since its first requests, in which a service has neither requests nor instances."""
     history = matching.history
-    rate = own.rate
+    rate = own_traffic.rate
     if rate.covered >= history.window.end - rate.span.start - rate.range:
         return set()
     missing = set(range(history.window.end, rate.span.start + rate.range, -MINUTE))
-    for source in own.sources:
+    for source in own_traffic.sources:
         missing -= history.minutes_with(rate_over(source.rate(), rate.range))
-    for query in counts:
+    for query in instance_queries:
         # A series that just ends still has a value for five minutes.
         missing -= history.minutes_with(f"{query} and count(count_over_time({first_selector(query)}[{rate.range}s]))")
     if not missing or len(history.rows(_TARGETS, matching.naming)) < 2:
@@ -68,12 +69,16 @@ def _minutes_without_metrics(own: Traffic, counts: Sequence[str], matching: Matc
 
 def _spans_of(minutes: Iterable[int]) -> list[Span]:
     """Return a span for each run of minutes that follow each other."""
-    runs = groupby(enumerate(sorted(minutes)), lambda pair: pair[1] - pair[0] * MINUTE)
-    ends = ([minute for _, minute in run] for _, run in runs)
-    return [Span(run[0] - MINUTE, run[-1]) for run in ends]
+    runs: list[list[int]] = []
+    for minute in sorted(minutes):
+        if runs and minute == runs[-1][-1] + MINUTE:
+            runs[-1].append(minute)
+        else:
+            runs.append([minute])
+    return [Span(run[0] - MINUTE, run[-1]) for run in runs]
 
 
-def _counts(view: Traffic, outage: Span, history: History) -> bool:
+def _covers_outage(view: Traffic, outage: Span, history: History) -> bool:
     """Return whether a view has counted the requests of an outage, as failed or as answered."""
     margin = view.rate.range
     around = Span(outage.start - margin, min(outage.end + margin, history.window.end))

@@ -1,7 +1,7 @@
 """Measures the busiest partition of a topic, as the share of its hottest key.
 
 Metrics show partitions, and no keys. The checks give a partition its hottest key and an even part of the other keys. So
-the figure is the share at which they compute the load that was measured.
+the result is the share at which they compute the load that was measured.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ _ENOUGH_MESSAGES = 500
 
 
 def hottest_key(topic: Element, rule: FigureRule, history: History) -> Figure | None:
-    """Return the share of a topic's hottest key as a figure, or None for one partition or too few messages."""
+    """Return the measured share of a topic's hottest key, or None for one partition or too few messages."""
     whole = history.rate(rule.per)
     busiest = history.rate(f"max({rule.query})")
     if whole is None or busiest is None or whole.peak <= 0:

@@ -41,9 +41,11 @@ Callers = Mapping[str, Sequence[Requests]]
 
 
 def attempts_of(call: Call) -> int | None:
-    """Return the stated number of attempts of a call, 1 for `retries: none`, or None if it is not stated."""
+    """Return a call's declared number of attempts, 1 for `retries: none`, or None if it isn't set."""
     attempts = stated(call.spec, "retries.attempts")
-    return 1 if attempts == NONE else attempts if isinstance(attempts, int) else None
+    if attempts == NONE:
+        return 1
+    return attempts if isinstance(attempts, int) else None
 
 
 class RequestFigures:
@@ -61,7 +63,7 @@ class RequestFigures:
         self.sources: dict[Component, list[Requests]] = {}
 
     def of_server(self, component: Component, callers: Callers) -> Iterator[Figure]:
-        """Yield the figures of a service or network and of the flows that enter it. Raises AmbiguousError.
+        """Yield the measurements of a service or network and of the flows that enter it. Raises AmbiguousError.
 
         If the component has no request metrics, they come from the metrics of its callers.
         """
@@ -96,9 +98,11 @@ class RequestFigures:
             self._matching.note(
                 f"the load on '{component.name}' was measured from spans, so it is too low if you sample traces"
             )
-        yield from self._flow_figures(component, traffic, is_whole=convention.counted_by == "gateway" or not is_called)
+        yield from self._flow_measurements(
+            component, traffic, is_whole=convention.counted_by == "gateway" or not is_called
+        )
         if isinstance(component, Service):
-            yield from self._service_figures(component, traffic, sources, list(callers.values()))
+            yield from self._service_measurements(component, traffic, sources, list(callers.values()))
 
     def of_callee(self, component: Component, callers: Callers) -> Iterator[Figure]:
         """Yield the load, latency and availability of a component from the metrics of its callers.
@@ -116,9 +120,10 @@ class RequestFigures:
         if component.name not in component.system.networks:
             busiest = max(traffics, key=lambda traffic: traffic.rate.peak)
             yield from self._latency(component, busiest.sources, busiest, 0)
-            yield from filter(None, [callee_availability(component, traffics, self._matching)])
+            if availability := callee_availability(component, traffics, self._matching):
+                yield availability
 
-    def _service_figures(
+    def _service_measurements(
         self, service: Service, traffic: Traffic, sources: Sequence[Requests], callers: Sequence[Sequence[Requests]]
     ) -> Iterator[Figure]:
         """Yield the service time, latency and availability of a service."""
@@ -140,7 +145,8 @@ class RequestFigures:
         yield from self._latency(
             service, latency_sources, traffic, _measured_value(service_time) if service_time else 0
         )
-        yield from filter(None, [service_availability(service, traffic, self.served, self._matching)])
+        if availability := service_availability(service, traffic, self.served, self._matching):
+            yield availability
 
     def _latency(
         self, component: Component, sources: Sequence[Requests], traffic: Traffic, service_time: float
@@ -156,7 +162,7 @@ class RequestFigures:
                 yield from percentiles(component, source, traffic, self._history)
                 return
 
-    def _flow_figures(self, entry: Component, traffic: Traffic, *, is_whole: bool) -> Iterator[Figure]:
+    def _flow_measurements(self, entry: Component, traffic: Traffic, *, is_whole: bool) -> Iterator[Figure]:
         """Yield the load of each flow that enters at this component, and note the flows that cannot be told apart.
 
         `is_whole` says that all of the traffic comes from flows.
@@ -181,12 +187,13 @@ class RequestFigures:
     def _load(self, element: Element, prefix: str, traffic: Traffic) -> Iterator[Figure]:
         """Yield the peak and mean load without retries. `prefix` goes before the field names `peak` and `mean`."""
         history = self._history
-        at_peak, on_average = self._tries(element, [traffic]) if isinstance(element, Component) else (1, 1)
-        for figure in (
+        at_peak, on_average = self._mean_attempts(element, [traffic]) if isinstance(element, Component) else (1, 1)
+        for measurement in (
             peak_figure(element, f"{prefix}peak", traffic.rate, history, at_peak),
             mean_figure(element, f"{prefix}mean", traffic.counted, traffic.rate, history, on_average),
         ):
-            yield replace(figure, high=math.inf) if traffic.sources[0].convention.from_spans else figure
+            # Traces may be sampled, so a load from spans is only a lower bound.
+            yield replace(measurement, high=math.inf) if traffic.sources[0].convention.from_spans else measurement
 
     def _load_by_callers(self, component: Component, traffics: Sequence[Traffic]) -> Iterator[Figure]:
         """Yield the peak and mean load of a component as the sum of its callers' traffic."""
@@ -195,25 +202,25 @@ class RequestFigures:
             return
         query = f"sum({' or '.join(f'rate({traffic.sources[0].counted}[5m])' for traffic in traffics)})"
         if rate := self._history.rate(query):
-            at_peak, on_average = self._tries(component, traffics)
+            at_peak, on_average = self._mean_attempts(component, traffics)
             yield peak_figure(component, "load.peak", rate, self._history, at_peak)
             yield mean_figure(component, "load.mean", query, rate, self._history, on_average)
 
-    def _tries(self, component: Component, traffics: Sequence[Traffic]) -> tuple[float, float]:
-        """Return the tries per original request at the peak and on average, for the caller that retries least."""
+    def _mean_attempts(self, component: Component, traffics: Sequence[Traffic]) -> tuple[float, float]:
+        """Return the attempts per original request at the peak and on average, for the caller that retries least."""
         calls = component.incoming_calls
         history = self._history
         if component.entered_by or not calls:
             return 1, 1
         failing = failure_share(traffics, history)
         attempts = min(attempts_of(call) or 1 for call in calls)
-        if failing > MANY_FAILURES and (
-            unstated_call := next((call for call in calls if attempts_of(call) is None), None)
-        ):
-            self._matching.note(
-                f"{failing:.0%} of calls to '{component.name}' fail, and its load includes every attempt. "
-                f"Set `retries` on {name_element(unstated_call)} (`none` if it doesn't retry)"
-            )
+        if failing > MANY_FAILURES:
+            call_without_retries = next((call for call in calls if attempts_of(call) is None), None)
+            if call_without_retries:
+                self._matching.note(
+                    f"{failing:.0%} of calls to '{component.name}' fail, and its load includes every attempt. "
+                    f"Set `retries` on {name_element(call_without_retries)} (`none` if it doesn't retry)"
+                )
         if attempts == 1:
             return 1, 1
         failed = sum(counted_at_peak(traffic.failed, traffic, history) for traffic in traffics)
@@ -240,6 +247,7 @@ class RequestFigures:
             return None
         monthly = sorted(ratio ** (MONTH / DAY / days_apart) - 1 for ratio in ratios)
         growth = round(max(0, statistics.median(monthly)), 3)
+        # The range of the daily estimates, without the highest and the lowest, gives the uncertainty.
         spread = max(TOLERANCE * growth, (monthly[-2] - monthly[1]) / 2, 0.01)
         query = self._history.total_query(" + ".join(f"({traffic.counted})" for traffic in entries))
         basis = basis_of(query, len(days) * DAY, self._history, f"the last week compared with {days_apart}d earlier")
@@ -257,6 +265,6 @@ def _requests_by_day(entries: Sequence[Traffic], history: History) -> dict[int, 
     return days
 
 
-def _measured_value(figure: Figure) -> float:
+def _measured_value(measurement: Figure) -> float:
     """Return the measured value of a quantity: the geometric mean of its low and high bounds."""
-    return math.sqrt(figure.low * figure.high)
+    return math.sqrt(measurement.low * measurement.high)

@@ -96,8 +96,8 @@ def is_misleading(overall: Figure, traffic: Traffic, served: Mapping[Element, Tr
     misleads = False
     for flow, objective in objectives.items():
         if flow.entry is service and flow in served:
-            flow_figure = availability(service, [served[flow]], history)
-            flow_parts = {flow.name: flow_figure} if flow_figure else {}
+            flow_measurement = availability(service, [served[flow]], history)
+            flow_parts = {flow.name: flow_measurement} if flow_measurement else {}
         else:  # it may use only the routes that work
             flow_parts = (
                 dict(_availability_by_route(overall, traffic, history)) if _midpoint(overall) < objective else {}
@@ -107,25 +107,26 @@ def is_misleading(overall: Figure, traffic: Traffic, served: Mapping[Element, Tr
     if misleads:
         worst = sorted(parts, key=lambda name: _midpoint(parts[name]))[:MAX_LISTED]
         details = ", ".join(f"{name} {parts[name].value}" for name in worst)
-        is_stated = stated(service.spec, overall.field) is not None
-        matching.note(
+        message = (
             f"skipped `{overall.field}` for '{service.name}' because the overall {overall.value} would apply to every "
             f"flow, but it varies by request type ({details})"
-            + ". Remove the current value from the manifest"
-            * is_stated
         )
+        if stated(service.spec, overall.field) is not None:
+            message += ". Remove the current value from the manifest"
+        matching.note(message)
     return misleads
 
 
 def _disagree(part: Figure, overall: Figure, objective: float) -> bool:
     """Return whether the two availabilities differ clearly, and only one of them meets the objective."""
-    return (_midpoint(part) >= objective) != (_midpoint(overall) >= objective) and not part.low <= _midpoint(
-        overall
-    ) <= part.high
+    overall_value = _midpoint(overall)
+    if part.low <= overall_value <= part.high:
+        return False
+    return (_midpoint(part) >= objective) != (overall_value >= objective)
 
 
-def _midpoint(figure: Figure) -> float:
-    return (figure.low + figure.high) / 2
+def _midpoint(measurement: Figure) -> float:
+    return (measurement.low + measurement.high) / 2
 
 
 def _availability_by_route(overall: Figure, traffic: Traffic, history: History) -> Iterator[tuple[str, Figure]]:

@@ -1,4 +1,4 @@
-"""One run against a server: measures the figures of a system, and finds its components if no file names them."""
+"""One run against a server: measures a system, and finds its components if no file names them."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ class Monitoring:
         return Matching(self._history, self._mapping)
 
     def figures(self, system: System) -> list[Figure]:
-        """Measure and return all figures of a system, and note what could not be measured."""
+        """Return all measurements of a system, and note what could not be measured."""
         self._manifests.append(system.document.data)
         matching = self._matching
         for note in unused_names(matching.mapping, [system]):
@@ -87,8 +87,8 @@ class Monitoring:
         components = [
             component for component in system.components.values() if not isinstance(component, Topic | Users | Job)
         ]
-        figures, unmeasured = [], []
-        # A note on its queues says why a broker with an exporter has no figures.
+        measurements, unmeasured = [], []
+        # A note on its queues says why a broker with an exporter has no measurements.
         brokers = [
             component
             for component in components
@@ -98,38 +98,39 @@ class Monitoring:
             self._progress = f", {index} of {len(components)} components"
             callers = {caller: sources for (caller, callee), sources in edges.items() if callee == component.name}
             try:
-                component_figures = list(self._component_figures(component, callers, requests, calls))
+                component_measurements = list(self._component_measurements(component, callers, requests, calls))
             except AmbiguousError as error:
                 matching.note(str(error))
                 continue
-            figures += component_figures
+            measurements += component_measurements
             is_seen = (
                 component in requests.counted or component.consumes
                 if isinstance(component, Service)
-                else component_figures
+                else component_measurements
             )
             if not is_seen and component not in brokers:
                 unmeasured.append(component)
-        figures += filter(None, [requests.growth(system)])
+        measurements += filter(None, [requests.growth(system)])
         note_unmatched(components, unmeasured, matching)
         warn_of_requests_without_alerts(requests.sources, matching)
         self._note_limits(requests.served.values())
         stored_query = self._history.spelling.query
         return [
-            replace(figure, basis=replace(figure.basis, query=stored_query(figure.basis.query))) for figure in figures
+            replace(measurement, basis=replace(measurement.basis, query=stored_query(measurement.basis.query)))
+            for measurement in measurements
         ]
 
-    def _component_figures(
+    def _component_measurements(
         self, component: Component, callers: Callers, requests: RequestFigures, calls: CallFigures
     ) -> Iterator[Figure]:
-        """Yield the figures of one component: of its requests, from its exporter, and of its outgoing calls."""
+        """Yield the measurements of one component: of its requests, from its exporter, and of its outgoing calls."""
         if isinstance(component, Service | Network):
             yield from requests.of_server(component, callers)
         else:
             yield from requests.of_callee(component, callers)
-        for figure in exported_figures(component, self._matching):
-            if not (component in requests.served and figure.field.startswith("load.")):
-                yield figure
+        for measurement in exported_figures(component, self._matching):
+            if not (component in requests.served and measurement.field.startswith("load.")):
+                yield measurement
         if isinstance(component, Service):
             yield from calls.of_caller(component)
 

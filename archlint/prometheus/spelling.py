@@ -110,7 +110,9 @@ class Spelling:
             """Return one use of a metric, rewritten for its stored forms."""
             forms = [_expression(form, use, grouped) for form in self._forms.get(use["metric"], ())]
             # If a series is stored both natively and classically, `or` takes one of them.
-            return f"({' or '.join(forms)})" if len(forms) > 1 else forms[0] if forms else use[0]
+            if len(forms) > 1:
+                return f"({' or '.join(forms)})"
+            return forms[0] if forms else use[0]
 
         return _METRIC_USE.sub(stored_expression, query) if self._forms else query
 

@@ -1,4 +1,4 @@
-"""Counted requests, and the figures that follow from them: load, failures, and times at the peak."""
+"""Counted requests, and the measurements that follow from them: load, failures, and times at the peak."""
 
 from __future__ import annotations
 
@@ -139,40 +139,41 @@ def _extend_traffic(traffic: Traffic, source: Requests, other_rate: Rate | None)
 
 
 def basis_of(query: str, covered: float, history: History, remark: str = "") -> Basis:
-    """Return the basis of a figure: the query over the whole window, of which `covered` seconds have data."""
+    """Return the basis of a measurement: the query over the whole window, of which `covered` seconds have data."""
     return Basis(query, history.window.end, history.window.seconds, covered, remark)
 
 
-def peak_figure(element: Element, field: str, rate: Rate, history: History, tries: float = 1) -> Figure:
-    """Return the peak of a rate as a figure, divided by the `tries` per original request."""
+def peak_figure(element: Element, field: str, rate: Rate, history: History, attempts: float = 1) -> Figure:
+    """Return the peak of a rate, divided by the `attempts` per original request."""
     is_coarse = rate.interval >= MINUTE
-    remarks = [f"a lower bound, scraped every {rate.interval}s"] * is_coarse + _retry_remarks(tries)
+    remarks = [f"a lower bound, scraped every {rate.interval}s"] if is_coarse else []
+    remarks += _retry_remarks(attempts)
     basis = basis_of(rate.query, rate.covered, history, ", ".join(remarks))
-    figure = quantity(element, field, rate.peak / tries, "rate", basis, rate.peak * MINUTE)
+    measurement = quantity(element, field, rate.peak / attempts, "rate", basis, rate.peak * MINUTE)
     # The busiest minute may lie across two intervals.
-    return replace(figure, high=figure.high * 2 * rate.interval / MINUTE) if is_coarse else figure
+    return replace(measurement, high=measurement.high * 2 * rate.interval / MINUTE) if is_coarse else measurement
 
 
-def mean_figure(element: Element, field: str, query: str, rate: Rate, history: History, tries: float = 1) -> Figure:
-    """Return the mean of a rate over the time that has data, divided by the `tries` per original request."""
+def mean_figure(element: Element, field: str, query: str, rate: Rate, history: History, attempts: float = 1) -> Figure:
+    """Return the mean of a rate over the time that has data, divided by the `attempts` per original request."""
     total = history.total(query)
-    basis = basis_of(history.total_query(query), rate.covered, history, "".join(_retry_remarks(tries)))
-    return quantity(element, field, min(total / rate.covered, rate.peak) / tries, "rate", basis, total)
+    basis = basis_of(history.total_query(query), rate.covered, history, "".join(_retry_remarks(attempts)))
+    return quantity(element, field, min(total / rate.covered, rate.peak) / attempts, "rate", basis, total)
 
 
-def _retry_remarks(tries: float) -> list[str]:
-    """Return the remark that a figure was divided by its tries, or an empty list if there were no retries."""
-    return [f"divided by {tries:.2f} attempts per request"] if round(tries, 2) > 1 else []
+def _retry_remarks(attempts: float) -> list[str]:
+    """Return the remark that a value was divided by the attempts per request, or [] if there were no retries."""
+    return [f"divided by {attempts:.2f} attempts per request"] if round(attempts, 2) > 1 else []
 
 
 def tries_per_request(failing: float, attempts: int) -> float:
-    """Return the expected tries per request, if each fails with the chance `failing` and `attempts` are allowed."""
+    """Return the expected attempts per request, if each fails with probability `failing`, up to `attempts`."""
     failing = min(failing, 1)
     return float(attempts) if failing == 1 else (1 - failing**attempts) / (1 - failing)
 
 
 def availability(element: Element, traffics: Sequence[Traffic], history: History) -> Figure | None:
-    """Return the share of successful tries in all this traffic as a figure, or None without requests."""
+    """Return the share of successful attempts in all this traffic, or None without requests."""
     total = sum(history.total(traffic.counted) for traffic in traffics)
     failed = sum(history.total(traffic.failed) for traffic in traffics)
     if total < 1:
@@ -185,7 +186,7 @@ def availability(element: Element, traffics: Sequence[Traffic], history: History
 
 
 def failure_share(traffics: Sequence[Traffic], history: History) -> float:
-    """Return the share of failed tries in all this traffic."""
+    """Return the share of failed attempts in all this traffic."""
     failed = sum(history.total(traffic.failed) for traffic in traffics)
     return failed and failed / max(1, sum(history.total(traffic.counted) for traffic in traffics))
 
@@ -244,5 +245,5 @@ def _float_or_nan(text: str) -> float:
 
 
 def _basis_at_peak(query: str, traffic: Traffic, history: History) -> Basis:
-    """Return the basis of a figure that is measured in the busiest span of the traffic."""
+    """Return the basis of a measurement that is measured in the busiest span of the traffic."""
     return basis_of(increase_over(query, traffic.busiest.seconds), traffic.rate.covered, history, "at peak")

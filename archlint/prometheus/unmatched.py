@@ -94,7 +94,7 @@ def _note_shared_jobs(components: Sequence[Component], unmeasured: Sequence[Comp
         if series.exporter and not series.takes_only_exporter():
             template = matching.found_by(component, "exporter", series.exporter.metric)
             keys = (*keys[:2], "exporter")
-        elif is_for_all or component not in unmeasured:  # else the line for its metrics has it
+        elif is_for_all or component not in unmeasured:  # otherwise `note_own_metrics` suggests it
             template = targets.get(component.name, "")
         if template in matching.in_shared_jobs:
             line = toml_line(["target"] if is_for_all and component.name in targets else keys, template)
@@ -114,7 +114,7 @@ def note_own_metrics(service: Component, matching: Matching) -> None:
         settings["labels"] += f", {series.setting('labels')}"
     if settings:
         matching.with_own_metrics.add(service)
-        # An inline table is one line, but it must be all that is stated of the component.
+        # An inline table is one line, but it must include all of the component's settings.
         all_settings = {**matching.mapping.components.get(service.name, {}), **settings}
         caveat = "" if "failed" in settings else " with no label for failures"
         line = toml_line(("components", service.name), all_settings)
