@@ -63,8 +63,9 @@ def find_edges(system: System, matching: Matching) -> Edges:
                     _add_edge(edges, (caller.name, target.name), requests.narrowed(matchers), series, matching)
             _note_messages(caller, convention, matching)
             unmatched_rows = rows.difference(*(callee_rows for _, _, callee_rows in callees))
-            for row in sorted(unmatched_rows, key=sorted) if _should_list_unmatched(convention, caller, edges) else ():
-                unmatched = dict(_unmatched_host(caller, row, convention, matching)) | unmatched
+            if _should_list_unmatched(convention, caller, edges):
+                for row in sorted(unmatched_rows, key=sorted):
+                    unmatched = dict(_unmatched_host(caller, row, convention, matching)) | unmatched
     for host, (name, line) in sorted(unmatched.items())[:MAX_LISTED]:
         matching.note(f"'{name}' calls `{host}`, which doesn't match any component. To map it, set: {line}")
     if len(unmatched) > MAX_LISTED:

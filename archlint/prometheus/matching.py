@@ -163,9 +163,10 @@ class Matching:
         The result is empty if there is none, or if the user has configured that selector.
         """
         series = self.series(component)
-        for template in () if series.setting(key) else self.mapping.selectors[key]:
-            if self.history.exists(series.filled(f"{metric}{{{template}}}")[0]):
-                return template
+        if not series.setting(key):
+            for template in self.mapping.selectors[key]:
+                if self.history.exists(series.filled(f"{metric}{{{template}}}")[0]):
+                    return template
         return ""
 
     def exporters(self) -> Iterator[Scraped]:

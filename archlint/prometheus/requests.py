@@ -158,7 +158,8 @@ class RequestFigures:
         for source in (source.successful() for source in sources):
             mean = mean_time(component, "latency.mean", [source], traffic, self._history)
             if mean is not None:
-                yield from [mean] if _measured_value(mean) >= service_time else []
+                if _measured_value(mean) >= service_time:
+                    yield mean
                 yield from percentiles(component, source, traffic, self._history)
                 return
 

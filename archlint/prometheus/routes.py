@@ -134,9 +134,13 @@ def _availability_by_route(overall: Figure, traffic: Traffic, history: History) 
     source = traffic.sources[0]
     label, _ = routes_of(source, history)
     failed = history.totals_by(label, source.failed) if label else {}
-    for route, count in history.totals_by(label, source.counted).items() if failed else ():
-        if count >= 1:
-            yield route, proportion(overall.element, overall.field, count - failed.get(route, 0), count, overall.basis)
+    if failed:
+        for route, count in history.totals_by(label, source.counted).items():
+            if count >= 1:
+                yield (
+                    route,
+                    proportion(overall.element, overall.field, count - failed.get(route, 0), count, overall.basis),
+                )
 
 
 def _flows_through(service: Component) -> list[Flow]:

@@ -76,7 +76,7 @@ def updated(manifest: Loaded, monitoring: Monitoring, request: Request | None = 
 
 
 def _new_calls(system: System, pairs: Iterable[tuple[Service, Component]]) -> dict[Path, object]:
-    """Return the values to add to the manifest, by their paths, so that it states these calls."""
+    """Return the values to add to the manifest, by their paths, so that it declares these calls."""
     calls: dict[Path, list[object]] = {}
     for caller, callee in pairs:
         calls.setdefault((*caller.path, "calls"), []).append({"to": callee.name})
@@ -155,14 +155,14 @@ def _note_if_planned_peak_is_higher(measurement: Figure, system: System) -> str 
     data = system.document.data
     if measurement.field != "load.peak" or value_at(data, measurement.path) is not ABSENT:
         return None
-    # The load of an entry replaces the peak of its flows in all checks, so a quiet month would hide their findings.
+    # The load of an entry replaces the peak of its flows in all checks, so a quiet month would hide findings.
     for flow in system.flows.values():
         earlier = earlier_measurement(str(value_at(data, (*flow.path, ORIGINS, "peak"))))
         is_typed = earlier is None or earlier.value != value_at(data, (*flow.path, "peak"))
         if is_typed and measurement.element in (flow.entry, *flow.through) and (flow.spec.peak or 0) > measurement.high:
             return (
-                f"skipped `load.peak` for '{measurement.element.name}' because the '{flow.name}' flow plans for more than "
-                f"the measured {measurement.value}. Delete the flow's `peak` to use measurements for both"
+                f"skipped `load.peak` for '{measurement.element.name}' because the '{flow.name}' flow plans for "
+                f"more than the measured {measurement.value}. Delete the flow's `peak` to use measurements for both"
             )
     return None
 

@@ -196,7 +196,7 @@ class _Architecture:
 
     @cached_property
     def _stated_relations(self) -> list[tuple[Part, str, str]]:
-        """Return each connection and interaction with its source and target, as the file states them."""
+        """Return each connection and interaction with its source and target, as the file declares them."""
         return [(relation, *pair) for relation in self._part["relationships"].each() for pair in _call_pairs(relation)]
 
 

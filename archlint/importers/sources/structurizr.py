@@ -136,7 +136,7 @@ class _Workspace:
                 )
 
     def _state_system_name(self) -> None:
-        """State the name and description of the only system with containers, or else those of the workspace."""
+        """Set the name and description of the only system with containers, or else those of the workspace."""
         with_containers = [
             system for system in self._model["softwareSystems"].each() if any(system["containers"].each())
         ]
@@ -207,7 +207,7 @@ class _Workspace:
             self._add_relationships(inner)
 
     def _state_instances(self) -> None:
-        """State how many instances of each container run in the only or the production environment."""
+        """Record how many instances of each container run in the only or the production environment."""
         nodes = list(self._model["deploymentNodes"].each())
         environments = dict.fromkeys(node["environment"].text() for node in nodes)
         names = {name: "-".join(name.split()) for name in environments if name}

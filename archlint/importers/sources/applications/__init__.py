@@ -71,7 +71,7 @@ _STORES = ("datastores", "caches", "brokers")
 
 
 def state_applications(draft: Draft, repositories: Sequence[Repository]) -> None:
-    """State what each workload's own code and configuration show about it.
+    """Record what each workload's own code and configuration show about it.
 
     Call this after all sources, because a library's settings apply to the calls that the sources have found.
     """
@@ -121,7 +121,7 @@ def _state_sidecars(component: Component, program: Program, folders: Folders, fi
 
 
 def _state_ineffective_settings(component: Component, application: Application) -> None:
-    """State the variables and commands that have no effect, and drop those variables from the image's.
+    """Set the variables and commands that have no effect, and drop those variables from the image's.
 
     Call this before the image's variables are added to the draft.
     """
@@ -136,7 +136,7 @@ def _state_ineffective_settings(component: Component, application: Application) 
 
 
 def _state_heaps(programs: Sequence[Program], draft: Draft) -> None:
-    """State each workload's memory settings from its variables, unless it has some already."""
+    """Set each workload's memory settings from its variables, unless it has some already."""
     images_by_value: dict[Value, set[str]] = {}
     for program in programs:
         for value in program.environment.variables.values():

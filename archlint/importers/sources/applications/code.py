@@ -89,6 +89,7 @@ class Code:
             for path in self.paths
             if has_modules or posixpath.dirname(path) == self.folder or path.startswith(requirements_folder)
         )
+        # Skip files such as `requirements-test.txt`. Only the end of the path is checked.
         dependency_files = [
             path for path in paths if dependencies.language_of(path) == self.language and "test" not in path[-24:]
         ]

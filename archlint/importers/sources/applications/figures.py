@@ -111,7 +111,7 @@ class Figures:
 
     @property
     def address(self) -> Value | None:
-        """Return the address that the library's settings state, or None."""
+        """Return the address that the library's settings declare, or None."""
         settings = (setting for setting in self.use.library.settings if setting.gives == "address")
         return next(filter(None, map(self._configured_value, settings)), None)
 

@@ -172,7 +172,8 @@ class Script:
             if is_pattern and self._blocks[-1].runs is False and len(names) == 1:
                 self._enter_case_branch(names[0], line, waiting)
             elif (line.ends == "(" and len(names) == 1 and "=" not in names[0]) or names[:1] == ["function"]:
-                self._functions[names[-1] if names[-1] != "{" else names[-2]] = text, _function_body(names, waiting)
+                function_name = names[-2] if names[-1] == "{" else names[-1]
+                self._functions[function_name] = text, _function_body(names, waiting)
             elif names:
                 self._run_line(text, line, names[0])
             if line.ends == ";;" and self._blocks:
@@ -268,6 +269,7 @@ class Script:
             if word in _ALL_ARGUMENTS or (word == '"$*"' and raw_words[0][1] == "eval"):
                 words += self._arguments
                 continue
+            # An empty array, as in `${ARGS[@]}`, expands to no words.
             array = self._variables.get(word.strip('"${[@]}')) if "[@]" in word else None
             if array is not None and not array.text:
                 continue

@@ -11,7 +11,7 @@ from archlint.production.schedulers import names_a_lock
 
 
 def state_scheduler_of_sidecar(component: Component, sidecar: Application, main_image: str) -> None:
-    """State `singleton` if a sidecar runs the application's scheduler, so that every replica has one."""
+    """Set `singleton` if a sidecar runs the application's scheduler, so that every replica has one."""
     # In an image of its own, cron usually does work that each replica needs, such as log rotation.
     if sidecar.program.image != main_image and program_name(sidecar.words) in word_set("cron daemon"):
         return

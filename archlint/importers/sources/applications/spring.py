@@ -58,14 +58,15 @@ def _annotations(text: Text, word: str, properties: Properties) -> Iterator[tupl
 def feign(use: Use) -> Iterator[Use]:
     """Yield a use for each annotated Feign or Quarkus client, with its address."""
     application = use.application
-    for text in application.code.having(use.library.used) if application.code else ():
-        for _, _, arguments in _annotations(text, use.library.used[0], properties_of(application)):
-            names = [arguments[key] for key in ("contextId", "configKey", "name", "value") if key in arguments]
-            if names:
-                arguments |= _retryer(use, arguments.get("configuration"))
-                client = replace(use, origin=names[0].origin, name=names[0].text, stated=arguments, sources=(text,))
-                # Without an address, a client looks up its name in the registry.
-                yield replace(client, address=Figures(client).address or names[-1])
+    if application.code:
+        for text in application.code.having(use.library.used):
+            for _, _, arguments in _annotations(text, use.library.used[0], properties_of(application)):
+                names = [arguments[key] for key in ("contextId", "configKey", "name", "value") if key in arguments]
+                if names:
+                    arguments |= _retryer(use, arguments.get("configuration"))
+                    client = replace(use, origin=names[0].origin, name=names[0].text, stated=arguments, sources=(text,))
+                    # Without an address, a client looks up its name in the registry.
+                    yield replace(client, address=Figures(client).address or names[-1])
 
 
 def _retryer(use: Use, configuration: Value | None) -> dict[str, Value]:
@@ -95,14 +96,15 @@ def annotated(use: Use) -> Iterator[Use]:
     word = use.library.constructors[0]
     library = next(known for known in languages()["java"].libraries if known.id == "spring-cloud-openfeign")
     for client in feign(replace(use, library=library)):
-        for text in code.having((word,)) if code else ():
-            for start, end, arguments in _annotations(text, word, properties_of(use.application)):
-                if sources := _methods_wrapped_by(client, text, start, end):
-                    name = arguments["name"].text if "name" in arguments else client.name
-                    origin = text.origin(start, start + len(word))
-                    yield replace(
-                        use, origin=origin, name=name, address=client.address, stated=arguments, sources=sources
-                    )
+        if code:
+            for text in code.having((word,)):
+                for start, end, arguments in _annotations(text, word, properties_of(use.application)):
+                    if sources := _methods_wrapped_by(client, text, start, end):
+                        name = arguments["name"].text if "name" in arguments else client.name
+                        origin = text.origin(start, start + len(word))
+                        yield replace(
+                            use, origin=origin, name=name, address=client.address, stated=arguments, sources=sources
+                        )
 
 
 def _methods_wrapped_by(client: Use, text: Text, start: int, end: int) -> tuple[Text, ...]:

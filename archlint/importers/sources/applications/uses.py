@@ -213,13 +213,16 @@ def _grpc_clients(use: Use) -> Iterator[Use]:
 def topics_of(use: Use) -> Iterator[Value]:
     """Yield the topic names that the code passes to the library's subscribe calls."""
     application = use.application
-    for text in application.code.having(use.library.used) if application.code else ():
-        for word in use.library.subscribes:
-            for match in re.finditer(rf"(?<!\w){re.escape(word)}\s{{0,4}}\(", text.code):
-                arguments = text.code[match.end() : expression_end(text.code, match.end(), "")]
-                for name in _topic_names(use, text, arguments, is_annotation=word.startswith("@")):
-                    value = Value(name, text.origin(match.start(), match.start() + len(word)))
-                    yield spring.fill_properties(value, properties_of(application)) if word.startswith("@") else value
+    if application.code:
+        for text in application.code.having(use.library.used):
+            for word in use.library.subscribes:
+                for match in re.finditer(rf"(?<!\w){re.escape(word)}\s{{0,4}}\(", text.code):
+                    arguments = text.code[match.end() : expression_end(text.code, match.end(), "")]
+                    for name in _topic_names(use, text, arguments, is_annotation=word.startswith("@")):
+                        value = Value(name, text.origin(match.start(), match.start() + len(word)))
+                        yield (
+                            spring.fill_properties(value, properties_of(application)) if word.startswith("@") else value
+                        )
 
 
 def _topic_names(use: Use, text: Text, arguments: str, *, is_annotation: bool) -> list[str]:

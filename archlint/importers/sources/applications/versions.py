@@ -1,4 +1,4 @@
-"""Finds versions that no deployment states: of a service's runtime, and of a store with a custom image."""
+"""Finds versions that no deployment sets: of a service's runtime, and of a store with a custom image."""
 
 from __future__ import annotations
 
@@ -36,16 +36,15 @@ _ARGUMENT = re.compile(r"\$\{?(\w+)")
 
 
 def state_runtime_of(service: Component, application: Application, repository: Repository) -> None:
-    """State the runtime of a service, from its image or base image, or else from the file that a buildpack reads."""
+    """Set the runtime of a service, from its image or base image, or else from the file that a buildpack reads."""
     program = application.program
     source = application.source
     code = application.code
     line = application.image.base_line
     if line is not None:
         build_arguments = program.build.arguments if program.build else {}
-        if not any(
-            _may_be_set(name, repository) for name in _ARGUMENT.findall(line.text) if name not in build_arguments
-        ):
+        unset_arguments = [name for name in _ARGUMENT.findall(line.text) if name not in build_arguments]
+        if not any(_may_be_set(name, repository) for name in unset_arguments):
             state_runtime(service, application.image.base, line.origin)
     elif program.build is None:
         state_runtime(service, program.image, program.origin)
@@ -72,7 +71,7 @@ def _may_be_set(argument: str, repository: Repository) -> bool:
 def state_version(store: Component, program: Program, repository: Repository) -> None:
     """Add a version to the store's technology, from the nearest folder that names images of that technology.
 
-    State nothing if those images disagree.
+    Set nothing if those images disagree.
     """
     slug = store.stated("technology")
     if not slug or "@" in str(slug) or of_image(program.image) is not None:
@@ -107,10 +106,11 @@ def _images_in_folder(folder: str, repository: Repository) -> Iterator[tuple[str
 
 def _images_in_values(values: Part, depth: int) -> Iterator[tuple[str, Origin]]:
     """Yield the images in Helm values, down to `depth` levels. Skip sections with `enabled: false`."""
-    for key, part in values.items() if depth and values["enabled"].flag() is not False else ():
-        if key != "image":
-            yield from _images_in_values(part, depth - 1)
-        elif part.is_mapping and part["tag"].text():
-            yield f"{part['repository'].text()}:{part['tag'].text()}", part["tag"].origin
-        elif image := part.text():
-            yield image, part.origin
+    if depth and values["enabled"].flag() is not False:
+        for key, part in values.items():
+            if key != "image":
+                yield from _images_in_values(part, depth - 1)
+            elif part.is_mapping and part["tag"].text():
+                yield f"{part['repository'].text()}:{part['tag'].text()}", part["tag"].origin
+            elif image := part.text():
+                yield image, part.origin

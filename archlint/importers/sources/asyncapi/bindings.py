@@ -35,7 +35,7 @@ def topic_name(family: str, binding: Part) -> str | None:
 
 
 def topic_facts(family: str, binding: Part) -> Iterator[Fact]:
-    """Yield the fields of a topic that the binding of its channel states."""
+    """Yield the fields of a topic that the binding of its channel sets."""
     reader = _TOPIC_READERS.get(family)
     if reader is not None:
         yield from (fact for fact in reader(binding) if fact[1] is not None)
@@ -109,7 +109,7 @@ _TOPIC_READERS: Mapping[str, Callable[[Part], Iterator[Fact]]] = MappingProxyTyp
 
 
 def consume_facts(family: str, operation: Part, channel: Part) -> Iterator[Fact]:
-    """Yield the fields of a consumer that the bindings of its operation and channel state."""
+    """Yield the fields of a consumer that the bindings of its operation and channel set."""
     if family == "kafka":
         yield "group", _constant(operation["groupId"]), operation["groupId"].origin
     elif family == "nats":

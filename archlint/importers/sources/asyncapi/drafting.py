@@ -137,7 +137,7 @@ class Drafting:
     def _draft_operation(
         self, operation: Operation, component: Component, server: Server, reference: str, topic: Statement
     ) -> None:
-        """State that the component publishes to or consumes from a topic, with the settings of the bindings."""
+        """Record that the component publishes to or consumes from a topic, with the settings of the bindings."""
         bindings = [self._binding_for_server(part, server) for part in operation.bindings]
         origin = (operation.part["action"] or operation.part).origin
         for message in operation.messages:
@@ -165,7 +165,7 @@ class Drafting:
             consumed.state("dead_letter", self._brokers.topic(server, name, origin)[0], origin)
 
     def _draft_exchange_route(self, channel: Channel, component: Component, server: Server) -> None:
-        """If the channel is an AMQP exchange that routes to another channel, state a publish to that channel too."""
+        """If the channel is an AMQP exchange that routes to another channel, set a publish to that channel too."""
         binding = self._binding_for_server(self._references.resolve(channel.part["bindings"], "note"), server)
         if server.family == "amqp" and (target := binding["channel"]):
             part = self._references.resolve(target, "note")
@@ -173,7 +173,7 @@ class Drafting:
                 component.item("publishes", topic[0], target.origin.noted("routed by the exchange"))
 
     def _state_message_key(self, message: Part, server: Server, topic: Statement) -> None:
-        """State the key of a Kafka topic from the bindings of a message, unless the topic has a key."""
+        """Set the key of a Kafka topic from the bindings of a message, unless the topic has a key."""
         if server.family != "kafka" or topic.stated("key") is not None:
             return
         for bindings in bindings_of(message, self._references):

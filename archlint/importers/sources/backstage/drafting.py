@@ -56,7 +56,7 @@ class Drafting:
         return (entity for entity in self._entities.values() if entity.reference.kind in entity_kinds)
 
     def _state_system(self) -> None:
-        """State the name, description, owner and domain of the system, if the catalogue has exactly one system."""
+        """Set the name, description, owner and domain of the system, if the catalogue has exactly one system."""
         systems = list(self._entities_of_kind("system"))
         if len(systems) > 1:
             names = ", ".join(f"'{entity.reference.name}'" for entity in systems[:6])
@@ -77,7 +77,7 @@ class Drafting:
             top.state("system.domain", domain.name, system.spec["domain"].origin)
 
     def _state_common_system(self) -> None:
-        """State the name of the system from `spec.system`, if all components and resources name the same one."""
+        """Set the name of the system from `spec.system`, if all components and resources name the same one."""
         system_fields = [entity.spec["system"] for entity in self._entities_of_kind("component", "resource")]
         names = {part.text() for part in system_fields}
         system = parse_reference(system_fields[0].text() or "", "system") if len(names) == 1 else None
@@ -85,7 +85,7 @@ class Drafting:
             self._draft.top.state("system.name", as_name(system.name), system_fields[0].origin)
 
     def _state_description(self, entity: Entity, field: str) -> None:
-        """State the first line of an entity's description on its component, or at the top of the draft."""
+        """Set the first line of an entity's description on its component, or at the top of the draft."""
         text = entity.part.at("metadata", "description")
         line = next((line.strip() for line in (text.text() or "").splitlines() if line.strip()), None)
         if line is None:
@@ -103,7 +103,7 @@ class Drafting:
         return (f"{reference.namespace}-{name}" if reference.namespace != "default" else name) or None
 
     def _state_teams(self) -> None:
-        """State a team for each group that owns an entity."""
+        """Set a team for each group that owns an entity."""
         owners = {
             parse_reference(entity.spec["owner"].text() or "", "group", entity.reference.namespace)
             for entity in self._entities.values()
@@ -119,7 +119,7 @@ class Drafting:
                 self._state_team(entity, members.get(entity.reference, []))
 
     def _state_team(self, group: Entity, users: Sequence[Entity]) -> None:
-        """State a group as a team, with its size and contact where the catalogue has them."""
+        """Draft a group as a team, with its size and contact where the catalogue has them."""
         name = self._team_name(group.reference, group.part.at("metadata", "name").text() or "")
         if name is None:
             return
@@ -266,7 +266,7 @@ class Drafting:
 
 
 def _state_technology(entity: Entity, component: Component) -> None:
-    """State the technology that the entity's tags, name, title or description mention, tried in this order."""
+    """Set the technology that the entity's tags, name, title or description mention, tried in this order."""
     metadata = entity.part["metadata"]
     hints = [(tag, "") for tag in metadata["tags"].each()]
     hints += [(metadata["name"], "inferred from its name"), (metadata["title"], ""), (metadata["description"], "")]

@@ -367,20 +367,22 @@ def setting_values(resource: Resource, cloud: Cloud) -> Iterator[Value]:
             yield connection.get("value")
         for container in _containers(body):
             yield from _container_variables(container)
-    for task in tasks_of(resource, cloud) if resource.type == "aws_ecs_service" else ():
-        yield task.get("volume", "volumes")
-        if not any(containers(task)):  # a plan knows only what the definitions will be made from
-            yield task.get("container_definitions")
-        for container in containers(task):
-            yield from _container_variables(container)
+    if resource.type == "aws_ecs_service":
+        for task in tasks_of(resource, cloud):
+            yield task.get("volume", "volumes")
+            if not any(containers(task)):  # a plan knows only what the definitions will be made from
+                yield task.get("container_definitions")
+            for container in containers(task):
+                yield from _container_variables(container)
     yield from _secret_values(resource, cloud)
 
 
 def _secret_values(resource: Resource, cloud: Cloud) -> Iterator[Value]:
     """Yield the values of the secrets of an ECS service that refer to other resources."""
-    for task in tasks_of(resource, cloud) if resource.type == "aws_ecs_service" else ():
-        for container in containers(task):
-            yield from _stored_references(container.get("secrets"), cloud)
+    if resource.type == "aws_ecs_service":
+        for task in tasks_of(resource, cloud):
+            for container in containers(task):
+                yield from _stored_references(container.get("secrets"), cloud)
 
 
 def _stored_references(secrets: Value, cloud: Cloud) -> Iterator[Value]:
@@ -472,11 +474,12 @@ def _resources_named_in(value: Value, cloud: Cloud) -> list[Resource]:
     for word in words_of_name(str(value.part.name)):
         if word in _TYPE_BY_NAME_WORD and (resource := cloud.named(_TYPE_BY_NAME_WORD[word], text)) is not None:
             resources[resource.id] = resource
-    for address in addresses(text) if len(text) < 10_000 else ():
-        id = cloud.identify(address.host)
-        resource = cloud.follow(id) if id is not None else None
-        if resource is not None:
-            resources[resource.id] = resource
+    if len(text) < 10_000:
+        for address in addresses(text):
+            id = cloud.identify(address.host)
+            resource = cloud.follow(id) if id is not None else None
+            if resource is not None:
+                resources[resource.id] = resource
     return list(resources.values())
 
 

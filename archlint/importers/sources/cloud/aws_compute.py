@@ -77,7 +77,7 @@ def _service_by_resource_id(resource: Resource, cloud: Cloud) -> list[Resource]:
 
 
 def _state_function(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the timeout, runtime, memory, concurrency and retries of a Lambda function."""
+    """Set the timeout, runtime, memory, concurrency and retries of a Lambda function."""
     component.state("description", resource.get("description").text(), resource.get("description").origin)
     state_setting(component, "Timeout", resource.get("timeout"))
     state_function_runtime(component, "lambda", resource.get("runtime"))
@@ -155,7 +155,7 @@ def _add_destination_edges(component: Component, value: Value, cloud: Cloud, not
 
 
 def _state_workflow(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the tier of a Step Functions workflow: standard or express."""
+    """Set the tier of a Step Functions workflow: standard or express."""
     kind = resource.get("type", "state_machine_type")
     tier = {"STANDARD": "standard", "EXPRESS": "express"}.get(kind.text() or "")
     if tier is None and resource.is_complete and not kind:
@@ -164,7 +164,7 @@ def _state_workflow(resource: Resource, component: Component, cloud: Cloud) -> N
 
 
 def _state_ecs_service(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the task count, autoscaling, zones, containers and rollout of an ECS service."""
+    """Set the task count, autoscaling, zones, containers and rollout of an ECS service."""
     targets = cloud.attached(resource, "aws_appautoscaling_target")
     if resource.is_complete and not cloud.attached(resource, "aws_appautoscaling_policy"):
         targets = [
@@ -225,7 +225,7 @@ def tasks_of(resource: Resource, cloud: Cloud) -> list[Resource]:
 
 
 def _state_autoscaling(component: Component, policies: list[Resource]) -> None:
-    """State the autoscaling metric and target from the first target tracking policy with a known metric."""
+    """Set the autoscaling metric and target from the first target tracking policy with a known metric."""
     # Other policy types only refer to alarms, and have no target value.
     for policy in policies:
         if policy.get("target_tracking_configuration"):
@@ -244,7 +244,7 @@ def _state_autoscaling(component: Component, policies: list[Resource]) -> None:
 
 
 def _state_autoscaling_group(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the size, machine type, spot use, image, zones and autoscaling of an Auto Scaling group."""
+    """Set the size, machine type, spot use, image, zones and autoscaling of an Auto Scaling group."""
     desired = resource.get("desired_capacity")
     # In a Terraform state, the desired capacity is only a snapshot, so use the bounds.
     if desired.integer() and resource.is_complete and not _is_scaled(resource, cloud):
@@ -269,7 +269,7 @@ def _state_autoscaling_group(resource: Resource, component: Component, cloud: Cl
 
 
 def _state_spot_group(group: Resource, component: Component, launches: list[Resource]) -> None:
-    """State `spot: only` if an Auto Scaling group has no on-demand instances."""
+    """Set `spot: only` if an Auto Scaling group has no on-demand instances."""
     mix = group.at("mixed_instances_policy", "instances_distribution")
     base = mix.get("on_demand_base_capacity")
     above = mix.get("on_demand_percentage_above_base_capacity")
@@ -280,7 +280,7 @@ def _state_spot_group(group: Resource, component: Component, launches: list[Reso
 
 
 def _state_spot_machine(component: Component, machine: Value) -> None:
-    """State `spot: only` if an instance or launch template asks for spot capacity."""
+    """Set `spot: only` if an instance or launch template asks for spot capacity."""
     market = machine.at("instance_market_options").get("market_type")
     if market.text() == "spot" or machine.get("spot_price").number():
         component.state("spot", "only", (market or machine.get("spot_price")).origin)
@@ -298,7 +298,7 @@ _SCALER_TYPE_WORDS = ("autoscalingschedule", "scheduledaction", "capacityprovide
 
 
 def relate_hosts(cloud: Cloud) -> None:
-    """State `runs_on` of each ECS service: the Auto Scaling group whose instances join its cluster when they start."""
+    """Set `runs_on` of each ECS service: the Auto Scaling group whose instances join its cluster when they start."""
     for group in cloud.of("aws_autoscaling_group"):
         launch_references = (
             group.get("launch_configuration", "launch_configuration_name"),
@@ -327,7 +327,7 @@ LAUNCHES = (
 
 
 def _state_instances(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the count, machine type, spot use and zones of EC2 instances."""
+    """Set the count, machine type, spot use and zones of EC2 instances."""
     bodies = [resource.body, *resource.others]
     component.state(INSTANCES, len(bodies) if resource.is_counted else None, resource.origin)
     state_machine_size(component, "instance_type", [body.get("instance_type") for body in bodies])
@@ -348,7 +348,7 @@ def _subnet_of(instance: Value, cloud: Cloud) -> Value:
 
 
 def _state_eks_cluster(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the version and nodes of an EKS cluster. Its instances are the nodes of all its node groups."""
+    """Set the version and nodes of an EKS cluster. Its instances are the nodes of all its node groups."""
     state_technology(component, "eks", resource.get("version"))
     groups = cloud.attached(resource, "aws_eks_node_group")
     for image in (group.get("ami_type") for group in groups):

@@ -115,7 +115,7 @@ def _forwarded_groups(listener: Resource, cloud: Cloud) -> list[Resource]:
 
 
 def _state_balancer(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the technology (ALB or NLB), idle timeout and zones of a load balancer."""
+    """Set the technology (ALB or NLB), idle timeout and zones of a load balancer."""
     kind = resource.get("load_balancer_type", "type")
     technology = {"network": "nlb", "gateway": "", "application": "alb"}.get(kind.text() or "application")
     component.state(
@@ -145,6 +145,7 @@ class _Attributes(dict[str, Value]):
 def _attributes(resource: Resource, name: str) -> _Attributes:
     """Return as a mapping the attributes that CloudFormation lists as keys and values under `name`."""
     pairs = resource.get(name)
+    # A list has no key `-`, so looking it up gives the value for missing attributes.
     attributes = _Attributes(Value(pairs.part["-"], pairs.known))
     for pair in pairs.blocks():
         attributes[pair.get("key").text() or ""] = pair.get("value")
@@ -152,7 +153,7 @@ def _attributes(resource: Resource, name: str) -> _Attributes:
 
 
 def _state_classic_balancer(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the idle timeout, zones and health check of a classic load balancer."""
+    """Set the idle timeout, zones and health check of a classic load balancer."""
     idle = resource.get("idle_timeout") or resource.at("connection_settings").get("idle_timeout")
     state_seconds(component, "idle_timeout", idle)
     state_zones(component, resource.get("availability_zones"))
@@ -163,7 +164,7 @@ def _state_classic_balancer(resource: Resource, component: Component, cloud: Clo
 
 
 def _state_health_check(component: Component, probe: Value, origin: Origin) -> None:
-    """State the interval, timeout and failure threshold of a balancer's health check."""
+    """Set the interval, timeout and failure threshold of a balancer's health check."""
     health_check = component.item("health_check", "balancer", origin)
     state_seconds(health_check, "interval", probe.get("interval", "health_check_interval_seconds"))
     state_seconds(health_check, "timeout", probe.get("timeout", "health_check_timeout_seconds"))
@@ -171,19 +172,19 @@ def _state_health_check(component: Component, probe: Value, origin: Origin) -> N
 
 
 def _state_rest_gateway(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the description of a REST API, and the tier "rest"."""
+    """Set the description of a REST API, and the tier "rest"."""
     component.state("description", resource.get("description").text(), resource.get("description").origin)
     state_tier(component, "rest", resource.origin)
 
 
 def _state_http_gateway(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the tier of an API Gateway v2: http or websocket."""
+    """Set the tier of an API Gateway v2: http or websocket."""
     kind = resource.get("protocol_type")
     state_tier(component, _HTTP_TIERS.get(kind.text() or "HTTP"), kind.origin)
 
 
 def _state_distribution(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the origin read timeout of a CloudFront distribution."""
+    """Set the origin read timeout of a CloudFront distribution."""
     for origin in _origins(resource):
         custom = origin.at("custom_origin_config")
         state_seconds(component, "timeout", custom.get("origin_read_timeout"))
@@ -196,7 +197,7 @@ def _origins(resource: Resource) -> Iterator[Value]:
 
 
 def _state_db_proxy(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the idle timeout of an RDS proxy."""
+    """Set the idle timeout of an RDS proxy."""
     state_seconds(component, "idle_timeout", resource.get("idle_client_timeout"))
 
 
@@ -240,7 +241,7 @@ def route_requests(api: Resource, target: Resource, integration: Value, origin: 
 
 
 def state_timeouts(cloud: Cloud) -> None:
-    """State the timeout of each gateway as the longest of its integrations, if all of them state one."""
+    """Set the timeout of each gateway to the longest of its integrations, if all of them set one."""
     # Each integration has its own timeout. Only the longest holds for all requests of the gateway.
     timeouts: dict[Component, list[Value]] = {}
     for api, integration in cloud.integrations:
@@ -259,9 +260,10 @@ def _route_gateway(resource: Resource, cloud: Cloud, draft: Draft) -> None:
         for method in (method for path in paths.values() for method in path.values()):
             if integration := method.get("x-amazon-apigateway-integration"):
                 _route_integration(resource, integration, integration.origin, cloud)
-        for target, _ in cloud.components(value) if not paths.targets() else ():
-            if not _is_authorizer(target, resource):
-                cloud.lead(resource, target, value.origin)
+        if not paths.targets():
+            for target, _ in cloud.components(value):
+                if not _is_authorizer(target, resource):
+                    cloud.lead(resource, target, value.origin)
 
 
 def relate_authorizers(cloud: Cloud) -> None:
@@ -349,7 +351,7 @@ def _route_classic_balancer(resource: Resource, cloud: Cloud, draft: Draft) -> N
 
 
 def _add_to_target_group(target: Resource, group: Resource, origin: Origin, cloud: Cloud) -> None:
-    """Route a target group to `target`. For a service, also state the group's health check and drain time."""
+    """Route a target group to `target`. For a service, also set the group's health check and drain time."""
     cloud.lead(group, target, origin)
     if target.component is None or target.component.section != "services":
         return

@@ -64,7 +64,7 @@ def _subscribe_to_bus(bus: Resource | None, arn: Value, target: Value, origin: O
 
 
 def state_retries_and_dead_letter(item: Statement, target: Value, cloud: Cloud) -> None:
-    """State `max_deliveries` and `dead_letter` of a consume from the settings of an EventBridge target."""
+    """Set `max_deliveries` and `dead_letter` of a consumer from the settings of an EventBridge target."""
     retries = target.at("retry_policy").get("maximum_retry_attempts")
     if (count := retries.integer()) is not None and count >= 0:
         item.state("max_deliveries", count + 1, retries.origin.noted("including the first attempt"))
@@ -165,7 +165,7 @@ def draft_cron_job(resource: Resource, expression: Value, called: list[Value], c
 
 
 def state_schedule(job: Component, expression: Value) -> None:
-    """State `every` or `at` of a job from an expression such as `rate(5 minutes)` or `cron(...)`."""
+    """Set `every` or `at` of a job from an expression such as `rate(5 minutes)` or `cron(...)`."""
     text = expression.text() or ""
     rate = _RATE.fullmatch(text)
     if rate:

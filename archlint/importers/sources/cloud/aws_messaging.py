@@ -91,7 +91,7 @@ def _add_topic(resource: Resource, component: Component) -> Statement:
 
 
 def _state_queue(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the retention, FIFO mode and dead letter queue of an SQS queue."""
+    """Set the retention, FIFO mode and dead letter queue of an SQS queue."""
     topic = _add_topic(resource, component)
     state_seconds(topic, "retention", resource.get("message_retention_seconds", "message_retention_period"))
     lease = resource.get("visibility_timeout_seconds", "visibility_timeout")
@@ -136,7 +136,7 @@ def _is_missing_dead_letter_queue(queue: Resource, cloud: Cloud) -> bool:
 
 
 def _state_sns_topic(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """Add an SNS topic, and state whether it is FIFO or standard."""
+    """Add an SNS topic, and record whether it is FIFO or standard."""
     topic = _add_topic(resource, component)
     fifo = resource.get("fifo_topic")
     if fifo.flag():
@@ -152,7 +152,7 @@ def _state_bus(resource: Resource, component: Component, cloud: Cloud) -> None:
 
 
 def _state_kinesis_stream(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the shards, retention, ordering and capacity mode of a Kinesis stream."""
+    """Set the shards, retention, ordering and capacity mode of a Kinesis stream."""
     topic = _add_topic(resource, component)
     state_count(topic, "partitions", resource.get("shard_count"), 1)
     state_seconds(topic, "retention", resource.get("retention_period", "retention_period_hours"), 3_600)
@@ -166,7 +166,7 @@ def _state_kinesis_stream(resource: Resource, component: Component, cloud: Cloud
 
 
 def _state_msk_cluster(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the version, broker count, instance type, zones and disk size of an MSK cluster."""
+    """Set the version, broker count, instance type, zones and disk size of an MSK cluster."""
     state_technology(component, "msk", resource.get("kafka_version"))
     nodes = resource.at("broker_node_group_info")
     state_count(component, INSTANCES, resource.get("number_of_broker_nodes"), 1)
@@ -177,12 +177,12 @@ def _state_msk_cluster(resource: Resource, component: Component, cloud: Cloud) -
 
 
 def _state_serverless_msk(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State `mode: serverless` for an MSK Serverless cluster."""
+    """Set `mode: serverless` for an MSK Serverless cluster."""
     component.state("mode", "serverless", resource.origin)
 
 
 def _state_mq_broker(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the engine and node count of an Amazon MQ broker."""
+    """Set the engine and node count of an Amazon MQ broker."""
     engine = resource.get("engine_type")
     mode = resource.get("deployment_mode")
     slug = {"rabbitmq": "rabbitmq", "activemq": "activemq"}.get((engine.text() or "").lower())
@@ -257,7 +257,7 @@ def consume_by_mapping(
 def _consume_implied_stream(
     consumer: Component, owner: str, technology: str | None, mapping: Resource, draft: Draft
 ) -> Statement:
-    """Add a broker `<owner>-stream` for a stream that is no resource of these files, and return its consume."""
+    """Add a broker `<owner>-stream` for a stream that is no resource of these files, and return its consumer."""
     name = f"{owner}-stream"
     origin = mapping.origin
     stream = draft.component("brokers", name, origin)
@@ -277,7 +277,7 @@ def source_of(consumer: Component, source_arn: Value, cloud: Cloud, draft: Draft
 
 
 def _state_polling(item: Statement, mapping: Resource, consumer: Component, source: Resource, cloud: Cloud) -> None:
-    """State the batching, concurrency and failure handling of a consume from its event source mapping."""
+    """Set the batching, concurrency and failure handling of a consumer from its event source mapping."""
     window = mapping.get("maximum_batching_window_in_seconds")
     size_field = "batch.size" if (window.integer() or 0) > 0 else "batch"
     state_count(item, size_field, mapping.get("batch_size"), 1)
@@ -295,7 +295,7 @@ def _state_polling(item: Statement, mapping: Resource, consumer: Component, sour
 
 
 def _state_stream_failures(item: Statement, mapping: Resource, consumer: Component, cloud: Cloud) -> None:
-    """State when Lambda gives up a failed record of a stream, and where the record goes."""
+    """Record when Lambda gives up a failed record of a stream, and where the record goes."""
     retries = mapping.get("maximum_retry_attempts")
     age = mapping.get("maximum_record_age_in_seconds")
     destination = mapping.at("destination_config", "on_failure")
@@ -315,14 +315,14 @@ def _state_stream_failures(item: Statement, mapping: Resource, consumer: Compone
 
 
 def _state_destination(item: Statement, mapping: Resource, cloud: Cloud) -> None:
-    """State the on-failure destination of a mapping as the `dead_letter` of the consume."""
+    """Set the consumer's `dead_letter` to the mapping's on-failure destination."""
     destination = mapping.at("destination_config", "on_failure")
     for target in filter(is_topic, cloud.reached(destination)):
         item.state("dead_letter", topic_of(target), destination.origin)
 
 
 def _state_repeats(item: Statement, mapping: Resource, size_field: str) -> None:
-    """State whether a failure repeats one message or the whole batch; for a batch, also its default size."""
+    """Record whether a failure repeats one message or the whole batch; for a batch, also its default size."""
     response_types = mapping.get("function_response_types")
     if "ReportBatchItemFailures" in response_types.texts():
         item.state("repeats", "message", response_types.origin)
@@ -333,7 +333,7 @@ def _state_repeats(item: Statement, mapping: Resource, size_field: str) -> None:
 
 
 def _state_kinesis_concurrency(item: Statement, mapping: Resource, source: Resource) -> None:
-    """State the instances of a Kinesis consume as shards times parallelization factor, if both are known."""
+    """Set the instances of a Kinesis consumer to shards times parallelization factor, if both are known."""
     factor = mapping.get("parallelization_factor")
     shards = source.get("shard_count").integer()
     per_shard = factor.integer() or (1 if mapping.is_complete or mapping.is_unset("parallelization_factor") else None)
@@ -391,7 +391,7 @@ def _subscribe(topic: Resource, subscription: Value, origin: Origin, cloud: Clou
 
 
 def _state_blocked_delivery(item: Statement, queue: Resource, origin: Origin, cloud: Cloud) -> None:
-    """State `refused_by` if SNS cannot deliver to a queue: it has the key that AWS manages, or has no policy."""
+    """Set `refused_by` if SNS cannot deliver to a queue: it has the key that AWS manages, or has no policy."""
     queue_references = [policy.get("queue_url", "queues", "queue") for policy in cloud.of(*_POLICIES)]
     queues_with_policy = [
         cloud.single(name, "aws_sqs_queue") for names in queue_references for name in list(names.blocks()) or [names]
@@ -407,7 +407,7 @@ def _state_blocked_delivery(item: Statement, queue: Resource, origin: Origin, cl
 
 
 def _state_delivery_stream(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """Add the topic of a Firehose stream, and state its destination."""
+    """Add the topic of a Firehose stream, and set its destination."""
     _add_topic(resource, component)
     state_setting(component, "destination", resource.get("destination"))
 

@@ -55,10 +55,11 @@ def _gateways_by_subnet(cloud: Cloud) -> dict[str, str]:
         routes += ((table, resource.body) for table in cloud.reached(resource.get("route_table_id"), *_TABLES))
     by_table = {table.id: gateway for table, route in routes if (gateway := _single_gateway(route, cloud))}
     by_subnet = {}
-    for subnet, tables in _tables_by_subnet(cloud).items() if by_table else ():
-        used = {by_table.get(table.id) for table in tables}
-        if len(used) == 1 and (gateway := used.pop()) is not None:
-            by_subnet[subnet] = gateway
+    if by_table:
+        for subnet, tables in _tables_by_subnet(cloud).items():
+            used = {by_table.get(table.id) for table in tables}
+            if len(used) == 1 and (gateway := used.pop()) is not None:
+                by_subnet[subnet] = gateway
     return by_subnet
 
 
@@ -72,9 +73,10 @@ def _tables_by_subnet(cloud: Cloud) -> dict[str, list[Resource]]:
         are_all_known &= bool(subnets) and association.is_counted
         for subnet in subnets:
             tables[subnet.id] = cloud.reached(association.get("route_table_id"), *_TABLES)
-    for subnet in cloud.of("aws_subnet") if are_all_known else ():
-        if subnet.id not in tables:
-            tables[subnet.id] = _main_tables(subnet, cloud)
+    if are_all_known:
+        for subnet in cloud.of("aws_subnet"):
+            if subnet.id not in tables:
+                tables[subnet.id] = _main_tables(subnet, cloud)
     return tables
 
 

@@ -81,7 +81,7 @@ def _engine_slug(text: str) -> str | None:
 
 
 def _state_rds_instance(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the engine, standby, zone, size, backups, replica source and parameters of an RDS instance."""
+    """Set the engine, standby, zone, size, backups, replica source and parameters of an RDS instance."""
     engine = resource.get("engine")
     mode = _engine_slug(engine.text() or "")
     component.state("model", "relational", resource.origin)
@@ -115,7 +115,7 @@ def _database_by_identifier(reference: Value, cloud: Cloud) -> Resource | None:
 
 
 def _state_multi_az(component: Component, is_multi_az: bool | None, resource: Resource, is_default: bool) -> None:
-    """State two instances with automatic failover for Multi-AZ, one instance without it, and nothing if unknown."""
+    """Set two instances with automatic failover for Multi-AZ, one instance without it, and nothing if unknown."""
     multi_az = resource.get("multi_az", "MultiAZ")
     if is_multi_az:
         component.state(INSTANCES, 2, multi_az.origin)
@@ -140,7 +140,7 @@ def _may_be_replica(resource: Resource) -> bool:
 
 
 def _state_rds_backup(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the automated backups of an RDS database, or `none` if they are kept for 0 days and no plan saves it."""
+    """Set the automated backups of an RDS database, or `none` if they are kept for 0 days and no plan saves it."""
     retention = resource.get("backup_retention_period")
     day_count = retention.integer()
     if not day_count and _may_be_replica(resource):
@@ -151,6 +151,7 @@ def _state_rds_backup(resource: Resource, component: Component, cloud: Cloud) ->
     elif day_count > 0:
         _state_daily_backup(component, day_count, retention.origin.noted(_DAILY_BACKUP_NOTE))
     elif day_count == 0 and not may_be_in_plan(resource, cloud):
+        # A value without its own position was filled in as Terraform's default.
         is_default = retention.origin == resource.body.origin
         component.state(
             "backup", "none", retention.origin.based_on("default of Terraform") if is_default else retention.origin
@@ -158,7 +159,7 @@ def _state_rds_backup(resource: Resource, component: Component, cloud: Cloud) ->
 
 
 def _state_unsafe_deletion(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State `skip_final_snapshot` and `deletion_protection` if nothing is left when Terraform destroys a database."""
+    """Set `skip_final_snapshot` and `deletion_protection` if nothing is left when Terraform destroys a database."""
     skips_snapshot = resource.get("skip_final_snapshot")
     protected = resource.get("deletion_protection")
     is_unprotected = resource.prevents_destroy is False and (
@@ -178,7 +179,7 @@ def _state_unsafe_deletion(resource: Resource, component: Component, cloud: Clou
 
 
 def _state_unsafe_replacement(resource: Resource, component: Component) -> None:
-    """State the stack's policies if it keeps a store on removal, but deletes it on replacement."""
+    """Set the stack's policies if it keeps a store on removal, but deletes it on replacement."""
     policies = resource.policies
     if policies is None or policies.get("UpdateReplacePolicy") or not resource.is_unset("deletion_protection_enabled"):
         return
@@ -190,12 +191,12 @@ def _state_unsafe_replacement(resource: Resource, component: Component) -> None:
 
 
 def _state_daily_backup(component: Component, days: int, origin: Origin) -> None:
-    """State daily backups, with point-in-time recovery to five minutes, that are kept for `days`."""
+    """Set daily backups, with point-in-time recovery to five minutes, that are kept for `days`."""
     component.state("backup", {"every": "1d", "point_in_time": "5m", "retention": duration(days * DAY)}, origin)
 
 
 def _state_db_cluster(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the engine, nodes, zones, backups and parameters of an RDS, Aurora, DocumentDB or Neptune cluster."""
+    """Set the engine, nodes, zones, backups and parameters of an RDS, Aurora, DocumentDB or Neptune cluster."""
     engine = resource.get("engine")
     text = engine.text() or ""
     is_aurora = resource.type == "aws_rds_cluster" and (text.startswith("aurora") or not text)
@@ -244,7 +245,7 @@ def _fewest_readers(cluster: Resource, cloud: Cloud) -> int | None:
 
 
 def _state_dynamodb_table(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the billing mode, capacity, backups, keys, indexes and replicas of a DynamoDB table."""
+    """Set the billing mode, capacity, backups, keys, indexes and replicas of a DynamoDB table."""
     component.state("model", "key-value", resource.origin)
     mode = resource.get("billing_mode")
     mode_name = {"PAY_PER_REQUEST": "on-demand", "PROVISIONED": "provisioned"}.get(mode.text() or "")
@@ -271,8 +272,8 @@ def _state_dynamodb_table(resource: Resource, component: Component, cloud: Cloud
 
 
 def _state_table_recovery(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the point-in-time recovery of a DynamoDB table, or `none` if it is off and the table needs it."""
-    table = resource.at("replicas") or resource.body  # a global table of CloudFormation states it for each region
+    """Set the point-in-time recovery of a DynamoDB table, or `none` if it is off and the table needs it."""
+    table = resource.at("replicas") or resource.body  # a global table of CloudFormation sets it for each region
     recovery = table.get("point_in_time_recovery", "point_in_time_recovery_specification").block()
     enabled = recovery.get("enabled", "point_in_time_recovery_enabled")
     if enabled.flag():
@@ -287,7 +288,7 @@ def _state_table_recovery(resource: Resource, component: Component, cloud: Cloud
 
 
 def _state_partition_keys(resource: Resource, component: Component, global_indexes: Value) -> None:
-    """State the partition key of a DynamoDB table, and those of its global indexes."""
+    """Set the partition key of a DynamoDB table, and those of its global indexes."""
     if key := _hash_key(resource.body):
         component.state("partition_key", key.text(), key.origin)
     for key in map(_hash_key, global_indexes.blocks()):
@@ -302,14 +303,15 @@ def _hash_key(table: Value) -> Value:
 
 
 def _state_bucket(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the versioning of an S3 bucket, and mark the buckets that it replicates to as its replicas."""
+    """Set the versioning of an S3 bucket, and mark the buckets that it replicates to as its replicas."""
     component.state("model", "object", resource.origin)
     for body in (resource.body, *resource.others):
         rules = (body.at("replication_configuration") or body).get("rule", "rules")
         is_off = {rule.get("status").text() for rule in rules.blocks()} == {"Disabled"}
-        for _, replica in () if is_off else cloud.components(rules):
-            if replica is not component and component.stated("replica_of") != replica.name:
-                replica.state("replica_of", component.name, rules.origin)
+        if not is_off:
+            for _, replica in cloud.components(rules):
+                if replica is not component and component.stated("replica_of") != replica.name:
+                    replica.state("replica_of", component.name, rules.origin)
         versioning = body.get("versioning", "versioning_configuration").block()
         enabled = versioning.get("enabled", "status")
         if enabled.flag() or enabled.text() == "Enabled":
@@ -317,7 +319,7 @@ def _state_bucket(resource: Resource, component: Component, cloud: Cloud) -> Non
 
 
 def _state_file_system(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the zone, tier, throughput mode and stack policies of an EFS file system."""
+    """Set the zone, tier, throughput mode and stack policies of an EFS file system."""
     _state_unsafe_replacement(resource, component)
     zone = resource.get("availability_zone_name")
     if zone.text():
@@ -329,7 +331,7 @@ def _state_file_system(resource: Resource, component: Component, cloud: Cloud) -
 
 
 def _state_search_domain(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the version, nodes, dedicated masters and disk size of an OpenSearch or Elasticsearch domain."""
+    """Set the version, nodes, dedicated masters and disk size of an OpenSearch or Elasticsearch domain."""
     version = resource.get("engine_version", "elasticsearch_version")
     slug, _, number = (version.text() or "").rpartition("_")
     engine = {"Elasticsearch": "elasticsearch", "OpenSearch": "opensearch"}.get(slug)
@@ -348,7 +350,7 @@ def _state_search_domain(resource: Resource, component: Component, cloud: Cloud)
 
 
 def _state_replication_group(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the version, shards, nodes, failover, zones and backups of an ElastiCache replication group."""
+    """Set the version, shards, nodes, failover, zones and backups of an ElastiCache replication group."""
     shards, replicas = _shards_and_replicas(resource)
     version = resource.get("engine_version")
     state_technology(component, "elasticache", version or resource.get("engine"))
@@ -378,7 +380,7 @@ def _state_replication_group(resource: Resource, component: Component, cloud: Cl
 
 
 def _state_listed_shards(shards: Value, default_replicas: Value, component: Component) -> None:
-    """State the shard and node counts from a list of shards, each of which may have its own number of replicas."""
+    """Set the shard and node counts from a list of shards, each of which may have its own number of replicas."""
     replica_counts = [(shard.get("replica_count") or default_replicas).integer() for shard in shards.blocks()]
     if not replica_counts or None in replica_counts or not is_certain(shards.part):
         return
@@ -392,7 +394,7 @@ def _state_listed_shards(shards: Value, default_replicas: Value, component: Comp
 
 
 def _state_cache_parameters(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the Redis settings from the parameter group of an ElastiCache resource."""
+    """Set the Redis settings from the parameter group of an ElastiCache resource."""
     reference = resource.get("parameter_group_name", "cache_parameter_group_name")
     groups = cloud.reached(reference, *_PARAMETER_GROUPS) or cloud.called(reference, "aws_elasticache_parameter_group")
     state_parameters(component, "redis", groups)
@@ -407,14 +409,14 @@ def _shards_and_replicas(resource: Resource) -> tuple[Value, Value]:
 
 
 def _state_snapshots(resource: Resource, component: Component) -> None:
-    """State the daily snapshots of an ElastiCache resource as its backup, if it keeps any."""
+    """Set the daily snapshots of an ElastiCache resource as its backup, if it keeps any."""
     days = resource.get("snapshot_retention_limit")
     if (days.integer() or 0) > 0:
         component.state("backup", {"every": "1d", "retention": duration((days.integer() or 0) * DAY)}, days.origin)
 
 
 def _state_cache_cluster(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the engine, nodes, zones, parameters and backups of an ElastiCache cluster."""
+    """Set the engine, nodes, zones, parameters and backups of an ElastiCache cluster."""
     engine = resource.get("engine")
     state_technology(component, "elasticache", resource.get("engine_version") or engine)
     component.state("mode", "memcached" if engine.text() == "memcached" else None, engine.origin)
@@ -430,7 +432,7 @@ def _state_cache_cluster(resource: Resource, component: Component, cloud: Cloud)
 
 
 def _state_az_mode(cluster: Resource, component: Component) -> None:
-    """State the Single-AZ tier of a Memcached cluster whose nodes all run in one zone, which is the default."""
+    """Set the Single-AZ tier of a Memcached cluster whose nodes all run in one zone, which is the default."""
     mode = cluster.get("az_mode", "AZMode")
     if mode.text() == "single-az":
         state_tier(component, "single-az", mode.origin)
@@ -443,7 +445,7 @@ def _state_serverless(resource: Resource, component: Component, cloud: Cloud) ->
 
 
 def _state_memorydb(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the shard and node counts of a MemoryDB cluster."""
+    """Set the shard and node counts of a MemoryDB cluster."""
     shards = resource.get("num_shards")
     replicas = resource.get("num_replicas_per_shard")
     if shards.integer() and replicas.integer() is not None:
@@ -452,13 +454,13 @@ def _state_memorydb(resource: Resource, component: Component, cloud: Cloud) -> N
 
 
 def _state_dax(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the node count and zones of a DAX cluster."""
+    """Set the node count and zones of a DAX cluster."""
     state_count(component, INSTANCES, resource.get("replication_factor"), 1)
     state_zones(component, resource.get("availability_zones"))
 
 
 def _state_redshift(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the node count and snapshot retention of a Redshift cluster."""
+    """Set the node count and snapshot retention of a Redshift cluster."""
     if resource.get("cluster_type").text() == "single-node":
         component.state(INSTANCES, 1, resource.get("cluster_type").origin)
     else:
@@ -483,7 +485,7 @@ def _no_relation(resource: Resource, cloud: Cloud, draft: Draft) -> None:
 
 
 def _state_nat_zone(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the zone of a NAT gateway from its subnet."""
+    """Set the zone of a NAT gateway from its subnet."""
     state_instance_zones(component, [resource.get("subnet_id")], cloud)
 
 

@@ -17,7 +17,7 @@ DEFAULT_STOP_TIMEOUT = 30
 
 
 def state_rollout(resource: Resource, component: Component) -> None:
-    """State the `deploy` fields of an ECS service: unavailable share, surge, strategy and rollback."""
+    """Set the `deploy` fields of an ECS service: unavailable share, surge, strategy and rollback."""
     limits = resource.at("deployment_configuration")
     min_healthy = resource.get("deployment_minimum_healthy_percent") or limits.get("minimum_healthy_percent")
     max_percent = resource.get("deployment_maximum_percent") or limits.get("maximum_percent")
@@ -34,7 +34,7 @@ def state_rollout(resource: Resource, component: Component) -> None:
 
 
 def _state_default_surge(resource: Resource, component: Component) -> None:
-    """State the default surge of ECS, 100%, if the service sets none. Call it only where a check depends on it."""
+    """Set the default surge of ECS, 100%, if the service sets none. Call it only where a check depends on it."""
     limits = resource.at("deployment_configuration")
     is_unset = resource.is_unset("deployment_maximum_percent") and not limits.get("maximum_percent")
     if is_unset and resource.get("scheduling_strategy").text() != "DAEMON":
@@ -43,7 +43,7 @@ def _state_default_surge(resource: Resource, component: Component) -> None:
 
 
 def _state_rollback(resource: Resource, component: Component) -> None:
-    """State whether a failed deploy rolls back automatically, by the circuit breaker or by alarms."""
+    """Record whether a failed deploy rolls back automatically, by the circuit breaker or by alarms."""
     names = ("deployment_circuit_breaker", "alarms")
     blocks = [resource.at(name) or resource.at("deployment_configuration", name) for name in names]
     guards = [block for block in blocks if block]
@@ -84,7 +84,7 @@ def _capacity_strategy(resource: Resource, cloud: Cloud) -> Value:
 
 
 def state_fargate_spot(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State whether some or all tasks of an ECS service run on Fargate Spot."""
+    """Record whether some or all tasks of an ECS service run on Fargate Spot."""
     strategy = _capacity_strategy(resource, cloud)
     if any(part.is_unknown for part in strategy.part.each()):
         return
@@ -110,7 +110,7 @@ def containers(task: Resource) -> Iterator[Value]:
 
 
 def state_task(component: Component, task: Resource) -> None:
-    """State the memory limit, start-up, stop timeout and health check of a task's first essential container."""
+    """Set the memory limit, start-up, stop timeout and health check of a task's first essential container."""
     all_containers = list(containers(task))
     main = [container for container in all_containers if container.get("essential").flag() is not False][:1]
     limits = [*(container.get("memory") for container in main), task.get("memory")]
@@ -129,7 +129,7 @@ def state_task(component: Component, task: Resource) -> None:
 
 
 def _state_startup(component: Component, container: Value) -> None:
-    """State what a container's command and variables say about its start and shutdown, and its time to stop."""
+    """Record what a container's command and variables say about its start and shutdown, and its time to stop."""
     argument_lists = (container.get("entry_point", "entryPoint"), container.get("command"))
     variables = {
         name: (text, variable.origin)

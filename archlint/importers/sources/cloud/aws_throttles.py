@@ -23,7 +23,7 @@ class _Throttle(NamedTuple):
 
 
 def state_throttles(api: Resource, component: Component, cloud: Cloud) -> None:
-    """State the rate limits of an API gateway: those of its routes, and the sum over the keys of its usage plans."""
+    """Set the rate limits of an API gateway: those of its routes, and the sum over the keys of its usage plans."""
     _state_route_throttles(api, component, cloud)
     rates = list(_rates_of_keys(api, cloud))
     if all(map(is_set, rates)):  # a plan without a throttle lets all requests through
@@ -31,7 +31,7 @@ def state_throttles(api: Resource, component: Component, cloud: Cloud) -> None:
 
 
 def _state_route_throttles(api: Resource, component: Component, cloud: Cloud) -> None:
-    """State the highest route throttle as the API's ceiling if each route has one, and the lowest if that differs.
+    """Set the highest route throttle as the API's ceiling if each route has one, and the lowest if that differs.
 
     No file says which route a flow takes, so both are set.
     """
@@ -68,8 +68,8 @@ def _parts_of(api: Resource, cloud: Cloud, *types: str) -> list[Resource]:
 
 
 def _throttles_of_api(api: Resource, cloud: Cloud) -> Iterator[_Throttle]:
-    """Yield the throttles that an API states in itself, its stages, its deployments and its method settings."""
-    yield from _throttles_of_stage(api.body)  # SAM states them in the API
+    """Yield the throttles that an API sets in itself, its stages, its deployments and its method settings."""
+    yield from _throttles_of_stage(api.body)  # SAM sets them in the API
     for stage in _parts_of(api, cloud, *_STAGES):
         yield from _throttles_of_stage(stage.body)
     for deployment in _parts_of(api, cloud, "AWS::ApiGateway::Deployment"):

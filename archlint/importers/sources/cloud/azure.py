@@ -103,7 +103,7 @@ def _route_balancers(cloud: Cloud) -> None:
 
 
 def _state_application_gateway(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the longest backend timeout and the slowest probe of an application gateway."""
+    """Set the longest backend timeout and the slowest probe of an application gateway."""
     _state_longest_time(component, "timeout", resource.get("backend_http_settings").blocks(), "request_timeout")
     if probe := max(
         resource.get("probe").blocks(), key=lambda candidate: candidate.get("interval").number() or 0, default=None
@@ -113,12 +113,12 @@ def _state_application_gateway(resource: Resource, component: Component, cloud: 
 
 
 def _state_front_door(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State how long a Front Door profile waits for its origins."""
+    """Record how long a Front Door profile waits for its origins."""
     state_seconds(component, "timeout", resource.get("response_timeout_seconds"))
 
 
 def _state_balancer(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the longest idle timeout among the rules of an Azure load balancer."""
+    """Set the longest idle timeout among the rules of an Azure load balancer."""
     rules = [rule for rule in cloud.of("azurerm_lb_rule") if resource in cloud.reached(rule.get("loadbalancer_id"))]
     _state_longest_time(component, "idle_timeout", rules, "idle_timeout_in_minutes", 60)
 
@@ -126,13 +126,13 @@ def _state_balancer(resource: Resource, component: Component, cloud: Cloud) -> N
 def _state_longest_time(
     component: Component, field: str, blocks: Iterable[Resource | Value], key: str, unit: float = 1
 ) -> None:
-    """State `field` as the largest value of `key` among the blocks. `unit` is the seconds of one unit."""
+    """Set `field` to the largest value of `key` among the blocks. `unit` is the seconds of one unit."""
     if values := [block.get(key) for block in blocks]:
         state_seconds(component, field, max(values, key=lambda value: value.number() or 0), unit)
 
 
 def _state_instances(component: Component, scaled: Resource, count: Value, least: int, cloud: Cloud) -> None:
-    """State the instances as the bounds of autoscaling over all its profiles, or else as `count`."""
+    """Set the instances to the bounds of autoscaling over all its profiles, or else to `count`."""
     settings = [setting for setting in cloud.attached(scaled, _AUTOSCALE) if setting.get("enabled").flag() is not False]
     bounds = [profile.at("capacity") for setting in settings for profile in setting.get("profile").blocks()]
     if not bounds:
@@ -152,7 +152,7 @@ def _resolve_to_account(resource: Resource, cloud: Cloud) -> Resource | None:
 
 
 def state_iso_duration(statement: Statement, field: str, value: Value) -> None:
-    """State `field` from a duration such as `PT5M`. 10,000 days or more mean no bound, and state nothing."""
+    """Set `field` from a duration such as `PT5M`. 10,000 days or more mean no bound, and set nothing."""
     match = _ISO_DURATION.fullmatch(value.text() or "")
     if match and any(match.groups()):
         days, hours, minutes, seconds = (int(part or 0) for part in match.groups())
@@ -162,7 +162,7 @@ def state_iso_duration(statement: Statement, field: str, value: Value) -> None:
 
 
 def _state_service_bus(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the tier of a Service Bus namespace, and add its queues and topics with their settings."""
+    """Set the tier of a Service Bus namespace, and add its queues and topics with their settings."""
     sku = resource.get("sku")
     state_tier(component, (sku.text() or "").lower() or None, sku.origin)
     for entity in cloud.attached(resource, "azurerm_servicebus_queue", "azurerm_servicebus_topic"):
@@ -177,13 +177,13 @@ def bus_topic_name(entity: Resource) -> str:
 
 
 def state_delivery_settings(topic: Statement, entity: Resource) -> None:
-    """State the lock duration and maximum delivery count of a Service Bus queue or subscription on the topic."""
+    """Set the lock duration and maximum delivery count of a Service Bus queue or subscription on the topic."""
     state_setting(topic, "LockDuration", entity.get("lock_duration"))
     state_setting(topic, "MaxDeliveryCount", entity.get("max_delivery_count"))
 
 
 def _state_event_hubs(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the tier and throughput units of an Event Hubs namespace, and add its hubs as topics."""
+    """Set the tier and throughput units of an Event Hubs namespace, and add its hubs as topics."""
     sku = resource.get("sku")
     state_tier(component, (sku.text() or "").lower() or None, sku.origin)
     max_units = resource.get("maximum_throughput_units")
@@ -203,7 +203,7 @@ def _state_event_hubs(resource: Resource, component: Component, cloud: Cloud) ->
 
 
 def _state_cosmos_account(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the API, consistency, regions, backups and partition key of a Cosmos DB account."""
+    """Set the API, consistency, regions, backups and partition key of a Cosmos DB account."""
     kind = resource.get("kind")
     capabilities = {capability.get("name").text() for capability in resource.get("capabilities").blocks()}
     mode = next((name for name in ("Cassandra", "Gremlin", "Table") if f"Enable{name}" in capabilities), None)
@@ -231,7 +231,7 @@ def _state_cosmos_account(resource: Resource, component: Component, cloud: Cloud
 
 
 def _state_cosmos_regions(resource: Resource, component: Component, is_serverless: bool) -> None:
-    """State the replication, failover and tier of a Cosmos DB account from its regions."""
+    """Set the replication, failover and tier of a Cosmos DB account from its regions."""
     regions = list(resource.get("geo_location").blocks())
     multi_write = resource.get("multiple_write_locations_enabled", "enable_multiple_write_locations")
     if len(regions) > 1:
@@ -254,7 +254,7 @@ def _state_cosmos_regions(resource: Resource, component: Component, is_serverles
 
 
 def _state_sql_database(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the tier, disk size and backups of an Azure SQL database."""
+    """Set the tier, disk size and backups of an Azure SQL database."""
     component.state("model", "relational", resource.origin)
     sku = resource.get("sku_name")
     redundant = resource.get("zone_redundant")
@@ -273,7 +273,7 @@ def _state_sql_database(resource: Resource, component: Component, cloud: Cloud) 
 
 
 def _state_database_server(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the version, standby, size, backups and replica source of a PostgreSQL, MySQL or MariaDB server."""
+    """Set the version, standby, size, backups and replica source of a PostgreSQL, MySQL or MariaDB server."""
     component.state("model", "relational", resource.origin)
     if "postgresql" in resource.type:
         slug = "postgresql"
@@ -314,7 +314,7 @@ def _state_database_server(resource: Resource, component: Component, cloud: Clou
 
 
 def _state_mongo_cluster(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the shards and standbys of an Azure Mongo cluster."""
+    """Set the shards and standbys of an Azure Mongo cluster."""
     # It speaks the protocol of MongoDB, but has neither its elections nor its limits.
     component.state("model", "document", resource.origin)
     mode = resource.get("high_availability_mode")
@@ -324,7 +324,7 @@ def _state_mongo_cluster(resource: Resource, component: Component, cloud: Cloud)
 
 
 def _state_citus_cluster(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the shards and standbys of a Cosmos DB for PostgreSQL cluster."""
+    """Set the shards and standbys of a Cosmos DB for PostgreSQL cluster."""
     component.state("model", "relational", resource.origin)
     workers = resource.get("node_count").integer()
     # `node_count` does not include the coordinator.
@@ -337,7 +337,7 @@ def _state_citus_cluster(resource: Resource, component: Component, cloud: Cloud)
 
 
 def _state_shards(component: Component, shards: int | None, origin: Origin, *, has_standby: bool) -> None:
-    """State the shards, nodes and failover of a store in which each shard is one node, or two with a standby."""
+    """Set the shards, nodes and failover of a store in which each shard is one node, or two with a standby."""
     if shards is None or shards < 1:
         return
     component.state(INSTANCES, 2 * shards if has_standby else shards, origin)
@@ -349,7 +349,7 @@ def _state_shards(component: Component, shards: int | None, origin: Origin, *, h
 
 
 def _state_redis(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the version, nodes, shards, zones and eviction policy of an Azure Cache for Redis."""
+    """Set the version, nodes, shards, zones and eviction policy of an Azure Cache for Redis."""
     state_technology(component, "redis", resource.get("redis_version"))
     state_managed_by(component, "azure-cache", resource.origin)
     family = resource.get("family")
@@ -379,7 +379,7 @@ def _state_redis(resource: Resource, component: Component, cloud: Cloud) -> None
 
 
 def _state_managed_redis(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the zones of an Azure Managed Redis, and one node if high availability is off."""
+    """Set the zones of an Azure Managed Redis, and one node if high availability is off."""
     state_managed_by(component, "azure-managed-redis", resource.origin)
     standby = resource.get("high_availability_enabled")
     if standby.flag() is False:
@@ -388,7 +388,7 @@ def _state_managed_redis(resource: Resource, component: Component, cloud: Cloud)
 
 
 def _state_storage_account(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the replication type and soft delete of a storage account."""
+    """Set the replication type and soft delete of a storage account."""
     component.state("model", "object", resource.origin)
     kind = resource.get("account_replication_type")
     if (kind.text() or "").startswith(("RAGRS", "RAGZRS")):
@@ -400,7 +400,7 @@ def _state_storage_account(resource: Resource, component: Component, cloud: Clou
 
 
 def state_stack(component: Component, stack: Value) -> None:
-    """State the language runtime from a setting such as `node_version = "18-lts"` or `dotnet_version = "v6.0"`."""
+    """Set the language runtime from a setting such as `node_version = "18-lts"` or `dotnet_version = "v6.0"`."""
     for language in ("node", "python", "dotnet", "php", "ruby"):
         version = stack.get(f"{language}_version")
         if match := re.match(r"[~v]?(\d{1,2}(?:\.\d{1,2})?)", version.text() or ""):
@@ -408,7 +408,7 @@ def state_stack(component: Component, stack: Value) -> None:
 
 
 def _state_web_app(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the runtime of a web or function app, and its tier and instances from its service plan."""
+    """Set the runtime of a web or function app, and its tier and instances from its service plan."""
     state_stack(component, resource.at("site_config", "application_stack"))
     plan = cloud.single(resource.get("service_plan_id", "app_service_plan_id"), *PLAN_TYPES)
     if plan is None:
@@ -425,7 +425,7 @@ def _state_web_app(resource: Resource, component: Component, cloud: Cloud) -> No
 
 
 def _state_container_app(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the replica bounds and memory limit of a container app."""
+    """Set the replica bounds and memory limit of a container app."""
     template = resource.at("template")
     state_bounds(component, template.get("min_replicas"), template.get("max_replicas"))
     for container in list(template.get("container").blocks())[:1]:
@@ -435,7 +435,7 @@ def _state_container_app(resource: Resource, component: Component, cloud: Cloud)
 
 
 def _state_aks_cluster(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the version, tier, machine size and node count of an AKS cluster."""
+    """Set the version, tier, machine size and node count of an AKS cluster."""
     channel = resource.get("automatic_upgrade_channel", "automatic_channel_upgrade")
     version = resource.get("kubernetes_version")
     plan = resource.get("support_plan")
@@ -460,7 +460,7 @@ def _state_aks_cluster(resource: Resource, component: Component, cloud: Cloud) -
 
 
 def _state_node_count(component: Component, low: int, high: int, origin: Origin) -> None:
-    """State the instances as one number if `low` equals `high`, or else as `min` and `max`."""
+    """Set the instances to one number if `low` equals `high`, or else to `min` and `max`."""
     if low == high:
         component.state(INSTANCES, low, origin)
     else:
@@ -468,7 +468,7 @@ def _state_node_count(component: Component, low: int, high: int, origin: Origin)
 
 
 def _state_scale_set(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the instances, machine size, spot use and zones of a virtual machine scale set."""
+    """Set the instances, machine size, spot use and zones of a virtual machine scale set."""
     _state_instances(component, resource, resource.get("instances"), 0, cloud)
     state_machine_size(component, "vm_size", [resource.get("sku", "sku_name")])
     if resource.get("priority").text() == "Spot" and not resource.at("priority_mix"):
@@ -477,7 +477,7 @@ def _state_scale_set(resource: Resource, component: Component, cloud: Cloud) -> 
 
 
 def _state_machines(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the count, size and zones of Azure virtual machines."""
+    """Set the count, size and zones of Azure virtual machines."""
     bodies = [resource.body, *resource.others]
     component.state(INSTANCES, len(bodies) if resource.is_counted else None, resource.origin)
     state_machine_size(component, "vm_size", [body.get("size", "vm_size") for body in bodies])

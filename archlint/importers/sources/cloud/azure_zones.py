@@ -29,7 +29,7 @@ _HOSTED_BY = ("service_plan_id", "app_service_plan_id", "container_app_environme
 
 
 def state_azure_zones(cloud: Cloud, draft: Draft) -> None:
-    """State the zones of each Azure component, and record which setting spreads it over zones.
+    """Set the zones of each Azure component, and record which setting spreads it over zones.
 
     Call this after each component's instance count is set.
     """
@@ -44,7 +44,7 @@ def state_azure_zones(cloud: Cloud, draft: Draft) -> None:
 
 
 def _state_zones(component: Component, resource: Resource, cloud: Cloud) -> str | None:
-    """State the zones of a component. Return advice on the setting that spreads it, or None if none is known."""
+    """Set the zones of a component. Return advice on the setting that spreads it, or None if none is known."""
     host = resource.get(*_HOSTED_BY)
     holder = cloud.single(host, *_SWITCHES) if host.part.value else resource
     if holder is not None and holder.type in _SWITCHES:
@@ -65,7 +65,7 @@ def _state_zones(component: Component, resource: Resource, cloud: Cloud) -> str 
 
 
 def _state_switch(component: Component, holder: Resource, switch: Value) -> None:
-    """State several zones if the zone redundancy switch is on, and one zone if it is off or certainly not set."""
+    """Set several zones if the zone redundancy switch is on, and one zone if it is off or certainly not set."""
     if switch.flag():
         _state_spread(component, switch.origin)
     elif switch.flag() is False:
@@ -75,7 +75,7 @@ def _state_switch(component: Component, holder: Resource, switch: Value) -> None
 
 
 def _state_regions(component: Component, account: Resource) -> None:
-    """State several zones for a multi-region Cosmos DB account whose write region is zone-redundant."""
+    """Set several zones for a multi-region Cosmos DB account whose write region is zone-redundant."""
     for region in account.get("geo_location").blocks():
         switch = region.get("zone_redundant")
         if region.get("failover_priority").integer() == 0 and switch.flag():
@@ -83,7 +83,7 @@ def _state_regions(component: Component, account: Resource) -> None:
 
 
 def _state_storage(component: Component, account: Resource) -> None:
-    """State the zones of a storage account from its replication type."""
+    """Set the zones of a storage account from its replication type."""
     replication = account.get("account_replication_type")
     if replication.text() in ("ZRS", "GZRS", "RAGZRS"):
         _state_spread(component, replication.origin)
@@ -93,7 +93,7 @@ def _state_storage(component: Component, account: Resource) -> None:
 
 
 def _state_standby(component: Component, server: Resource) -> None:
-    """State the zones of a flexible server from its high availability mode."""
+    """Set the zones of a flexible server from its high availability mode."""
     standby = server.at("high_availability")
     mode = standby.get("mode")
     zones = sorted({*server.get("zone").texts(), *standby.get("standby_availability_zone").texts()})
@@ -112,5 +112,5 @@ def _state_spread(component: Component, origin: Origin) -> None:
 
 
 def _state_one_zone(component: Component, holder: Resource, origin: Origin) -> None:
-    """State a single zone: the `zone` of the holder, or else a name made from its address."""
+    """Set a single zone: the `zone` of the holder, or else a name made from its address."""
     component.state("zones", [holder.get("zone").text() or as_name(f"of-{holder.address}")], origin)

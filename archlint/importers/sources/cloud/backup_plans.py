@@ -67,7 +67,7 @@ def _may_have_tag(store: Resource, condition: Value, cloud: Cloud) -> bool:
         return True
     if tag := _tag(store, key):
         return tag.text() in (value, None)
-    # A tag that no resource states may be one that the provider or the stack gives to all.
+    # A tag that no resource sets may be one that the provider or the stack gives to all.
     return not any(_tag(other, key).text() for other in cloud)
 
 

@@ -12,14 +12,14 @@ from archlint.production.values import Value
 
 
 def state_ceilings(cloud: Cloud) -> None:
-    """State the throughput limits of all DynamoDB tables, Cosmos DB accounts, API gateways and task queues."""
+    """Set the throughput limits of all DynamoDB tables, Cosmos DB accounts, API gateways and task queues."""
     for resource in cloud.of(*_READERS):
         if resource.component is not None:
             _READERS[resource.type](resource, resource.component, cloud)
 
 
 def _state_table_ceilings(table: Resource, component: Component, cloud: Cloud) -> None:
-    """State the highest read and write capacity of a DynamoDB table and of its global indexes."""
+    """Set the highest read and write capacity of a DynamoDB table and of its global indexes."""
     is_on_demand = component.stated("mode") == "on-demand" and bool(table.get("billing_mode"))
     indexes = list(table.get("global_secondary_index", "global_secondary_indexes").blocks())
     for kind in ("Read", "Write"):
@@ -40,7 +40,7 @@ def _state_table_ceilings(table: Resource, component: Component, cloud: Cloud) -
 
 
 def _state_autoscaling(table: Resource, component: Component, kind: str, cloud: Cloud) -> None:
-    """State the most capacity units of `kind` ("Read" or "Write") that autoscaling gives a table.
+    """Set the most capacity units of `kind` ("Read" or "Write") that autoscaling gives a table.
 
     They are unknown if Terraform ignores changes to the capacity.
     """
@@ -95,7 +95,7 @@ def _scaling_targets(table: Resource, dimension: str, cloud: Cloud) -> Iterator[
 
 
 def _state_cosmos_ceilings(account: Resource, component: Component, cloud: Cloud) -> None:
-    """State the sum and the lowest of the request units of a Cosmos DB account's databases and containers."""
+    """Set the sum and the lowest of the request units of a Cosmos DB account's databases and containers."""
     # The account is one component, and no file says which container a call uses.
     parts = [
         part
@@ -117,7 +117,7 @@ def _belongs_to_account(part: Resource, account: Resource, cloud: Cloud) -> bool
 
 
 def _state_task_queue_ceilings(queue: Resource, component: Component, cloud: Cloud) -> None:
-    """State the dispatch rate and concurrency limits of a Cloud Tasks queue."""
+    """Set the dispatch rate and concurrency limits of a Cloud Tasks queue."""
     topic = component.topic(topic_name(queue), queue.origin)
     for key in ("max_dispatches_per_second", "max_concurrent_dispatches"):
         state_ceiling(topic, key, [queue.at("rate_limits").get(key)])

@@ -42,7 +42,7 @@ _MODULES = (aws_compute, aws_stores, aws_messaging, aws_events, aws_entries, goo
 
 
 def _state_generic_service(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the instance bounds and the runtime of a resource of the generic type `some_service`."""
+    """Set the instance bounds and the runtime of a resource of the generic type `some_service`."""
     state_bounds(component, resource.get("min"), resource.get("max"))
     azure.state_stack(component, resource.body)
 
@@ -120,7 +120,7 @@ def _relate_declared_links(cloud: Cloud, draft: Draft) -> None:
 
 
 def _state_component(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the kind, the technology and the type-specific fields of the component of a resource."""
+    """Set the kind, the technology and the type-specific fields of the component of a resource."""
     kind = KINDS[resource.type]
     if kind.section == "networks":
         component.state("kind", NETWORK_KINDS[kind.word], resource.origin)

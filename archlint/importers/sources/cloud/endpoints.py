@@ -149,6 +149,7 @@ def _addressed(
 
 
 def _strongest_need_first(addressed: tuple[GivenSetting, Endpoint]) -> tuple[bool, ...]:
+    """Return a sort key that puts startup, telemetry and read-only addresses last, because the first edge wins."""
     setting, endpoint = addressed
     return setting.is_for_startup, is_telemetry(setting.name), endpoint.reads_only
 

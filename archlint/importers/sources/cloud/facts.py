@@ -25,7 +25,7 @@ _SETTING = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.:,/-]{0,60}")
 
 
 def state_seconds(statement: Statement, field: str, value: Value, unit: float = 1) -> None:
-    """State `field` as a duration of `value` times `unit` seconds, if it is positive.
+    """Set `field` to a duration of `value` times `unit` seconds, if it is positive.
 
     A hidden value hides the field.
     """
@@ -37,21 +37,21 @@ def state_seconds(statement: Statement, field: str, value: Value, unit: float = 
 
 
 def state_milliseconds(statement: Statement, field: str, value: Value) -> None:
-    """State `field` as a duration of `value` milliseconds, if it is positive."""
+    """Set `field` to a duration of `value` milliseconds, if it is positive."""
     number = value.integer()
     if number is not None and number > 0:
         statement.state(field, duration(Decimal(number) / 1000), value.origin)
 
 
 def state_size(statement: Statement, field: str, value: Value, unit: int) -> None:
-    """State `field` as a size of `value` times `unit` bytes, if it is positive."""
+    """Set `field` to a size of `value` times `unit` bytes, if it is positive."""
     number = value.number()
     if number is not None and number > 0:
         statement.state(field, size(number * unit), value.origin)
 
 
 def state_count(statement: Statement, field: str, value: Value, least: int = 0) -> None:
-    """State `field` if `value` is a whole number of at least `least`. A hidden value hides the field."""
+    """Set `field` if `value` is a whole number of at least `least`. A hidden value hides the field."""
     number = value.integer()
     if number is not None and number >= least:
         statement.state(field, number, value.origin)
@@ -60,7 +60,7 @@ def state_count(statement: Statement, field: str, value: Value, least: int = 0) 
 
 
 def state_setting(component: Statement, key: str, value: Value) -> None:
-    """State `value` under `settings` if it is a number, a flag or a plain word. A hidden value hides the key."""
+    """Set `value` under `settings` if it is a number, a flag or a plain word. A hidden value hides the key."""
     text = value.text()
     if value.is_hidden:
         component.hide(key, value.origin)
@@ -104,20 +104,20 @@ def _networks_before(name: str, draft: Draft) -> Iterator[str]:
 
 
 def state_machine_size(component: Statement, key: str, values: Iterable[Value]) -> None:
-    """State the machine size as the setting `key`, if all `values` are the same."""
+    """Record the machine size as the setting `key`, if all `values` are the same."""
     sizes = [value.block() for value in values]
     if len({size.text() for size in sizes}) == 1:
         state_setting(component, key, sizes[0])
 
 
 def state_tier(component: Statement, tier: str | None, origin: Origin) -> None:
-    """State the setting `tier`, unless it is None."""
+    """Set the setting `tier`, unless it is None."""
     if tier is not None:
         component.entry("settings", "tier", tier, origin)
 
 
 def state_zones(component: Component, values: Value) -> None:
-    """State the zones from one name or a list of names, if all of them are known."""
+    """Set the zones from one name or a list of names, if all of them are known."""
     parts = list(values.part.each()) if values.part.is_list else [values.part]
     zones = [text for part in parts if (text := Value(part, values.known).text())]
     if zones and len(zones) == len(parts):
@@ -125,7 +125,7 @@ def state_zones(component: Component, values: Value) -> None:
 
 
 def state_per_instance(component: Component, field: str, values: list[Value]) -> None:
-    """State `field` from one name per instance, such as its zone: as a list if spread evenly, else with counts."""
+    """Set `field` from one name per instance, such as its zone: as a list if spread evenly, else with counts."""
     names = [value.text() or "" for value in values]
     if not all(names):
         return
@@ -138,7 +138,7 @@ def state_per_instance(component: Component, field: str, values: list[Value]) ->
 
 
 def state_subnet_zones(component: Component, subnets: Value, cloud: Cloud) -> None:
-    """State the zones of the named subnets as the component's zones, if all of them are known."""
+    """Set the zones of the named subnets as the component's zones, if all of them are known."""
     reached = cloud.reached(subnets, "aws_subnet")
     subnet_count = len(list(subnets.part.each())) if subnets.part.is_list else 1
     zones = [subnet.get("availability_zone").text() for subnet in reached]
@@ -150,7 +150,7 @@ def state_subnet_zones(component: Component, subnets: Value, cloud: Cloud) -> No
 
 
 def state_instance_zones(component: Component, subnets: list[Value], cloud: Cloud) -> None:
-    """State the zones of instances from the subnet of each, if each names exactly one subnet."""
+    """Set the zones of instances from the subnet of each, if each names exactly one subnet."""
     reached = [cloud.reached(subnet, "aws_subnet") for subnet in subnets]
     # For `element(subnets, i)` a plan shows only the whole list.
     if any(len(candidates) != 1 for candidates in reached):
@@ -167,24 +167,24 @@ def state_instance_zones(component: Component, subnets: list[Value], cloud: Clou
 
 
 def state_technology(component: Component, slug: str, version: Value) -> None:
-    """State the technology as `slug@version`, or as `slug` alone if the version is not a number."""
+    """Set the technology to `slug@version`, or to `slug` alone if the version is not a number."""
     match = _VERSION.match((version.text() or "").removeprefix("v"))
     component.state("technology", f"{slug}@{match[0]}" if match else slug, version.origin)
 
 
 def state_function_runtime(component: Component, host: str, runtime: Value) -> None:
-    """State the setting `Runtime` of a function, if its end of support is known."""
+    """Set the setting `Runtime` of a function, if its end of support is known."""
     if support_of_runtime(host, runtime.text() or ""):  # no check uses other runtimes
         state_setting(component, "Runtime", runtime)
 
 
 def state_managed_by(component: Component, service: str, origin: Origin) -> None:
-    """State the managed service that runs the component's engine. Its limits, defaults and dates then count."""
+    """Set the managed service that runs the component's engine. Its limits, defaults and dates then count."""
     component.entry("settings", "managed_by", service, origin)
 
 
 def state_bounds(component: Component, least: Value, most: Value) -> None:
-    """State the minimum and maximum of instances, or one number if they are equal."""
+    """Set the minimum and maximum of instances, or one number if they are equal."""
     low = least.integer()
     high = most.integer()
     if low is not None and low == high:
@@ -196,7 +196,7 @@ def state_bounds(component: Component, least: Value, most: Value) -> None:
 
 
 def state_parameters(component: Component, slug: str, groups: list[Resource]) -> None:
-    """State the parameters of parameter groups as settings, for the keys that the catalogue knows of `slug`."""
+    """Copy the parameters of parameter groups to settings, for the keys that the catalogue knows of `slug`."""
     keys = frozenset(known_keys(slug).values())
     for group in groups:
         parameters = group.get("parameter", "parameters", "properties")

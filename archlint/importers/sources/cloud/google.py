@@ -78,7 +78,7 @@ def prepare(cloud: Cloud) -> None:
 
 
 def _state_cloud_sql(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the engine, standby, edition, size, connection limit and backups of a Cloud SQL instance."""
+    """Set the engine, standby, edition, size, connection limit and backups of a Cloud SQL instance."""
     version = resource.get("database_version")
     settings = resource.at("settings")
     engine, _, number = (version.text() or "").partition("_")
@@ -120,7 +120,7 @@ def _has_no_backups(settings: Value) -> bool:
 
 
 def _state_sql_backup(backup: Value, component: Component) -> None:
-    """State the backups of a Cloud SQL instance from its `backup_configuration`."""
+    """Set the backups of a Cloud SQL instance from its `backup_configuration`."""
     enabled = backup.get("enabled")
     if enabled.flag():
         component.state("backup.every", "1d", enabled.origin)
@@ -134,7 +134,7 @@ def _state_sql_backup(backup: Value, component: Component) -> None:
 
 
 def _state_spanner(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State whether a Spanner instance is regional, and its nodes or processing units."""
+    """Record whether a Spanner instance is regional, and its nodes or processing units."""
     component.state("model", "relational", resource.origin)
     config = (resource.get("config").text() or "").rpartition("/")[2]
     if config:
@@ -150,7 +150,7 @@ def _state_spanner(resource: Resource, component: Component, cloud: Cloud) -> No
 
 
 def _state_bigtable(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the nodes, zones, storage type and replication of a Bigtable instance."""
+    """Set the nodes, zones, storage type and replication of a Bigtable instance."""
     component.state("model", "wide-column", resource.origin)
     clusters = list(resource.get("cluster").blocks())
     sizes = [cluster.get("num_nodes").integer() for cluster in clusters]
@@ -167,7 +167,7 @@ def _state_bigtable(resource: Resource, component: Component, cloud: Cloud) -> N
 
 
 def _state_firestore(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State whether a Firestore database is regional, and its point-in-time recovery."""
+    """Record whether a Firestore database is regional, and its point-in-time recovery."""
     component.state("model", "document", resource.origin)
     location = resource.get("location_id")
     if location.text():
@@ -179,7 +179,7 @@ def _state_firestore(resource: Resource, component: Component, cloud: Cloud) -> 
 
 
 def _state_bucket(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State whether a Cloud Storage bucket is regional, and its versioning."""
+    """Record whether a Cloud Storage bucket is regional, and its versioning."""
     component.state("model", "object", resource.origin)
     location = resource.get("location")
     if location.text():
@@ -190,7 +190,7 @@ def _state_bucket(resource: Resource, component: Component, cloud: Cloud) -> Non
 
 
 def _state_memorystore(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the version, nodes, shards, memory, zone and backups of a Memorystore for Redis or Valkey."""
+    """Set the version, nodes, shards, memory, zone and backups of a Memorystore for Redis or Valkey."""
     version = resource.get("redis_version", "engine_version")
     number = re.match(r"(REDIS|VALKEY)_(\d+(?:_\d+)?)", version.text() or "")
     if number:
@@ -229,7 +229,7 @@ def _state_memorystore(resource: Resource, component: Component, cloud: Cloud) -
 
 
 def _state_memcached(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the nodes, total memory and zones of a Memorystore for Memcached."""
+    """Set the nodes, total memory and zones of a Memorystore for Memcached."""
     nodes = resource.get("node_count")
     node_memory = resource.at("node_config").get("memory_size_mb")
     state_count(component, INSTANCES, nodes, 1)
@@ -247,7 +247,7 @@ def _state_pubsub_topic(resource: Resource, component: Component, cloud: Cloud) 
 
 
 def _state_duration(statement: Statement, field: str, value: Value) -> None:
-    """State `field` from a duration text such as "600s", if it is not zero."""
+    """Set `field` from a duration text such as "600s", if it is not zero."""
     seconds = seconds_of(value.text() or "")
     if seconds:
         statement.state(field, duration(seconds), value.origin)
@@ -261,7 +261,7 @@ def _state_task_queue(resource: Resource, component: Component, cloud: Cloud) ->
 def _relate_subscription(resource: Resource, cloud: Cloud, draft: Draft) -> None:
     """Let the push endpoint of a Pub/Sub subscription consume its topic.
 
-    For a pull subscription without a known consumer and without a dead letter policy, state `dead_letter: none` on the
+    For a pull subscription without a known consumer and without a dead letter policy, set `dead_letter: none` on the
     topic.
     """
     for _, component in cloud.components(resource.at("push_config").get("push_endpoint")):
@@ -300,7 +300,7 @@ def _subscription_name(subscription: Resource) -> str:
 
 
 def state_subscription(item: Statement, subscription: Resource, cloud: Cloud) -> None:
-    """State the group, lease and dead letter policy of a Pub/Sub subscription on a consumer."""
+    """Set the group, lease and dead letter policy of a Pub/Sub subscription on a consumer."""
     item.state("group", _subscription_name(subscription), subscription.origin)
     is_first_lease = item.stated("lease") is None
     state_seconds(item, "lease", subscription.get("ack_deadline_seconds"))
@@ -354,7 +354,7 @@ def _relate_publisher_role(resource: Resource, cloud: Cloud, draft: Draft) -> No
 
 
 def _state_cloud_run_service(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the instance bounds, concurrency, timeout and memory of a Cloud Run service."""
+    """Set the instance bounds, concurrency, timeout and memory of a Cloud Run service."""
     template = resource.at("template")
     spec = template.at("spec") if template.get("spec") else template
     state_tier(component, "services", resource.origin)
@@ -385,7 +385,7 @@ def _state_cloud_run_service(resource: Resource, component: Component, cloud: Cl
 
 
 def _state_worker_pool(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the instances and memory of a Cloud Run worker pool."""
+    """Set the instances and memory of a Cloud Run worker pool."""
     scaling = resource.at("scaling")
     mode = scaling.get("scaling_mode")
     if mode.text() == "AUTOMATIC":
@@ -403,7 +403,7 @@ def _relate_worker_pool(resource: Resource, cloud: Cloud, draft: Draft) -> None:
 
 
 def _state_cloud_run_job(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the parallel tasks and the task timeout of a Cloud Run job."""
+    """Set the parallel tasks and the task timeout of a Cloud Run job."""
     state_tier(component, "jobs", resource.origin)
     execution = resource.at("template")
     tasks = execution.get("task_count")
@@ -416,7 +416,8 @@ def _state_cloud_run_job(resource: Resource, component: Component, cloud: Cloud)
 
 
 def _state_scaling(component: Component, lower: list[Value], upper: list[Value]) -> None:
-    """State the narrowest instance bounds: the highest of `lower` and the lowest of `upper`."""
+    """Set the narrowest instance bounds: the highest of `lower` and the lowest of `upper`."""
+    # Looking up an empty key gives an absent value.
     absent = upper[0].get("")
     minimum = max(filter(None, lower), key=lambda value: value.integer() or 0, default=absent)
     # A Terraform state has 0 for a maximum that is not set.
@@ -427,7 +428,7 @@ def _state_scaling(component: Component, lower: list[Value], upper: list[Value])
 
 
 def _state_memory_limit(component: Component, value: Value) -> None:
-    """State the memory limit from a quantity such as "512Mi"."""
+    """Set the memory limit from a quantity such as "512Mi"."""
     match = _MEMORY.fullmatch(value.text() or "")
     if match:
         unit = {None: "B", "K": "kB", "k": "kB"}.get(match[2]) or f"{match[2]}B"
@@ -435,7 +436,7 @@ def _state_memory_limit(component: Component, value: Value) -> None:
 
 
 def _state_function(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the instance bounds, concurrency, memory, timeout and runtime of a Cloud Function."""
+    """Set the instance bounds, concurrency, memory, timeout and runtime of a Cloud Function."""
     config = resource.at("service_config") if resource.get("service_config") else resource.body
     least = config.get("min_instance_count", "min_instances")
     most = config.get("max_instance_count", "max_instances")
@@ -452,7 +453,7 @@ def _state_function(resource: Resource, component: Component, cloud: Cloud) -> N
 
 
 def _state_gke_cluster(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the tier, zones, machine type, spot use and node count of a GKE cluster."""
+    """Set the tier, zones, machine type, spot use and node count of a GKE cluster."""
     location = resource.get("location")
     if resource.get("enable_autopilot").flag():
         state_tier(component, "autopilot", resource.get("enable_autopilot").origin)
@@ -511,7 +512,7 @@ def nodes_of(pool: Value, zones: int, is_default: bool) -> tuple[int, int] | Non
 
 
 def _state_instance_group(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the size, autoscaling and zones of a managed instance group."""
+    """Set the size, autoscaling and zones of a managed instance group."""
     scalers = cloud.attached(resource, "google_compute_autoscaler", "google_compute_region_autoscaler")
     for scaler in scalers:
         policy = scaler.at("autoscaling_policy")
@@ -528,7 +529,7 @@ def _state_instance_group(resource: Resource, component: Component, cloud: Cloud
 
 
 def _state_instances(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the count, machine type and zones of Compute Engine instances."""
+    """Set the count, machine type and zones of Compute Engine instances."""
     bodies = [resource.body, *resource.others]
     component.state(INSTANCES, len(bodies) if resource.is_counted else None, resource.origin)
     state_machine_size(component, "machine_type", [body.get("machine_type") for body in bodies])

@@ -53,9 +53,10 @@ def _scheduled_task_programs(cloud: Cloud) -> Iterator[Program]:
         definition = target.get("ecs_target", "ecs_parameters").block().get("task_definition_arn")
         for task in task_definitions(definition, cloud):
             # An input overrides the command or the variables.
-            for container in () if target.get("input") else list(containers(task))[:1]:
-                program = _ecs_program(name, task, container, cloud, is_fronted=False)
-                yield replace(program, image_expression=_image_expressions(task, containers(task))[0])
+            if not target.get("input"):
+                for container in list(containers(task))[:1]:
+                    program = _ecs_program(name, task, container, cloud, is_fronted=False)
+                    yield replace(program, image_expression=_image_expressions(task, containers(task))[0])
 
 
 def _cloud_run_programs(cloud: Cloud) -> Iterator[Program]:

@@ -89,7 +89,7 @@ def _add_task_edge(
 
 
 def _state_retries(call: Statement, task: Value, seconds: int) -> None:
-    """State the retries of a call from the task's retrier for all errors, or else from its first retrier."""
+    """Set the retries of a call from the task's retrier for all errors, or else from its first retrier."""
     retriers = list(task.get("Retry").blocks())
     catch_all = [
         retrier for retrier in retriers if {"States.ALL", "States.TaskFailed"} & set(retrier.get("ErrorEquals").texts())

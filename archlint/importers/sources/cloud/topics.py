@@ -55,7 +55,7 @@ def max_receive_count(queue: Resource, cloud: Cloud) -> Value | None:
 
 
 def consume(consumer: Component, source: Resource, origin: Origin, cloud: Cloud, topic: str = "") -> Statement | None:
-    """Add and return a consume of `source`; for SQS, with its lease, delivery limit and dead letter queue.
+    """Add and return a consumer of `source`; for SQS, with its lease, delivery limit and dead letter queue.
 
     A component that cannot consume, such as a queue that a topic feeds, gets a dependency instead. Returns None if the
     source has no component, or is the consumer itself.
@@ -73,7 +73,7 @@ def consume(consumer: Component, source: Resource, origin: Origin, cloud: Cloud,
 
 
 def state_queue_delivery(consumer: Statement, queue: Resource, cloud: Cloud) -> None:
-    """State the lease, delivery limit and dead letter queue of an SQS queue on a consumer."""
+    """Set the lease, delivery limit and dead letter queue of an SQS queue on a consumer."""
     state_seconds(consumer, "lease", queue.get("visibility_timeout_seconds", "visibility_timeout"))
     max_receives = max_receive_count(queue, cloud)
     if max_receives is not None:

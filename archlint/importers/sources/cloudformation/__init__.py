@@ -157,7 +157,7 @@ def _scope_name(template: Template) -> str:
 
 
 def _add_start_script(properties: Part, script: Part) -> None:
-    """Copy an instance's start script, which templates state in `Metadata`, into its properties."""
+    """Copy an instance's start script, which templates declare in `Metadata`, into its properties."""
     if script and isinstance(properties.value, Fields):
         properties.value.put("StartScript", script)
 

@@ -54,7 +54,8 @@ def _keys_from_other_stacks(part: Part, key: str, template: Template) -> Iterato
     is_parameter = function == "Ref" and "SSM" in (template.part["Parameters"][str(argument)]["Type"].text() or "")
     if function in ("ImportValue", "GetStackOutput") or is_parameter:
         value = template.resolved(part).value
-        yield from [key] if isinstance(value, Link) and not value.targets else []
+        if isinstance(value, Link) and not value.targets:
+            yield key
     elif "{{resolve:ssm:" in (part.text() or ""):
         yield key
     else:

@@ -197,7 +197,8 @@ def substituted(value: Any, variables: Mapping[str, Any]) -> Any:
     for name, variable in variables.items():
         if f"${{{name}}}" in text:
             replacement = join_pieces([variable], "")
-            targets += replacement.targets if isinstance(replacement, Link) else ()
+            if isinstance(replacement, Link):
+                targets += replacement.targets
             text = text.replace(f"${{{name}}}", replacement.text if isinstance(replacement, Link) else replacement)
     return Link(text, tuple(dict.fromkeys(targets))) if targets or "${" in text else text
 

@@ -43,8 +43,9 @@ def production_templates(repository: Repository, files: Mapping[str, SourceFile]
     templates = {kept.path: templates[kept.path] for kept in repository.keep(restricted)}
     parameter_files = _parameter_files(repository, templates)
     from_var_files: Parameters = {}
-    for file in repository.given(repository.inventory.choice.var_files) if templates else ():
-        from_var_files |= _parameters_in(_first_document(file))
+    if templates:
+        for file in repository.given(repository.inventory.choice.var_files):
+            from_var_files |= _parameters_in(_first_document(file))
     for path, template in templates.items():
         repository.deploys(path, FORM)
         # An included OpenAPI definition belongs to its gateway, so it mustn't be imported as a separate service.
@@ -104,20 +105,21 @@ def _parameter_files(repository: Repository, templates: Mapping[str, Part]) -> d
     """
     by_template: dict[str, dict[str, Parameters]] = {}
     declared = {path: set(dict(template["Parameters"].items())) for path, template in templates.items()}
-    for path in repository.named(*DATA_FILES) if any(declared.values()) else ():
-        words = _words_in_path(path)
-        if _PARAMETER_FILE_WORDS.isdisjoint(words) and not any(map(environments.kind_of, words)):
-            continue
-        values = _parameters_in(next(iter(repository.documents(path)), None))
-        # Rank by the length of the common folder, then by the words that the paths share.
-        nearness = {
-            template: (len(posixpath.commonpath([path, template])), len(words & _words_in_path(template)))
-            for template, names in declared.items()
-            if values and values.keys() <= names
-        }
-        for template, score in nearness.items():
-            if score == max(nearness.values()):
-                by_template.setdefault(template, {})[path] = values
+    if any(declared.values()):
+        for path in repository.named(*DATA_FILES):
+            words = _words_in_path(path)
+            if _PARAMETER_FILE_WORDS.isdisjoint(words) and not any(map(environments.kind_of, words)):
+                continue
+            values = _parameters_in(next(iter(repository.documents(path)), None))
+            # Rank by the length of the common folder, then by the words that the paths share.
+            nearness = {
+                template: (len(posixpath.commonpath([path, template])), len(words & _words_in_path(template)))
+                for template, names in declared.items()
+                if values and values.keys() <= names
+            }
+            for template, score in nearness.items():
+                if score == max(nearness.values()):
+                    by_template.setdefault(template, {})[path] = values
     return by_template
 
 
@@ -164,15 +166,16 @@ def _parameters_from_samconfig(repository: Repository, template: str) -> Paramet
     paths = [posixpath.join(folder, f"samconfig.{ending}") for folder in folders for ending in ("toml", "yaml", "yml")]
     config = next((part for path in paths if repository.is_file(path) for part in repository.documents(path)), None)
     alternatives: dict[str, Parameters] = {}
-    for name, commands in config.items() if config else ():
-        if not (name == "default" or _is_environment_name(name) or repository.wanted.matches(name)):
-            continue  # a developer's personal section
-        for command in ("global", "deploy"):
-            overrides = commands.at(command, "parameters", "parameter_overrides")
-            for part in (overrides, *overrides.each()):
-                values = _parse_assignments(part, words_of([part.text() or ""])) | dict(part.items())
-                if values:
-                    alternatives[name] = alternatives.get(name, {}) | values
+    if config:
+        for name, commands in config.items():
+            if not (name == "default" or _is_environment_name(name) or repository.wanted.matches(name)):
+                continue  # a developer's personal section
+            for command in ("global", "deploy"):
+                overrides = commands.at(command, "parameters", "parameter_overrides")
+                for part in (overrides, *overrides.each()):
+                    values = _parse_assignments(part, words_of([part.text() or ""])) | dict(part.items())
+                    if values:
+                        alternatives[name] = alternatives.get(name, {}) | values
     return _choose_parameters(repository, alternatives)
 
 

@@ -250,7 +250,7 @@ def _draft_schedule_event(event: _Event) -> None:
 
 
 def _draft_api_event(event: _Event) -> None:
-    """Route requests to the function from its gateway, which the template states or the transform adds."""
+    """Route requests to the function from its gateway, which the template declares or the transform adds."""
     is_rest = event.type == "Api"
     properties = event.properties
     api_id = properties.get("RestApiId", "ApiId")

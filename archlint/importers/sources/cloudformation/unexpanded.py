@@ -74,20 +74,21 @@ def _skip_generator(part: Part, template: Template, sources: Sources) -> None:
 def _skip_macro_attributes(template: Template, sources: Sources) -> None:
     """Record the resource attributes that only a custom macro in `Transform` understands, such as `Count`."""
     macros = _custom_macros(template)
-    for name, resource in template.resources() if macros else ():
-        type = resource["Type"].text() or ""
-        form = "template section" if canonical(sam.TYPES.get(type, type)) in KINDS else ""
-        for key, attribute in resource.items():
-            if not key.isalnum() or key in word_set("attribute of a CloudFormation resource"):
-                continue
-            # A macro may take the name of a parameter or mapping, instead of a reference to it.
-            text = attribute.text() or ""
-            named = [template.chosen_or_default(text), template.part["Mappings"][text]]
-            lines = _extent_of(attribute, template) | extent_of_values([*macros, *named])
-            reason = f"archlint doesn't run the macro that expands `{key}` in '{name}'"
-            advice = f"write out the resources that it generates, and remove `{key}`"
-            gap = Gap(resource.file.name, form, reason, advice, name=name, fed_by=lines)
-            sources.skip(gap, note_at=attribute.origin if form else None)
+    if macros:
+        for name, resource in template.resources():
+            type = resource["Type"].text() or ""
+            form = "template section" if canonical(sam.TYPES.get(type, type)) in KINDS else ""
+            for key, attribute in resource.items():
+                if not key.isalnum() or key in word_set("attribute of a CloudFormation resource"):
+                    continue
+                # A macro may take the name of a parameter or mapping, instead of a reference to it.
+                text = attribute.text() or ""
+                named = [template.chosen_or_default(text), template.part["Mappings"][text]]
+                lines = _extent_of(attribute, template) | extent_of_values([*macros, *named])
+                reason = f"archlint doesn't run the macro that expands `{key}` in '{name}'"
+                advice = f"write out the resources that it generates, and remove `{key}`"
+                gap = Gap(resource.file.name, form, reason, advice, name=name, fed_by=lines)
+                sources.skip(gap, note_at=attribute.origin if form else None)
 
 
 def _custom_macros(template: Template) -> list[Part]:

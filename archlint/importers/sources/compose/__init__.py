@@ -106,6 +106,7 @@ def _stacks(sources: Sources) -> Iterator[Stack]:
             yield file
         elif file not in sources.named:
             folders.setdefault(os.path.dirname(file.path or ""), []).append(file)
+    # A file that another one includes doesn't form its own project.
     real_path = sources.opened.tree.real
     included = {
         real_path(os.path.join(os.path.dirname(file.path or ""), path))

@@ -141,8 +141,9 @@ def _scalar(value: Layers) -> Part | None:
 def _hosts(service: Service) -> Iterator[tuple[str, Origin]]:
     """Yield each host that the environment variables of a service name, with its origin."""
     for variable in service.environment.values():
-        for address in configured_addresses(variable.key, variable.text.value) if variable.text is not None else ():
-            yield address.host, variable.origin
+        if variable.text is not None:
+            for address in configured_addresses(variable.key, variable.text.value):
+                yield address.host, variable.origin
 
 
 def _volumes(service: Service, project: Project) -> Iterator[tuple[str, dict[str, str], Origin]]:

@@ -163,7 +163,7 @@ class Drafting:
         )
 
     def _state_system_name(self) -> None:
-        """State the project's `name` as the name of the system, if this is the only project."""
+        """Set the project's `name` as the name of the system, if this is the only project."""
         name = self._project.section("name")
         known = name.known()
         if self._alone and known and as_name(known) and name.origin is not None:
@@ -308,7 +308,7 @@ class Drafting:
                 self._draft.exposures[name] = Exposure.MAIN
 
     def _state_instances(self, component: Component, key: str, nodes: Sequence[str]) -> None:
-        """State the number of containers of a service or cluster. Add a note if replicas share one host port."""
+        """Set the number of containers of a service or cluster. Add a note if replicas share one host port."""
         if component.section in ("jobs", "clients", "externals"):
             return
         counts = [instances_of(self._services[node]) for node in nodes]

@@ -22,7 +22,7 @@ class Variable:
     text: Text | None
     origin: Origin
     own: bool = True
-    """Whether the service states it itself, and not an env file that services may share."""
+    """Whether the service sets it itself, and not an env file that services may share."""
 
 
 def variables_of(file: SourceFile, known: Mapping[str, str]) -> Iterator[tuple[str, Text | None, Origin]]:

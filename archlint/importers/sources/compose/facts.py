@@ -1,4 +1,4 @@
-"""Drafts what a Compose service states of itself: instances, health check, memory, deployment and settings."""
+"""Drafts what a Compose service declares: instances, health check, memory, deployment and settings."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _DURABLE_BROKERS = frozenset({"kafka", "redpanda", "pulsar", "rabbitmq"})
 
 
 def instances_of(service: Service) -> tuple[int, Origin, bool] | None:
-    """Return the number of containers, its origin, and whether a file states it; None if it is unknown.
+    """Return the number of containers, its origin, and whether a file sets it; None if it is unknown.
 
     Compose starts one container by default.
     """
@@ -55,7 +55,7 @@ def is_for_swarm(service: Service) -> bool:
 
 
 def state_facts(service: Service, component: Component) -> None:
-    """State the health check, restart policy, memory, deployment and start-up of a service."""
+    """Set the health check, restart policy, memory, deployment and start-up of a service."""
     spec = service.spec
     _state_health_check(spec["healthcheck"], component)
     _state_restart(service, component)
@@ -66,7 +66,7 @@ def state_facts(service: Service, component: Component) -> None:
 
 
 def _state_startup(service: Service, component: Component) -> None:
-    """State what a service's command, variables and image say about its start, its shutdown and its version."""
+    """Record what a service's command, variables and image say about its start, its shutdown and its version."""
     spec = service.spec
     image = service.spec["image"]
     variables = {
@@ -93,7 +93,7 @@ _RESTARTS = {
 
 
 def _state_restart(service: Service, component: Component) -> None:
-    """State `restart` from the service's restart policy."""
+    """Set `restart` from the service's restart policy."""
     policy = service.spec.at("deploy", "restart_policy", "condition")
     stated = policy if policy else service.spec["restart"]
     if stated and stated.origin is not None:
@@ -124,7 +124,7 @@ _EMULATOR_IMAGE = re.compile(r"dynamodb-local|localstack|azurite|emulator|fake|m
 
 
 def _state_lost_data(service: Service, component: Component) -> None:
-    """State `disk.persistent: false` for a store whose data directory is on no volume."""
+    """Set `disk.persistent: false` for a store whose data directory is on no volume."""
     # Compose deletes what a container wrote together with the container.
     spec = service.spec
     if spec["volumes_from"] or spec["extends"] or is_for_swarm(service) or _EMULATOR_IMAGE.search(service.image_text):
@@ -182,7 +182,7 @@ def _mount_target(service: Service, item: Part) -> str | None:
 
 
 def _state_health_check(check: Layers, statement: Statement) -> None:
-    """State the interval, timeout, start period and retries of a health check, or `none` if it is disabled."""
+    """Set the interval, timeout, start period and retries of a health check, or `none` if it is disabled."""
     if not check:
         return
     test = check["test"]
@@ -202,7 +202,7 @@ def _state_health_check(check: Layers, statement: Statement) -> None:
 
 
 def _state_duration(stated: Layers, statement: Statement, field: str) -> None:
-    """State `field` from a Compose duration such as "30s", if it is known and not zero."""
+    """Set `field` from a Compose duration such as "30s", if it is known and not zero."""
     text = stated.known()
     seconds = None if text is None else quantities.seconds_of(text)
     if seconds and stated.origin is not None:
@@ -210,7 +210,7 @@ def _state_duration(stated: Layers, statement: Statement, field: str) -> None:
 
 
 def _state_memory(spec: Layers, statement: Statement) -> None:
-    """State the memory limit from `deploy.resources` or `mem_limit`."""
+    """Set the memory limit from `deploy.resources` or `mem_limit`."""
     for stated in (spec.at("deploy", "resources", "limits", "memory"), spec["mem_limit"]):
         size = bytes_of(stated.known() or "")
         if size and stated.origin is not None:
@@ -228,7 +228,7 @@ def bytes_of(text: str) -> int | None:
 
 
 def _state_deployment(spec: Layers, statement: Statement) -> None:
-    """State the drain time, and the strategy and batch size of a rollout from `update_config`."""
+    """Set the drain time, and the strategy and batch size of a rollout from `update_config`."""
     _state_duration(spec["stop_grace_period"], statement, "deploy.drain")
     update = spec.at("deploy", "update_config")
     order = update["order"]

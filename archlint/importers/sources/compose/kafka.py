@@ -15,7 +15,7 @@ _VOTERS = "KAFKA_CONTROLLER_QUORUM_VOTERS"
 
 
 def roles_of(service: Service) -> set[str]:
-    """Return the KRaft roles (`broker`, `controller`) in a container's variables; empty if it states none."""
+    """Return the KRaft roles (`broker`, `controller`) in a container's variables; empty if it sets none."""
     for key in _ROLES:
         text = _known_value(service.environment.get(key))
         if text is not None:
@@ -24,7 +24,7 @@ def roles_of(service: Service) -> set[str]:
 
 
 def state_kafka(component: Component, first_node: Service, members: Sequence[Service]) -> None:
-    """State the mode (KRaft or ZooKeeper), the voters and the topics of a Kafka cluster.
+    """Set the mode (KRaft or ZooKeeper), the voters and the topics of a Kafka cluster.
 
     The settings of `first_node` are assumed for all members.
     """

@@ -97,7 +97,7 @@ class Layers:
         return None if last is None else self.scope.origin(last)
 
     def items(self) -> Iterator[tuple[str, Layers]]:
-        """Yield the entries of the merged mapping, in the order in which the files first state them."""
+        """Yield the entries of the merged mapping, in the order in which the files first declare them."""
         keys = dict.fromkeys(key for part in self.parts if part.is_mapping for key, _ in part.items())
         for key in keys:
             inner = self[key]

@@ -182,7 +182,7 @@ class Project:
     def _include(
         self, item: Part, file: SourceFile, variables: Mapping[str, str], including: tuple[SourceFile, ...]
     ) -> None:
-        """Add the files of one entry of `include`. Report those that cannot be read."""
+        """Add the files of one `include` entry, and report those that can't be read."""
         paths = [item["path"], *item["path"].each()] if item.is_mapping else [item]
         folder = None
         for part in paths:

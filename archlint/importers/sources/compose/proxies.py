@@ -21,16 +21,19 @@ _PROXIES: Mapping[str, re.Pattern[str]] = {
 def proxy_routes(services: Mapping[str, Service]) -> Iterator[tuple[str, Reach]]:
     """Yield the key of each proxy with a `Reach` to each service that it routes to."""
     for key, service in services.items():
-        pattern = _PROXIES.get(service.program[1])
-        for other in services.values() if pattern is not None else ():
-            origin = None if other is service else _routing_label(other, pattern)
-            if origin is not None:
-                yield key, Reach(other.key, origin)
+        _, image_name = service.program
+        pattern = _PROXIES.get(image_name)
+        if pattern is not None:
+            for other in services.values():
+                origin = None if other is service else _routing_label(other, pattern)
+                if origin is not None:
+                    yield key, Reach(other.key, origin)
 
 
 def labels_behind_proxy(proxy: Service, services: Mapping[str, Service]) -> dict[str, dict[str, Value]]:
     """Return the labels and variable names of each service that the proxy routes to, by the service's key."""
-    pattern = _PROXIES.get(proxy.program[1])
+    _, image_name = proxy.program
+    pattern = _PROXIES.get(image_name)
     targets = (other for other in services.values() if pattern is not None and _routing_label(other, pattern))
     return {
         other.key: {key: Value(text, origin) for key, text, origin in _labels_and_variables(other)} for other in targets

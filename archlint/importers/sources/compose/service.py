@@ -35,7 +35,7 @@ _ALWAYS_RESTART = ("always", "unless-stopped")
 
 
 class Service:
-    """One service. `key` is its name in the Compose file, and `spec` is what the files state for it."""
+    """One service. `key` is its name in the Compose file, and `spec` is what the files declare for it."""
 
     def __init__(self, key: str, spec: Layers, sources: Sources, draft: Draft) -> None:
         self.key = key

@@ -248,13 +248,14 @@ class Projects:
     def _base_layers_in_commands(self, path: str) -> list[str]:
         """Return the files before `path` in a command like `docker compose -f compose.yaml -f compose.prod.yaml`."""
         candidates = []
-        for folder, names in self._commands if is_wanted(self._repository, path) else ():
-            for start in dict.fromkeys((folder, self._repository.folder, posixpath.dirname(path))):
-                layers = [posixpath.normpath(posixpath.join(start, name)) for name in names]
-                # Drop files that selection rejected, which another branch of the script may have added.
-                layers = [layer for layer in layers if layer in self._paths or layer not in self._files]
-                if path in layers[1:] and all(layer in self._paths for layer in layers):
-                    candidates.append(layers[: layers.index(path)])
+        if is_wanted(self._repository, path):
+            for folder, names in self._commands:
+                for start in dict.fromkeys((folder, self._repository.folder, posixpath.dirname(path))):
+                    layers = [posixpath.normpath(posixpath.join(start, name)) for name in names]
+                    # Drop files that selection rejected, which another branch of the script may have added.
+                    layers = [layer for layer in layers if layer in self._paths or layer not in self._files]
+                    if path in layers[1:] and all(layer in self._paths for layer in layers):
+                        candidates.append(layers[: layers.index(path)])
         # Take the shortest list, because longer ones add optional files.
         return min(candidates, key=len, default=[])
 

@@ -91,12 +91,13 @@ def _proxy_name(document: Part, file: SourceFile, is_only_file: bool, draft: Dra
 
 
 def _state_control_plane(document: Part, proxy: Component, clusters: dict[str, Cluster]) -> None:
-    """State that the proxy depends on the clusters that send its dynamic configuration."""
+    """Record that the proxy depends on the clusters that send its dynamic configuration."""
     # Without them, the proxy keeps serving with its last configuration.
     for name, origin in clusters_named_in(field_at(document, "dynamic_resources")):
-        for target in clusters[name].targets if name in clusters else ():
-            if target != proxy.name:
-                proxy.depend(target, origin.noted("its configuration comes from there"), phase="control")
+        if name in clusters:
+            for target in clusters[name].targets:
+                if target != proxy.name:
+                    proxy.depend(target, origin.noted("its configuration comes from there"), phase="control")
 
 
 def _state_idle_timeout(listeners: Sequence[Part], proxy: Component) -> None:
@@ -121,6 +122,7 @@ def _note_gaps(document: Part, uses: Sequence[Use], clusters: dict[str, Cluster]
     if undefined:
         message = f"ignored routes to clusters that aren't defined statically: {listed_names(undefined[:5])}"
         draft.note(message, static.origin, kind="undefined-clusters", subjects=undefined[:5])
+    # The first letter is omitted so that both upper and lower case match.
     if "ocal_ratelimit" in document.file.text or "ocalRateLimit" in document.file.text:
         draft.note(
             "ignored a local rate limit because it applies per proxy and the number of proxies is unknown",

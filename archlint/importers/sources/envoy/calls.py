@@ -36,7 +36,7 @@ def state_use(proxy: Component, cluster: Cluster, use: Use, draft: Draft) -> Non
 
 
 def _state_timeout_and_retries(call: Statement, route: Part, virtual_host: Part | None, draft: Draft) -> None:
-    """State the timeout and retries of a route on a call. `virtual_host` has the fallback retry policy."""
+    """Set the timeout and retries of a route on a call. `virtual_host` has the fallback retry policy."""
     policy = field_at(route, "retry_policy")
     if not policy and virtual_host is not None:
         policy = field_at(virtual_host, "retry_policy")
@@ -87,13 +87,14 @@ def _route_timeout(route: Part, draft: Draft) -> tuple[Decimal | None, Origin]:
 
 
 def _state_limits(call: Statement, cluster: Part, has_no_route: bool) -> None:
-    """State the circuit-breaker limits and outlier detection of a cluster on a call. They hold for each proxy."""
+    """Set the circuit-breaker limits and outlier detection of a cluster on a call. They hold for each proxy."""
     for threshold in field_at(cluster, "circuit_breakers")["thresholds"].each():
         if threshold["priority"].text() not in (None, "DEFAULT"):
             continue
         names = [("bulkhead.max_concurrent", "max_requests"), ("bulkhead.max_waiting", "max_pending_requests")]
         # A connection limit bounds requests only where a connection handles one at a time.
-        names += [("pool.size", "max_connections")] if has_no_route else []
+        if has_no_route:
+            names.append(("pool.size", "max_connections"))
         for name, key in names:
             part = field_at(threshold, key)
             if (limit := part.integer()) is not None and 0 < limit < 1_000_000_000:

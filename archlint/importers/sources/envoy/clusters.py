@@ -27,7 +27,7 @@ class Cluster:
 
 
 def hosts_of(cluster: Part) -> Iterator[tuple[str, Part]]:
-    """Yield the host of each healthy endpoint of a cluster, with the part that states its locality."""
+    """Yield the host of each healthy endpoint of a cluster, with the part that declares its locality."""
     for group in field_at(cluster, "load_assignment")["endpoints"].each():
         for endpoint in field_at(group, "lb_endpoints").each():
             address = field_at(endpoint["endpoint"], "address", "socket_address", "address")
@@ -88,7 +88,7 @@ def _section_and_name(cluster: Cluster, technology: tuple[Section, str] | None) 
 
 
 def _state_instances_and_zones(cluster: Cluster, target: Component) -> None:
-    """State the number of a cluster's endpoints if there are several, and their zones if each has one."""
+    """Set the number of a cluster's endpoints if there are several, and their zones if each has one."""
     if len(cluster.hosts) < 2 or target.section == "externals":
         return
     origin = field_at(cluster.part, "load_assignment").origin

@@ -69,8 +69,9 @@ def uses_of(listener: Part) -> Iterator[Use]:
             if field_at(filter_settings, "rate_limit_service"):
                 required = bool(field_at(filter_settings, "failure_mode_deny").flag())
             is_off = field_at(filter_settings, "filter_enabled", "default_value", "numerator").integer() == 0
-            for cluster, origin in () if is_off else clusters_named_in(filter_settings):
-                yield Use(cluster, origin, required=required)
+            if not is_off:
+                for cluster, origin in clusters_named_in(filter_settings):
+                    yield Use(cluster, origin, required=required)
         for key in TELEMETRY_KEYS:
             for cluster, origin in clusters_named_in(field_at(settings, key)):
                 yield Use(cluster, origin, aside=True)

@@ -70,8 +70,9 @@ def _skip_unsupported_kinds(objects: Objects, sources: Sources) -> None:
     """Record the objects of unknown kinds as unread. Only those that seem to run something are listed."""
     from archlint.importers.sources.kubernetes.kinds import unread_custom_resources, unsupported_objects
 
-    for item in unread_custom_resources(objects) if not sources.named else ():
-        sources.skip(_gap_for(item, "add it to a manifest"))
+    if not sources.named:
+        for item in unread_custom_resources(objects):
+            sources.skip(_gap_for(item, "add it to a manifest"))
     for item in unsupported_objects(objects):
         sources.skip(_gap_for(item, REVIEW_ADVICE).also_fed_by(extent_of_values([item.spec])))
 

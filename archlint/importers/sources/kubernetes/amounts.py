@@ -1,4 +1,4 @@
-"""Converts quantities of Kubernetes into the forms that a draft states."""
+"""Converts quantities of Kubernetes into the forms that a draft uses."""
 
 from __future__ import annotations
 

@@ -37,7 +37,7 @@ def share_a_group(item: Object, other: Object) -> bool:
 
 
 def state_annotations(ingress: Object, network: Component, call: Statement) -> None:
-    """State the technology and idle timeout of the network, and the call's timeout, from an Ingress's annotations.
+    """Set the technology and idle timeout of the network, and the call's timeout, from an Ingress's annotations.
 
     `call` is that of the clients to one backend of the Ingress.
     """
@@ -58,16 +58,17 @@ def state_annotations(ingress: Object, network: Component, call: Statement) -> N
 
 
 def state_resent_writes(item: Object, objects: Objects, network: Component, call: Statement) -> None:
-    """State the retries of ingress-nginx if an annotation or its ConfigMap lets it repeat POST and PATCH."""
+    """Set the retries of ingress-nginx if an annotation or its ConfigMap lets it repeat POST and PATCH."""
     conditions = item.annotation(_NEXT_UPSTREAM)
     attempts = item.annotation(f"{_NEXT_UPSTREAM}-tries")
     enabled_by = conditions if "non_idempotent" in (conditions.text() or "") else None
-    for config in objects.of("ConfigMap") if network.stated("technology") in ("nginx", "ingress-nginx") else ():
-        data = config.part["data"]
-        if data["retry-non-idempotent"].flag():
-            enabled_by = enabled_by or data["retry-non-idempotent"]
-            conditions = conditions or data["proxy-next-upstream"]
-            attempts = attempts or data["proxy-next-upstream-tries"]
+    if network.stated("technology") in ("nginx", "ingress-nginx"):
+        for config in objects.of("ConfigMap"):
+            data = config.part["data"]
+            if data["retry-non-idempotent"].flag():
+                enabled_by = enabled_by or data["retry-non-idempotent"]
+                conditions = conditions or data["proxy-next-upstream"]
+                attempts = attempts or data["proxy-next-upstream-tries"]
     words = (conditions.text() or "") if conditions else "error timeout"
     failures = [failure for word, failure in _FAILURES_AFTER_SENDING.items() if word in words]
     if enabled_by is None or not failures or attempts.integer() == 1:
@@ -82,7 +83,7 @@ def state_resent_writes(item: Object, objects: Objects, network: Component, call
 
 
 def state_backend_timeout(service: Object, objects: Objects, call: Statement) -> None:
-    """State how long the balancer of GKE waits for a Service, if all its ports have one BackendConfig."""
+    """Record how long the balancer of GKE waits for a Service, if all its ports have one BackendConfig."""
     annotations = service.part.at("metadata", "annotations")
     annotation = annotations.first("cloud.google.com/backend-config", "beta.cloud.google.com/backend-config")
     names = set(_CONFIG_NAME.findall(annotation.text() or ""))
@@ -92,7 +93,7 @@ def state_backend_timeout(service: Object, objects: Objects, call: Statement) ->
 
 
 def state_middlewares(item: Object, route: Part, objects: Objects, call: Statement) -> None:
-    """State the retries of a call from the retry middleware of a Traefik route."""
+    """Set the retries of a call from the retry middleware of a Traefik route."""
     for reference in route["middlewares"].each():
         namespace = reference["namespace"].text() or item.namespace
         name = reference["name"].text() or ""
@@ -103,7 +104,7 @@ def state_middlewares(item: Object, route: Part, objects: Objects, call: Stateme
 
 
 def _state_retry_middleware(retry: Part, call: Statement) -> None:
-    """State the attempts and failures of a Traefik retry, and `access: write` if it repeats writes too."""
+    """Set the attempts and failures of a Traefik retry, and `access: write` if it repeats writes too."""
     # Without `status`, Traefik only retries requests that it couldn't send. `attempts` includes the first one.
     resends = any((status.text() or "").startswith("5") for status in retry["status"].each())
     failures = ["connect", "5xx"] if resends else ["connect"]
@@ -121,7 +122,7 @@ def is_canary(ingress: Object) -> bool:
 
 
 def _state_ingress_nginx(ingress: Object, network: Component) -> None:
-    """State the technology ingress-nginx and its default idle timeout, if the Ingress has annotations for it."""
+    """Set the technology ingress-nginx and its default idle timeout, if the Ingress has annotations for it."""
     # The ingress class may have any name. The annotations also show whether it keeps connections to the pods.
     nginx_annotations = {
         key.removeprefix(_NGINX_PREFIX): part

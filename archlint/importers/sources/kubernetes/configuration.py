@@ -265,8 +265,9 @@ def _addresses_in_argument(text: str, previous: str) -> Iterator[tuple[str, Addr
         return
     for address in addresses(text):
         yield "", address
-    for host in _HOST_IN_COMMAND.findall(text[:_MAX_TEXT_LENGTH]) if " " in text else ():
-        yield "", Address(host)
+    if " " in text:
+        for host in _HOST_IN_COMMAND.findall(text[:_MAX_TEXT_LENGTH]):
+            yield "", Address(host)
 
 
 def _command_and_args(container: Part) -> Iterator[Part]:
@@ -279,9 +280,10 @@ def environment(container: Part, namespace: str, objects: Objects) -> Iterator[t
     for source in container["envFrom"].each():
         config_map = objects.find("ConfigMap", namespace, source["configMapRef"]["name"].text() or "")
         prefix = source["prefix"].text() or ""
-        for key, value in config_map.part["data"].items() if config_map is not None else ():
-            if (text := value.text()) is not None:
-                yield f"{prefix}{key}", text, value.origin
+        if config_map is not None:
+            for key, value in config_map.part["data"].items():
+                if (text := value.text()) is not None:
+                    yield f"{prefix}{key}", text, value.origin
     for variable in container["env"].each():
         name = variable["name"].text()
         value = variable["value"]
@@ -344,7 +346,8 @@ def mounted_files(workload: Workload, objects: Objects) -> Iterator[tuple[str, P
     for volume in workload.pod["volumes"].each():
         for name in _config_maps(volume):
             config_map = objects.find("ConfigMap", workload.namespace, name)
-            yield from config_map.part["data"].items() if config_map is not None else ()
+            if config_map is not None:
+                yield from config_map.part["data"].items()
 
 
 def _config_maps(volume: Part) -> Iterator[str]:

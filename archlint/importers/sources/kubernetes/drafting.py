@@ -176,7 +176,7 @@ def _state_components(
     objects: Objects,
     unread: Mapping[deployed.Workload, list[NoEffect]],
 ) -> None:
-    """State the fields of each workload's component: scaling, technology, deploy, disk, settings, pod and owner."""
+    """Set the fields of each workload's component: scaling, technology, deploy, disk, settings, pod and owner."""
     defaults: dict[str, Defaults] = {}
     for group in versions:
         first = group[0]
@@ -224,7 +224,7 @@ def _ineffective_settings(
 
 
 def _state_job(workload: Workload) -> None:
-    """State the deadline and restarts of a Job or CronJob, and the schedule and overlap of a CronJob."""
+    """Set the deadline and restarts of a Job or CronJob, and the schedule and overlap of a CronJob."""
     spec = workload.item.spec
     component = workload.at
     job = spec.at("jobTemplate", "spec") if workload.kind == "CronJob" else spec
@@ -264,7 +264,7 @@ def _command_of(workload: Workload) -> str:
 
 
 def _state_deploy(workload: Workload) -> None:
-    """State the rollout strategy of a workload, with `max_unavailable` and `max_surge`."""
+    """Set the rollout strategy of a workload, with `max_unavailable` and `max_surge`."""
     component = workload.at
     spec = workload.item.spec
     strategy = spec["strategy"] if spec["strategy"] else spec["updateStrategy"]
@@ -284,7 +284,7 @@ def _state_deploy(workload: Workload) -> None:
 
 
 def _state_disk(workload: Workload, objects: Objects) -> None:
-    """State the size of a store's largest volume, and `disk.persistent: false` if no volume holds its data."""
+    """Set the size of a store's largest volume, and `disk.persistent: false` if no volume holds its data."""
     if not workload.is_store:
         return
     claims = [claim["spec"] for claim in workload.item.spec["volumeClaimTemplates"].each()]
@@ -316,9 +316,9 @@ def _state_disk(workload: Workload, objects: Objects) -> None:
 
 
 def _state_lost_data(workload: Workload) -> None:
-    """State `disk.persistent: false` if all volumes of a pod are temporary; a `hostPath`, for example, is not.
+    """Set `disk.persistent: false` if all volumes of a pod are temporary; a `hostPath`, for example, is not.
 
-    If its data folder is set to a temporary path on purpose, also state `tier: best-effort`.
+    If its data folder is set to a temporary path on purpose, also set `tier: best-effort`.
     """
     volumes = list(workload.pod["volumes"].each())
     kinds = {key for volume in volumes for key, _ in volume.items() if key != "name"}
@@ -352,7 +352,7 @@ def _requested_storage(claim: Part) -> Part:
 
 
 def _state_owner(workload: Workload) -> None:
-    """State the owner from a label or annotation `owner` or `team`."""
+    """Set the owner from a label or annotation `owner` or `team`."""
     for place in ("labels", "annotations"):
         for key in ("owner", "team"):
             part = workload.item.part["metadata"][place][key]
@@ -418,7 +418,7 @@ def _note_unknown_strategies(workloads: Sequence[Workload], draft: Draft) -> Non
 
 
 def _state_system_name(workloads: Sequence[Workload], draft: Draft) -> None:
-    """State the system's name if all workloads have the same `app.kubernetes.io/part-of` label."""
+    """Set the system's name if all workloads have the same `app.kubernetes.io/part-of` label."""
     parts = [workload.item.part["metadata"]["labels"][_PART_OF] for workload in workloads]
     names = {part.text() for part in parts}
     if len(names) == 1 and parts[0].text():

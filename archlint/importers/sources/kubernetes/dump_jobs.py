@@ -11,14 +11,15 @@ from archlint.production.dumps import dumped_engines
 
 
 def state_dumps(workloads: Iterable[Workload], draft: Draft) -> None:
-    """State that each job which dumps a store only reads it, and how often the store is backed up."""
+    """Record that each job which dumps a store only reads it, and how often the store is backed up."""
     for job in workloads:
         engines = dumped_engines(job.item)
-        for name, call in job.at.items("calls") if engines else ():
-            store = draft.find(name)
-            if store is not None and str(store.stated("technology")).partition("@")[0] in engines:
-                call.state("access", "read", job.origin.noted("it dumps the data"))
-                _state_backup(store, job)
+        if engines:
+            for name, call in job.at.items("calls"):
+                store = draft.find(name)
+                if store is not None and str(store.stated("technology")).partition("@")[0] in engines:
+                    call.state("access", "read", job.origin.noted("it dumps the data"))
+                    _state_backup(store, job)
 
 
 def _state_backup(store: Component, job: Workload) -> None:

@@ -100,14 +100,12 @@ def state_entries(objects: Objects, workloads: Sequence[Workload], directory: Di
                         draft.controllers.add(controller.name)
             for gateway in filter(None, map(draft.find, call.stated("through") or ())):
                 state_resent_writes(item, objects, gateway, call)
-    for workload in (
-        candidate for candidate in workloads if candidate.name in direct_targets and candidate.follows is None
-    ):
-        state_no_stop_delay(workload)
-    for workload in (
-        candidate for candidate in workloads if candidate.name in logins and candidate.section == "services"
-    ):
-        _state_staff_only(workload, logins[workload.name])
+    for workload in workloads:
+        if workload.name in direct_targets and workload.follows is None:
+            state_no_stop_delay(workload)
+    for workload in workloads:
+        if workload.name in logins and workload.section == "services":
+            _state_staff_only(workload, logins[workload.name])
     note_objects(
         draft,
         list(unresolved),
@@ -123,7 +121,7 @@ def _login_annotation(item: Object) -> Origin | None:
 
 
 def _state_staff_only(workload: Workload, logins: Sequence[Origin | None]) -> None:
-    """State `staff_only` for an operations tool, or a workload whose entries all need a login.
+    """Set `staff_only` for an operations tool, or a workload whose entries all need a login.
 
     It is only set without a readiness probe, where a check depends on it. `logins` has the origin of each entry's
     login, or None.
@@ -150,9 +148,10 @@ def register_public_hosts(objects: Objects, directory: Directory) -> None:
 
 def _register_host(host: Part, services: list[tuple[str, str]], directory: Directory) -> None:
     """Register a known host name with a dot as leading to these Services, given by namespace and name."""
-    for namespace, service in services if is_certain(host) and "." in (host.text() or "") else ():
-        if (target := directory.backend(namespace, service)) is not None:
-            directory.add_host(host.text() or "", target)
+    if is_certain(host) and "." in (host.text() or ""):
+        for namespace, service in services:
+            if (target := directory.backend(namespace, service)) is not None:
+                directory.add_host(host.text() or "", target)
 
 
 def _service_of(backend: Part) -> Part:
@@ -187,7 +186,7 @@ def state_served(objects: Objects, workloads: Sequence[Workload], pods: Labelled
 
 
 def _state_unreachable(workloads: Sequence[Workload], objects: Objects) -> None:
-    """State `scheduling.selected: none` for workloads that have no port and that no Service selects.
+    """Set `scheduling.selected: none` for workloads that have no port and that no Service selects.
 
     Ports for metrics do not count.
     """
@@ -208,7 +207,7 @@ def _state_unreachable(workloads: Sequence[Workload], objects: Objects) -> None:
 
 
 def _state_selected(service: Object, workload: Workload) -> None:
-    """State that a Service selects the workload, but only where a check depends on it."""
+    """Record that a Service selects the workload, but only where a check depends on it."""
     # It matters where all pods may stop at once, or where a deploy waits for no pod to be ready.
     matters = workload.stops_at_once or (
         _listens_without_readiness(workload) and workload.at.stated(INSTANCES) not in (None, 0, 1)
@@ -368,7 +367,7 @@ def _entries_of_backends(item: Object, backends: list[Part], route: Part | None 
 
 
 def _state_rule(call: Statement, rule: Part) -> None:
-    """State the timeouts and retries of a Gateway API rule on the call."""
+    """Set the timeouts and retries of a Gateway API rule on the call."""
     timeouts = rule["timeouts"]
     retry = rule["retry"]
     total, per_try = (seconds_of(timeouts[name].text() or "") for name in ("request", "backendRequest"))

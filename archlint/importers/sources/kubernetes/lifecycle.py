@@ -19,7 +19,7 @@ _ORDERING_ANNOTATION = re.compile(r"hook|wave|weight|depend|order|change-group")
 
 
 def state_lifecycle(workload: Workload) -> None:
-    """State a workload's start-up, migrations, image problems, stop delay and default rollout."""
+    """Set a workload's start-up, migrations, image problems, stop delay and default rollout."""
     component = workload.at
     main = workload.main
     variables = {
@@ -33,9 +33,10 @@ def state_lifecycle(workload: Workload) -> None:
             startup.state_withdrawn_image(component, container["image"].text(), container["image"].origin)
     if workload.section == "jobs":
         return
-    for init in workload.pod["initContainers"].each() if workload.section == "services" else ():
-        if component.stated("deploy.migrations") is None:
-            startup.state_migrations(component, startup.commands_of(_arguments(init["command"], init["args"])))
+    if workload.section == "services":
+        for init in workload.pod["initContainers"].each():
+            if component.stated("deploy.migrations") is None:
+                startup.state_migrations(component, startup.commands_of(_arguments(init["command"], init["args"])))
     policy = main["imagePullPolicy"]
     if is_certain(policy) and policy.text() != "Never":
         pulls = policy.text() == "Always"
@@ -45,7 +46,7 @@ def state_lifecycle(workload: Workload) -> None:
 
 
 def state_unordered_migrations(workloads: Sequence[Workload]) -> None:
-    """State `once-unordered` migrations for a Deployment that starts together with a migration Job of its image.
+    """Set `once-unordered` migrations for a Deployment that starts together with a migration Job of its image.
 
     Nothing is set if an annotation or an init container may put them in order.
     """
@@ -71,12 +72,11 @@ def _applied_with(workload: Workload) -> str:
 def _may_be_ordered(workload: Workload) -> bool:
     """Return whether an annotation, an init container or `suspend` may order the workload's start."""
     annotations = workload.item.part["metadata"]["annotations"]
-    is_annotated = not is_certain(annotations) or any(
-        _ORDERING_ANNOTATION.search(key) for key, _ in annotations.items()
-    )
-    return is_annotated or bool(
-        workload.pod["initContainers"] if workload.kind != "Job" else workload.item.spec["suspend"]
-    )
+    if not is_certain(annotations) or any(_ORDERING_ANNOTATION.search(key) for key, _ in annotations.items()):
+        return True
+    if workload.kind == "Job":
+        return bool(workload.item.spec["suspend"])
+    return bool(workload.pod["initContainers"])
 
 
 def _arguments(*lists: Part) -> list[startup.Text]:
@@ -85,7 +85,7 @@ def _arguments(*lists: Part) -> list[startup.Text]:
 
 
 def _state_stop_delay(workload: Workload) -> None:
-    """State how long the main container's preStop hook sleeps, whether a proxy stops first, and the default grace."""
+    """Record how long the main container's preStop hook sleeps, whether a proxy stops first, and the default grace."""
     # Only the main container's delay counts: a sidecar may wait for the whole grace period on purpose.
     hook = workload.main.at("lifecycle", "preStop")
     variables = {
@@ -93,8 +93,9 @@ def _state_stop_delay(workload: Workload) -> None:
     }
     words = ((startup.fill_sizes(text, variables), origin) for text, origin in _arguments(hook.at("exec", "command")))
     seconds = hook.at("sleep", "seconds").number() or startup.leading_sleep(words)
-    for container in workload.pod["containers"].each() if workload.section == "services" else ():
-        _state_proxy_stops_first(workload, container, is_awaited=seconds > 0)
+    if workload.section == "services":
+        for container in workload.pod["containers"].each():
+            _state_proxy_stops_first(workload, container, is_awaited=seconds > 0)
     if 0 < seconds < startup.LONGEST_WAIT:
         workload.at.state("deploy.stop_delay", duration(seconds), hook.origin)
     if not workload.pod["terminationGracePeriodSeconds"]:
@@ -102,7 +103,7 @@ def _state_stop_delay(workload: Workload) -> None:
 
 
 def _state_proxy_stops_first(workload: Workload, container: Part, *, is_awaited: bool) -> None:
-    """State `deploy.proxy_stops_first` if this container is an nginx that stops before the main container.
+    """Set `deploy.proxy_stops_first` if this container is an nginx that stops before the main container.
 
     `is_awaited` means that the main container waits for requests to end, and they pass this one. nginx does not wait
     for them.
@@ -128,7 +129,7 @@ def has_stop_hook(workload: Workload) -> bool:
 
 
 def state_no_stop_delay(workload: Workload) -> None:
-    """State a stop delay of 0s if no container has a preStop hook.
+    """Set a stop delay of 0s if no container has a preStop hook.
 
     It is for pods that a balancer outside the cluster reaches directly: the balancer needs seconds to learn that a pod
     stops.
@@ -140,7 +141,7 @@ def state_no_stop_delay(workload: Workload) -> None:
 
 
 def _state_default_rollout(workload: Workload) -> None:
-    """State the default surge and unavailable share of a rolling Deployment, but only where a check depends on them."""
+    """Set the default surge and unavailable share of a rolling Deployment, but only where a check depends on them."""
     component = workload.at
     strategy = workload.item.spec["strategy"]
     rolls = workload.kind == "Deployment" and is_certain(strategy) and strategy["type"].text() != "Recreate"

@@ -37,8 +37,11 @@ def _is_uncertain_scaler_or_budget(document: Part) -> bool:
 
 def _identifying_fields(document: Part) -> tuple[Part, ...]:
     """Return the `apiVersion` and `kind` of a document, and the kind and name of its scale target if it has one."""
-    target = document["spec"].value.get("scaleTargetRef") and document["spec"]["scaleTargetRef"]
-    return document["apiVersion"], document["kind"], *((target["kind"], target["name"]) if target else ())
+    fields = document["apiVersion"], document["kind"]
+    if not document["spec"].value.get("scaleTargetRef"):
+        return fields
+    target = document["spec"]["scaleTargetRef"]
+    return (*fields, target["kind"], target["name"])
 
 
 def _is_resolved_normally(document: Part, workload: Part) -> bool:

@@ -36,7 +36,7 @@ def single_node_setting(workload: Workload, objects: Objects) -> Origin | None:
 
 
 def state_standalone(versions: Sequence[Workload], objects: Objects) -> None:
-    """State `replication.mode: none` for several pods that form no cluster.
+    """Set `replication.mode: none` for several pods that form no cluster.
 
     That holds for search nodes set to `single-node`, and for ZooKeeper or etcd in a Deployment without any
     configuration.
@@ -58,7 +58,7 @@ def state_standalone(versions: Sequence[Workload], objects: Objects) -> None:
 
 
 def state_unreplicated(versions: Sequence[Workload], program: Program, objects: Objects) -> None:
-    """State that the pods of a store do not replicate, unless another container or workload may see to that."""
+    """Record that the pods of a store do not replicate, unless another container or workload may see to that."""
     first, *others = versions
     if others or not first.is_store or first.is_partial or not first.shows_all_containers:
         return
@@ -76,7 +76,7 @@ def state_unreplicated(versions: Sequence[Workload], program: Program, objects: 
 
 
 def state_fixed_primary(workload: Workload, objects: Objects) -> None:
-    """State `failover: none` for a store of several pods whose primary is fixed by a `REPLICATION_MODE` variable."""
+    """Set `failover: none` for a store of several pods whose primary is fixed by a `REPLICATION_MODE` variable."""
     count = workload.at.stated(INSTANCES)
     if workload.is_store and isinstance(count, int) and count > 1:
         for name, value in environment_of(workload.main, workload.namespace, objects).variables.items():
@@ -85,7 +85,7 @@ def state_fixed_primary(workload: Workload, objects: Objects) -> None:
 
 
 def state_chart_replication(workload: Workload) -> None:
-    """State the replicas of a well-known chart whose pods include an arbiter, or form several shards."""
+    """Set the replicas of a well-known chart whose pods include an arbiter, or form several shards."""
     values = workload.item.part[KNOWN_CHART]["values"]
     data_nodes = values["replicaCount"].integer()
     pods = workload.at.leaf(INSTANCES)
@@ -99,7 +99,7 @@ def state_chart_replication(workload: Workload) -> None:
 
 
 def state_voters(workloads: Sequence[Workload], objects: Objects) -> None:
-    """State the master count of a search cluster as the voters of its data nodes, which need a majority of those."""
+    """Set the voters of a search cluster's data nodes to the number of masters, whose majority they depend on."""
     search = [
         workload
         for workload in workloads

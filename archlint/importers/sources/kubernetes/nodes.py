@@ -20,7 +20,7 @@ _REQUIRED, _PREFERRED = (f"{word}DuringSchedulingIgnoredDuringExecution" for wor
 
 
 def state_claims(workload: Workload, objects: Objects) -> None:
-    """State the volume claims of a workload that only one node can mount, and whether its pods share a node."""
+    """Set the volume claims of a workload that only one node can mount, and whether its pods share a node."""
     claims = list(_exclusive_claims(workload, objects))
     if workload.section == "services" and workload.stops_at_once:  # the reason to stop the old pod first
         reasons = [*(claim.spec["accessModes"][0].origin for claim in claims), *_claims_elsewhere(workload, objects)]
@@ -41,7 +41,7 @@ def state_claims(workload: Workload, objects: Objects) -> None:
 
 
 def state_host_port(workload: Workload) -> None:
-    """State `scheduling.host_port` for a service that stops all pods at once, because the port is a reason for that."""
+    """Set `scheduling.host_port` for a service that stops all pods at once, because the port is a reason for that."""
     ports = [port for container in workload.containers for port in container["ports"].each()]
     host_ports = [port["hostPort"] for port in ports if port["hostPort"].integer()]
     if host_ports:
@@ -111,7 +111,7 @@ def _rule_for_one_node(pod: Part) -> Part | None:
 
 
 def state_spot(workload: Workload) -> None:
-    """State whether a workload's node selector or affinity requires or prefers spot nodes."""
+    """Record whether a workload's node selector or affinity requires or prefers spot nodes."""
     selector = workload.pod["nodeSelector"]
     affinity = workload.pod.at("affinity", "nodeAffinity")
     terms = list(affinity.at(_REQUIRED, "nodeSelectorTerms").each())

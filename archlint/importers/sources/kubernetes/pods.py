@@ -1,4 +1,4 @@
-"""Drafts what a pod states of itself: probes, CPU and memory, placement, and its grace period."""
+"""Drafts what a pod declares: probes, CPU and memory, placement, and its grace period."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ ZONE_KEYS = frozenset({"topology.kubernetes.io/zone", "failure-domain.beta.kuber
 
 
 def state_pod(workload: Workload, defaults: Defaults) -> None:
-    """State the probes, placement, grace period, CPU, memory and priority of a workload's pods."""
+    """Set the probes, placement, grace period, CPU, memory and priority of a workload's pods."""
     component = workload.at
     pod = workload.pod
     if not workload.containers:
@@ -50,7 +50,7 @@ def state_pod(workload: Workload, defaults: Defaults) -> None:
 
 
 def _state_probes(component: Component, workload: Workload) -> None:
-    """State the first probe of each kind, or `health_check: none` if the pod certainly has no probe."""
+    """Set the first probe of each kind, or `health_check: none` if the pod certainly has no probe."""
     # The main container comes first. The probes of others count too, because any of them makes the pod unready.
     containers = sorted(workload.containers, key=lambda container: container is not workload.main)
     probes = {
@@ -78,7 +78,7 @@ def _is_named_server(workload: Workload) -> bool:
 
 
 def _state_probe(component: Component, kind: str, probe: Part) -> None:
-    """State the interval, timeout, initial delay and failure threshold of one probe."""
+    """Set the interval, timeout, initial delay and failure threshold of one probe."""
     health_check = component.item("health_check", kind, probe.origin)
     for field, key in _FIELDS:
         # Kubernetes replaces 0 with its default, which is 0 only for the delay.
@@ -89,7 +89,7 @@ def _state_probe(component: Component, kind: str, probe: Part) -> None:
 
 
 def _state_probe_target(probe: Statement, definition: Part, container: Part) -> None:
-    """State how deep a liveness probe checks, and whether it uses the container's only port."""
+    """Record how deep a liveness probe checks, and whether it uses the container's only port."""
     http_get = definition["httpGet"]
     ports = list(container["ports"].each())
     command = definition.at("exec", "command").each() if is_certain(definition["timeoutSeconds"]) else ()
@@ -103,7 +103,7 @@ def _state_probe_target(probe: Statement, definition: Part, container: Part) -> 
 
 
 class Defaults:
-    """The requests and limits that the LimitRanges of a namespace give to containers that state none."""
+    """The requests and limits that the LimitRanges of a namespace give to containers that set none."""
 
     def __init__(self, objects: Objects, namespace: str) -> None:
         self._ranges = [
@@ -122,7 +122,7 @@ class Defaults:
 
 
 def _state_compute(component: Component, workload: Workload, defaults: Defaults) -> None:
-    """State the CPU and memory requests and limits of a pod, or `none` where the main container has none."""
+    """Set the CPU and memory requests and limits of a pod, or `none` where the main container has none."""
     if not workload.shows_all_containers:
         return
     main_has = {section: _state_sums(component, workload, section, defaults) for section in ("requests", "limits")}
@@ -142,7 +142,7 @@ def _state_compute(component: Component, workload: Workload, defaults: Defaults)
 
 
 def _state_sums(component: Component, workload: Workload, section: str, defaults: Defaults) -> bool:
-    """State the "requests" or "limits" of CPU and memory as sums over all containers, where each has a value.
+    """Set the "requests" or "limits" of CPU and memory to sums over all containers, where each has a value.
 
     Returns whether the main container has any of them: those of a sidecar do not apply to it.
     """
@@ -186,7 +186,7 @@ def _container_resource(
 
 
 def _state_placement(component: Component, workload: Workload) -> None:
-    """State the anti-affinity of a workload's pods, and whether they are spread over zones or hosts."""
+    """Set the anti-affinity of a workload's pods, and whether they are spread over zones or hosts."""
     anti_affinities = list(kept_apart(workload))
     spread = list(_spread_constraints(workload))
     on_hosts = [(strength, origin) for strength, key, origin in anti_affinities if key in HOST_KEYS]
@@ -195,6 +195,7 @@ def _state_placement(component: Component, workload: Workload) -> None:
     over_hosts = [origin for key, origin in spread if key in HOST_KEYS]
     for strength in ("required", "preferred"):
         for rule_strength, origin in on_hosts:
+            # Only use `preferred` if no unknown rule could be `required`.
             is_strongest = strength == "required" or is_placement_certain(workload)
             if rule_strength == strength and is_strongest and component.stated("scheduling.anti_affinity") is None:
                 component.state("scheduling.anti_affinity", strength, origin)
@@ -220,7 +221,7 @@ def _spread_constraints(workload: Workload) -> Iterator[tuple[str, Origin]]:
 
 
 def _state_pinned_places(component: Component, pod: Part) -> None:
-    """State the zone or the node of a pod, if its rules allow only one."""
+    """Set the zone or the node of a pod, if its rules allow only one."""
     if zone := _only_allowed(pod, ZONE_KEYS):
         component.state("zones", [zone.text()], zone.origin)
     node = pod["nodeName"] if pod["nodeName"].text() else _only_allowed(pod, HOST_KEYS)
@@ -233,8 +234,9 @@ def _only_allowed(pod: Part, labels: Set[str]) -> Part | None:
     values = [pod["nodeSelector"][key] for key in sorted(labels)]
     required = pod["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]
     terms = list(required["nodeSelectorTerms"].each())
-    for expression in terms[0]["matchExpressions"].each() if len(terms) == 1 and is_certain(required) else ():
-        listed = list(expression["values"].each())
-        if expression["key"].text() in labels and expression["operator"].text() == "In" and len(listed) == 1:
-            values += listed
+    if len(terms) == 1 and is_certain(required):
+        for expression in terms[0]["matchExpressions"].each():
+            listed = list(expression["values"].each())
+            if expression["key"].text() in labels and expression["operator"].text() == "In" and len(listed) == 1:
+                values += listed
     return next((value for value in values if value.text()), None)

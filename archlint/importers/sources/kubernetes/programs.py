@@ -70,6 +70,7 @@ def _image_expression(container: Part) -> ImageExpression:
         return ImageExpression()
     written = container.written_key("image")
     line = line_at(written)
+    # A relative reference may mean a different image in each place, so its text identifies nothing.
     if not any(mark in line for mark in _PLACEHOLDER_MARKS) or _RELATIVE_REFERENCE.search(line):
         return ImageExpression()
     value_place = "" if image.origin.file is written.file else str(image.origin)

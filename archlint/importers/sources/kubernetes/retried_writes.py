@@ -50,7 +50,7 @@ def _takes_a_write(condition: Part) -> bool:
 
 
 def _state_rule(route: Object, rule: Part, objects: Objects, directory: Directory, draft: Draft) -> None:
-    """State the retry policy of an HTTPRoute rule on the calls to its Services."""
+    """Set the retry policy of an HTTPRoute rule on the calls to its Services."""
     # The route of a mesh has Services as its parents; that of a gateway has none.
     parents = [parent for parent in route.spec["parentRefs"].each() if parent["kind"].text() == "Service"]
     profiled = [directory.host(profile.name, profile.namespace) for profile in objects.of(SERVICE_PROFILE)]

@@ -183,7 +183,7 @@ def _has_custom_rollout_percentage(workload: Workload) -> bool:
 
 
 def state_scaling(versions: Sequence[Workload], scaling: Scaling) -> None:
-    """State the instances of a component as the sum over its versions, and its autoscaling."""
+    """Set the instances of a component to the sum over its versions, and its autoscaling."""
     first = versions[0]
     all_bounds = [bounds for version in versions if (bounds := scaling.bounds(version)) is not None]
     if len(all_bounds) < len(versions):
@@ -208,7 +208,7 @@ def state_scaling(versions: Sequence[Workload], scaling: Scaling) -> None:
 
 
 def _state_replicas_reset(versions: Sequence[Workload], scaling: Scaling) -> None:
-    """State `deploy.replicas` for a workload with both `replicas` and an autoscaler: each deploy resets its count."""
+    """Set `deploy.replicas` for a workload with both `replicas` and an autoscaler: each deploy resets its count."""
     scaler = scaling.of(versions[0])
     if len(versions) > 1 or scaler is None or versions[0].is_partial:
         return
@@ -221,7 +221,7 @@ def _state_replicas_reset(versions: Sequence[Workload], scaling: Scaling) -> Non
 
 
 def state_autoscaling(component: Component, scaler: Scaler) -> None:
-    """State the metric and target of an autoscaler."""
+    """Set the metric and target of an autoscaler."""
     metric = scaler.metric
     if metric is not None:
         component.state("autoscaling.metric", metric.metric, metric.origin)
@@ -232,17 +232,17 @@ def _scalers(objects: Objects) -> Iterator[tuple[Object, Scaler]]:
     """Yield each HorizontalPodAutoscaler and ScaledObject with its `Scaler`."""
     for item in objects.of("HorizontalPodAutoscaler"):
         spec = item.spec
-        least = spec["minReplicas"]
-        most = spec["maxReplicas"]
-        bounds = (_count(least, 1), _count(most, None))
+        minimum = spec["minReplicas"]
+        maximum = spec["maxReplicas"]
+        bounds = (_count(minimum, 1), _count(maximum, None))
         metrics = tuple(_metrics(spec))
-        yield item, Scaler(*bounds, item.origin, *_bound_origins(item, least, most), metrics, wakes=False)
+        yield item, Scaler(*bounds, item.origin, *_bound_origins(item, minimum, maximum), metrics, wakes=False)
     for item in objects.of(SCALED_OBJECT):
         spec = item.spec
-        least = spec["minReplicaCount"]
-        most = spec["maxReplicaCount"]
-        bounds = _count(least, 0), _count(most, 100)
-        yield item, Scaler(*bounds, item.origin, *_bound_origins(item, least, most), tuple(_triggers(spec)))
+        minimum = spec["minReplicaCount"]
+        maximum = spec["maxReplicaCount"]
+        bounds = _count(minimum, 0), _count(maximum, 100)
+        yield item, Scaler(*bounds, item.origin, *_bound_origins(item, minimum, maximum), tuple(_triggers(spec)))
 
 
 def _bound_origins(scaler: Object, least: Part, most: Part) -> tuple[Origin, Origin]:
@@ -284,16 +284,16 @@ def _knative_scaler(workload: Workload) -> Scaler | None:
 
 def _metrics(spec: Part) -> Iterator[Metric]:
     """Yield the metrics of a HorizontalPodAutoscaler, in all its API versions."""
-    old = spec["targetCPUUtilizationPercentage"]
-    if (percent := old.number()) is not None and percent > 0:
-        yield Metric("cpu", _percent_to_fraction(percent), old.origin)
+    legacy_target = spec["targetCPUUtilizationPercentage"]
+    if (percent := legacy_target.number()) is not None and percent > 0:
+        yield Metric("cpu", _percent_to_fraction(percent), legacy_target.origin)
     for entry in spec["metrics"].each():
         for kind in ("resource", "containerResource"):
             name = entry[kind]["name"]
             if name.text() in ("cpu", "memory"):
-                new = entry[kind]["target"]["averageUtilization"]
-                old = entry[kind]["targetAverageUtilization"]
-                percent = new.number() or old.number()
+                target = entry[kind]["target"]["averageUtilization"]
+                legacy_target = entry[kind]["targetAverageUtilization"]
+                percent = target.number() or legacy_target.number()
                 yield Metric(
                     name.text(),
                     _percent_to_fraction(percent) if percent else None,
@@ -338,7 +338,7 @@ def _metric_kind(name: str) -> str | None:
 def state_budgets(
     objects: Objects, workloads: Sequence[Workload], pods: Labelled[Workload], strays: Strays[Workload], draft: Draft
 ) -> None:
-    """State the disruption budget of each workload, or `none` if no budget selects its pods.
+    """Set the disruption budget of each workload, or `none` if no budget selects its pods.
 
     Adds notes on budgets that are invalid or select no pod.
     """
@@ -379,7 +379,7 @@ def state_budgets(
 
 
 def _has_no_budget(workload: Workload) -> bool:
-    """Return whether the workload's component states `disruption_budget: none`."""
+    """Return whether the workload's component has `disruption_budget: none`."""
     return bool(workload.at.stated("scheduling.disruption_budget") == "none")
 
 
@@ -393,7 +393,7 @@ def _state_stray(stray: tuple[Workload, NoEffect] | None) -> bool:
 
 
 def _state_no_budget(workloads: Sequence[Workload], objects: Objects) -> None:
-    """State `disruption_budget: none`, except where a budget may be elsewhere or may select by unknown labels."""
+    """Set `disruption_budget: none`, except where a budget may be elsewhere or may select by unknown labels."""
     budgets = (
         (budget.namespace, budget.spec["selector"]["matchLabels"]) for budget in objects.of("PodDisruptionBudget")
     )
@@ -437,15 +437,15 @@ def _workloads_of_budget(budget: Object, selector: Selector | None, pods: Labell
 
 
 def state_budget(component: Component, budget: Object) -> None:
-    """State `min_available` or `max_unavailable` from a PodDisruptionBudget, unless the component has a budget."""
-    least = budget.spec["minAvailable"]
-    most = budget.spec["maxUnavailable"]
+    """Set `min_available` or `max_unavailable` from a PodDisruptionBudget, unless the component has a budget."""
+    min_field = budget.spec["minAvailable"]
+    max_field = budget.spec["maxUnavailable"]
     if component.stated("scheduling.disruption_budget") is not None:
         return
-    min_available = count_or_share(least)
-    component.state("scheduling.disruption_budget.min_available", min_available, least.origin)
+    min_available = count_or_share(min_field)
+    component.state("scheduling.disruption_budget.min_available", min_available, min_field.origin)
     if min_available is None:
-        component.state("scheduling.disruption_budget.max_unavailable", count_or_share(most), most.origin)
+        component.state("scheduling.disruption_budget.max_unavailable", count_or_share(max_field), max_field.origin)
 
 
 def _note_unmatched_budgets(budgets: list[Object], draft: Draft) -> None:

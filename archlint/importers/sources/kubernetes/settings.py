@@ -27,7 +27,7 @@ Setting = tuple[str, str | int, Origin]
 
 
 def state_settings(workload: Workload, objects: Objects) -> None:
-    """State the settings of a store from its files, variables and arguments. Arguments win, then variables."""
+    """Copy the settings of a store from its files, variables and arguments. Arguments win, then variables."""
     if workload.runs is None or not workload.is_store:
         return
     slug = workload.runs.technology.slug
@@ -60,7 +60,7 @@ def state_settings(workload: Workload, objects: Objects) -> None:
 
 
 def state_shared_heap(workload: Workload, objects: Objects) -> None:
-    """State a search server's heap size from ConfigMaps, if its container sets none."""
+    """Set a search server's heap size from ConfigMaps, if its container sets none."""
     is_search = workload.runs is not None and workload.runs.technology.slug in ("elasticsearch", "opensearch")
     if not is_search or workload.at.leaf("settings.-Xmx"):
         return

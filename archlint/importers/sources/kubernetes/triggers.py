@@ -21,7 +21,7 @@ _QUEUE_NAME_KEYS = {"kafka": "topic", "apache-kafka": "topic", "rabbitmq": "queu
 
 
 def state_consumers(objects: Objects, workloads: Sequence[Workload], directory: Directory, draft: Draft) -> None:
-    """Add a consume for each KEDA queue trigger whose broker is in the files, and a note for the others."""
+    """Add a consumer for each KEDA queue trigger whose broker is in the files, and a note for the others."""
     scaled = {(workload.namespace, workload.item.plain_kind, workload.item.name): workload for workload in workloads}
     for scaled_object in objects.of(SCALED_OBJECT):
         target = scaled_object.spec["scaleTargetRef"]

@@ -44,7 +44,7 @@ def flow_of(draft: Draft, service: str, name: str, origin: Origin) -> Statement 
 
 
 def state_goal(draft: Draft, flow: Statement, target: Part, share: float | None, indicator: Indicator) -> bool:
-    """State an objective's availability or latency on a flow. If that fails, add a note and return False.
+    """Set an objective's availability or latency on a flow. If that fails, add a note and return False.
 
     `share` is the share of requests that must be good.
     """
@@ -76,7 +76,7 @@ def indicator_from_name(name: str) -> Indicator:
 
 
 def state_window(draft: Draft, flow: Statement, text: str | None, origin: Origin) -> None:
-    """State the SLO window of a flow from a text such as `30d`, `1M` or `1w3d`. Add a note if it is invalid."""
+    """Set the SLO window of a flow from a text such as `30d`, `1M` or `1w3d`. Add a note if it is invalid."""
     if text is None:
         return
     seconds = sum(int(count) * _SECONDS[unit.replace("y", "Y")] for count, unit in _WINDOW_PART.findall(text))

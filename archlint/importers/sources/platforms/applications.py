@@ -1,4 +1,4 @@
-"""Drafts what the files of all these platforms state in the same way."""
+"""Drafts what the files of all these platforms declare in the same way."""
 
 from __future__ import annotations
 
@@ -74,20 +74,20 @@ def program_of(
 
 
 def state_memory(component: Component, limit: Part, bare_unit: str = "") -> None:
-    """State the memory limit. Units are powers of 1024, and `bare_unit` applies to a number without a unit."""
+    """Set the memory limit. Units are powers of 1024, and `bare_unit` applies to a number without a unit."""
     size = bytes_of((limit.text() or "") + (bare_unit if limit.number() else ""))
     if size:
         component.state("memory.limit", quantities.size(size), limit.origin)
 
 
 def state_command(component: Component, command: Part, variables: Mapping[str, Part]) -> None:
-    """State what a component's start command and variables show about its startup."""
+    """Record what a component's start command and variables show about its startup."""
     values = {name: (text, part.origin) for name, part in variables.items() if (text := part.text())}
     state_startup(component, [(command.text() or "", command.origin)], values)
 
 
 def state_duration(statement: Statement, field: str, value: Part, bare_unit: str = "s") -> None:
-    """State a non-zero duration in a field. `bare_unit` applies to a number without a unit."""
+    """Set a non-zero duration in a field. `bare_unit` applies to a number without a unit."""
     seconds = quantities.seconds_of((value.text() or "") + (bare_unit if value.number() else ""))
     if seconds:
         statement.state(field, quantities.duration(seconds), value.origin)

@@ -168,7 +168,7 @@ def _fill_variables(part: Part, variables: Mapping[str, Part]) -> Part:
 
 
 def _applications(manifest: Part) -> list[Part]:
-    """Return the applications, each merged with the attributes that older manifests state at the top."""
+    """Return the applications, each merged with the attributes that older manifests set at the top."""
     shared = placed({key: part for key, part in manifest.items() if key not in _TOP_LEVEL_KEYS}, manifest.origin)
     return [merged(shared, application) for application in manifest["applications"].each() if application.is_mapping]
 
@@ -254,7 +254,7 @@ def _draft_process(name: str, type: str, process: Part, application: Part, draft
 
 
 def _state_push(component: Component, strategy: str | None, process: Part, origin: Origin) -> None:
-    """State the deploy strategy of `cf push`, and a port-only health check if a rolling push relies on it."""
+    """Set the deploy strategy of `cf push`, and a port-only health check if a rolling push relies on it."""
     option_text = "with `--strategy rolling`" if strategy == "rolling" else "without `--strategy`"
     component.state("deploy.strategy", strategy, origin.noted(f"pipelines run `cf push` {option_text}"))
     # A rolling push continues when the health check passes. By default, that only opens the port.

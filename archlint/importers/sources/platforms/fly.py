@@ -116,20 +116,21 @@ def _folders(config: Part, group: str) -> tuple[str, ...]:
 
 
 def _state_services(component: Component, services: list[Part], draft: Draft) -> None:
-    """State what the service sections say: entry or worker, minimum machines, concurrency and health check."""
+    """Record what the service sections say: entry or worker, minimum machines, concurrency and health check."""
     public = next((service for service in services if service.name == "http_service" or service["ports"]), None)
     if public is not None:
         draft.entries.setdefault(component.name, public.origin)
     if not services:
         draft.workers.add(component.name)
-    for service in services[:1] if component.section == "services" else ():
-        # More machines may be stopped and ready, so a minimum of 0 or 1 does not show that there is only one.
-        least = service["min_machines_running"]
-        if service["auto_stop_machines"].text() in ("true", "stop", "suspend") and (least.integer() or 0) > 1:
-            component.state(f"{INSTANCES}.min", least.integer(), least.origin)
-        limit = service.at("concurrency", "hard_limit")
-        if service.at("concurrency", "type").text() == "requests" and (limit.integer() or 0) > 0:
-            component.state("capacity.concurrency", limit.integer(), limit.origin)
+    if component.section == "services":
+        for service in services[:1]:
+            # More machines may be stopped and ready, so a minimum of 0 or 1 does not show that there is only one.
+            least = service["min_machines_running"]
+            if service["auto_stop_machines"].text() in ("true", "stop", "suspend") and (least.integer() or 0) > 1:
+                component.state(f"{INSTANCES}.min", least.integer(), least.origin)
+            limit = service.at("concurrency", "hard_limit")
+            if service.at("concurrency", "type").text() == "requests" and (limit.integer() or 0) > 0:
+                component.state("capacity.concurrency", limit.integer(), limit.origin)
     checks = [
         check
         for service in services
@@ -143,7 +144,7 @@ def _state_services(component: Component, services: list[Part], draft: Draft) ->
 
 
 def _state_machines(component: Component, config: Part, group: str) -> None:
-    """State the memory, restart policy, volumes and deploy settings of a process group's machines."""
+    """Set the memory, restart policy, volumes and deploy settings of a process group's machines."""
     for machine in _sections_for_group(as_list(config["vm"]), group)[:1]:
         state_memory(component, machine.first("memory", "memory_mb"), "mb")
     for restart in _sections_for_group(as_list(config["restart"]), group)[:1]:
@@ -161,6 +162,7 @@ def _state_machines(component: Component, config: Part, group: str) -> None:
     strategy = config.at("deploy", "strategy")
     unavailable = config.at("deploy", "max_unavailable")
     component.state("deploy.strategy", _STRATEGIES.get(strategy.text() or ""), strategy.origin)
+    # A value below 1 is a share of the machines. Otherwise it is a count.
     if strategy.text() in (None, "rolling") and (max_unavailable := unavailable.number() or 0) > 0:
         component.state(
             "deploy.max_unavailable", int(max_unavailable) or quantities.share(max_unavailable), unavailable.origin

@@ -213,7 +213,7 @@ def _draft_role(config: Part, name: str, key: str, role: Part, draft: Draft) -> 
 
 
 def _state_hosts(component: Component, hosts: list[str], section: Part, draft: Draft) -> None:
-    """State one instance on each host, or add a note if ERB computes the hosts."""
+    """Set one instance on each host, or add a note if ERB computes the hosts."""
     # A placeholder in a list may mean any number of hosts.
     if hosts and not any(UNKNOWN_TEXT in host for host in hosts):
         names = list(dict.fromkeys(map(as_name, hosts)))
@@ -225,7 +225,7 @@ def _state_hosts(component: Component, hosts: list[str], section: Part, draft: D
 
 
 def _state_options(component: Component, section: Part) -> None:
-    """State the memory limit and restart policy from a container's `options`."""
+    """Set the memory limit and restart policy from a container's `options`."""
     state_memory(component, section.at("options", "memory"))
     restart = section.at("options", "restart")
     if restart:
@@ -270,7 +270,7 @@ def _program_of_store(store: Component, section: Part, hosts: dict[str, str]) ->
 
 
 def _state_settings(component: Component, slug: str, section: Part) -> None:
-    """State the technology's settings that an accessory's command and variables show."""
+    """Set the technology's settings that an accessory's command and variables show."""
     for _, key, value in settings_in_arguments(slug, words_of([section["cmd"].text() or ""])):
         component.entry("settings", key, value, section["cmd"].origin)
     for name, part in _variables(section["env"]).items():

@@ -132,10 +132,11 @@ def draft_from(sources: Sources, draft: Draft) -> None:
 
 def _processes_to_draft(file: SourceFile, sources: Sources, draft: Draft) -> dict[str, re.Match[str]]:
     """Return the undeployed processes of a Procfile, or all processes if the user named the file or gave it a role."""
-    for repository in sources.searched if file not in sources.named else ():
-        path = repository.path_of(file)
-        if repository.chooses and repository.holds(path) and not repository.lies_in_stated(path):
-            return _undeployed_processes(file, repository, draft)
+    if file not in sources.named:
+        for repository in sources.searched:
+            path = repository.path_of(file)
+            if repository.chooses and repository.holds(path) and not repository.lies_in_stated(path):
+                return _undeployed_processes(file, repository, draft)
     return _processes(file)
 
 

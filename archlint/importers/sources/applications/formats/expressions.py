@@ -263,6 +263,7 @@ class Evaluator:
             operand = self.of(part)
             if operand.truth is None:
                 return Evaluated()
+            # `or` stops at the first true operand, and `and` at the first false one.
             if operand.truth == isinstance(node.op, ast.Or):
                 return Evaluated(operand.value, operand.origin or previous.origin)
         return operand

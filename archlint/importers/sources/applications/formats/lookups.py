@@ -25,7 +25,7 @@ def unknown_lookup(use: Use) -> Lookup:
 
 
 def common_value(values: Iterable[Value | None]) -> Value | None:
-    """Return the value that all places state, None if none states one, or an unknown value if they differ."""
+    """Return the value that all places set, None if none sets one, or an unknown value if they differ."""
     all_values = list(values)
     present = [value for value in all_values if value is not None]
     if not present:

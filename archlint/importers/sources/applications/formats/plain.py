@@ -50,7 +50,7 @@ def variables(use: Use) -> Lookup:
 
 
 def route(use: Use) -> Lookup:
-    """Return a lookup of settings in what the route or call site of this use states."""
+    """Return a lookup of settings in what the route or call site of this use declares."""
     return by_key(use, use.stated.get)
 
 
@@ -62,13 +62,16 @@ def ini(use: Use) -> Lookup:
         return unknown_lookup(use)
     values: dict[str, Value] = {}
     is_conditional = False
-    for offset, line in text.lines() if text else ():
-        key, _, value_text = (part.strip() for part in line.partition(separator))
-        is_conditional = key.startswith(("if-", "for")) or (is_conditional and not key.startswith("end"))
-        value_text = _UWSGI_VARIABLE.sub(r"${\1}", value_text.partition(" #")[0].partition(" ;")[0].strip().strip('"'))
-        assert text is not None
-        origin = text.origin(offset, offset + len(key))
-        values[key] = expand(UNKNOWN_TEXT if is_conditional else value_text, use.application.environment, origin)
+    if text:
+        for offset, line in text.lines():
+            key, _, value_text = (part.strip() for part in line.partition(separator))
+            is_conditional = key.startswith(("if-", "for")) or (is_conditional and not key.startswith("end"))
+            value_text = _UWSGI_VARIABLE.sub(
+                r"${\1}", value_text.partition(" #")[0].partition(" ;")[0].strip().strip('"')
+            )
+            assert text is not None
+            origin = text.origin(offset, offset + len(key))
+            values[key] = expand(UNKNOWN_TEXT if is_conditional else value_text, use.application.environment, origin)
     # An included file may override any value.
     return unknown_lookup(use) if values.keys() & {"ini", "include", "inherit"} else by_key(use, values.get)
 

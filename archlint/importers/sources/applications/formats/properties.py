@@ -132,7 +132,7 @@ class Properties:
         return value.text.split(",") if value is not None and value.text else []
 
     def keys(self) -> list[str]:
-        """Return the keys that the property files state."""
+        """Return the keys that the property files declare."""
         return list({key: None for layer in self._layers[self._first_file_layer :] for key, _ in layer.values()})
 
     def _fill_placeholders(self, value: Value, depth: int) -> Value:
@@ -301,6 +301,7 @@ def flattened(document: Part, text: Text) -> dict[str, Value]:
     """Return a document's values by keys such as `a.b[0].c`. A list's own key has its items joined with commas."""
     pairs: dict[str, Value] = {}
     waiting: list[tuple[str, Part]] = [("", document)]
+    # The limits on entries and key length bound the work for very large or deep documents.
     while waiting and len(pairs) + len(waiting) < 10_000:
         key, part = waiting.pop()
         items = list(part.each())

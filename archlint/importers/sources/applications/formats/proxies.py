@@ -87,8 +87,9 @@ def nginx(use: Use) -> Iterator[Route]:
             # Keep the `include` of a missing file, unless it is one that comes with nginx.
             if not texts and "*" not in pattern and not pattern.endswith(("_params", ".types", "fastcgi.conf")):
                 yield directive
-            for text in texts if includes_left > 0 else ():
-                yield from expand_includes(_parse_directives(text, use, ";"))
+            if includes_left > 0:
+                for text in texts:
+                    yield from expand_includes(_parse_directives(text, use, ";"))
 
     main = next((text for path, text in files.items() if path.endswith(("nginx/nginx.conf", "conf/nginx.conf"))), None)
     default_includes = [
@@ -99,9 +100,10 @@ def nginx(use: Use) -> Iterator[Route]:
             _parse_directives(main, use, ";") if main else [_Directive("http", use.unknown, default_includes)]
         )
     )
-    for http in (directive for directive in top if directive.name == "http"):
-        upstreams = {upstream.value.text: upstream.inner for upstream in http.inner if upstream.name == "upstream"}
-        yield from _routes_in_block(http, {}, upstreams, use)
+    for http in top:
+        if http.name == "http":
+            upstreams = {upstream.value.text: upstream.inner for upstream in http.inner if upstream.name == "upstream"}
+            yield from _routes_in_block(http, {}, upstreams, use)
 
 
 def _routes_in_block(
@@ -120,6 +122,7 @@ def _routes_in_block(
             yield from _routes_in_block(directive, settings, upstreams, use)
         elif directive.name == "proxy_pass":
             name = directive.value.text.rpartition("://")[2].partition("/")[0]
+            # The host may be a variable from a `set` directive.
             name = settings[name].text.rpartition("://")[2] if name in settings else name.partition("$")[0]
             upstream = upstreams.get(name, [])
             upstream_settings = {

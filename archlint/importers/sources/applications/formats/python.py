@@ -263,11 +263,12 @@ class Module(Evaluator):
                 branches = {True: statement.body, False: statement.orelse, None: [*statement.body, *statement.orelse]}
                 self.run(branches[holds], is_certain=is_certain and holds is not None)
             elif isinstance(statement, ast.Try | ast.With | ast.For | ast.While):
-                for item in statement.items if isinstance(statement, ast.With) else ():
-                    if isinstance(item.optional_vars, ast.Name):
-                        self._record_assignment(
-                            item.optional_vars, self.of(item.context_expr) if is_certain else Evaluated()
-                        )
+                if isinstance(statement, ast.With):
+                    for item in statement.items:
+                        if isinstance(item.optional_vars, ast.Name):
+                            self._record_assignment(
+                                item.optional_vars, self.of(item.context_expr) if is_certain else Evaluated()
+                            )
                 self.run(statement.body, is_certain=is_certain and isinstance(statement, ast.Try | ast.With))
             elif isinstance(statement, ast.Expr) and isinstance(statement.value, ast.Call):
                 self._run_dict_update(statement.value, is_certain=is_certain)
@@ -321,26 +322,27 @@ class Module(Evaluator):
         endings = tuple(f".{name}" for name in names)
         words = {name.rpartition(".")[2] for name in names}
         words |= {alias for alias, (*_, imported_name) in self._imports.items() if imported_name in words}
-        for node, functions in _calls_in(self.tree) if self.tree else ():
-            function = node.func
-            word = function.attr if isinstance(function, ast.Attribute) else getattr(function, "id", "")
-            if word not in words or self._leftmost_name(function) in ("", "self", "request"):
-                continue
-            outer = self.names, self._imports
-            self.names = dict(self.names)
-            self._imports = dict(self._imports)
-            is_other_global = (
-                not f".{self.called(node)}".endswith(endings) and self._leftmost_name(function) in self.names
-            )
-            if not is_other_global:
-                for enclosing in functions:
-                    self._enter_function(enclosing)
-            is_match = f".{self.called(node)}".endswith(endings)
-            arguments = self._arguments_with_decorators(node, functions) if is_match else None
-            # Restore the module's scope before the caller continues.
-            self.names, self._imports = outer
-            if is_match:
-                yield node, arguments
+        if self.tree:
+            for node, functions in _calls_in(self.tree):
+                function = node.func
+                word = function.attr if isinstance(function, ast.Attribute) else getattr(function, "id", "")
+                if word not in words or self._leftmost_name(function) in ("", "self", "request"):
+                    continue
+                outer = self.names, self._imports
+                self.names = dict(self.names)
+                self._imports = dict(self._imports)
+                is_other_global = (
+                    not f".{self.called(node)}".endswith(endings) and self._leftmost_name(function) in self.names
+                )
+                if not is_other_global:
+                    for enclosing in functions:
+                        self._enter_function(enclosing)
+                is_match = f".{self.called(node)}".endswith(endings)
+                arguments = self._arguments_with_decorators(node, functions) if is_match else None
+                # Restore the module's scope before the caller continues.
+                self.names, self._imports = outer
+                if is_match:
+                    yield node, arguments
 
     def _arguments_with_decorators(
         self, node: ast.Call, functions: tuple[Function, ...]
@@ -376,10 +378,13 @@ class Module(Evaluator):
 
     def keywords(self, name: str) -> Iterator[Evaluated]:
         """Yield the value of each keyword argument of this name in the module. Inside functions, it is unknown."""
-        for node, functions in _calls_in(self.tree) if self.tree else ():
-            yield from (
-                Evaluated() if functions else self.of(keyword.value) for keyword in node.keywords if keyword.arg == name
-            )
+        if self.tree:
+            for node, functions in _calls_in(self.tree):
+                yield from (
+                    Evaluated() if functions else self.of(keyword.value)
+                    for keyword in node.keywords
+                    if keyword.arg == name
+                )
 
     @staticmethod
     def _leftmost_name(node: ast.AST) -> str:

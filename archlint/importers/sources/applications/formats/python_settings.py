@@ -34,12 +34,16 @@ def value_at(names: Mapping[str, Evaluated], key: str, use: Use) -> Value | None
     evaluated = names.get(key) or names.get(first)
     if evaluated is None:
         return None
-    if key not in names and isinstance(evaluated.value, dict):
+    origin = evaluated.origin or use.origin
+    if key in names:
+        is_pool_class = isinstance(evaluated.value, Name) and evaluated.value.dotted.endswith("Pool")
+        return Value(evaluated.value.dotted if is_pool_class else evaluated.text, origin)
+    if isinstance(evaluated.value, dict):
         return value_at(evaluated.value, rest, use)
-    if key not in names and evaluated.value is not UNKNOWN and not isinstance(evaluated.value, Name):
-        return None
-    is_class = key in names and isinstance(evaluated.value, Name) and evaluated.value.dotted.endswith("Pool")
-    return Value(evaluated.value.dotted if is_class else evaluated.text, evaluated.origin or use.origin)
+    # A parent that couldn't be evaluated may contain the key, so the result is unknown.
+    if evaluated.value is UNKNOWN or isinstance(evaluated.value, Name):
+        return Value(evaluated.text, origin)
+    return None
 
 
 def file(use: Use) -> Lookup:

@@ -183,8 +183,11 @@ def source(use: Use) -> Lookup:
             common = common_value(
                 value for text in sources_with((key,)) for value in _values_of_key(use, text, key, 0, len(text.text))
             )
-            is_elsewhere = common is None and code is not None and code.having((key,))
-            return Value(UNKNOWN_TEXT, code.having((key,))[0].origin()) if is_elsewhere and code else common
+            if common is not None or code is None:
+                return common
+            # If only other files mention the key, they may still set it for this client.
+            mentions = code.having((key,))
+            return Value(UNKNOWN_TEXT, mentions[0].origin()) if mentions else None
         assignment = re.compile(rf"\.({re.escape(key)})[ \t]{{0,40}}=(?!=)")
         texts = sources_with(constructors)
         assigned = (

@@ -1,4 +1,4 @@
-"""States the payments that the retried jobs of a worker repeat: each job is an operation, each call site a write."""
+"""Drafts the payments that the retried jobs of a worker repeat: each job is an operation, each call site a write."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class Payments:
         self._stated: set[Span] = set()
 
     def state(self, worker: Component, use: Use, *, retries_by_default: bool) -> None:
-        """Find the payments that the retried jobs of a worker repeat, and state each of them once."""
+        """Find the payments that the retried jobs of a worker repeat, and set each of them once."""
         code = use.application.code
         if code is None or (code, use.library.id) in self._searched:
             return
@@ -39,7 +39,7 @@ class Payments:
                     self._state_payment(worker, job, payment, library)
 
     def _state_payment(self, worker: Component, job: RetriedJob, payment: Payment, library: PaymentLibrary) -> None:
-        """State a job as an operation of the worker, with a write call to the payment provider."""
+        """Draft a job as an operation of the worker, with a write call to the payment provider."""
         origin = _origin_of_span(payment.span)
         retried_at = _origin_of_span(payment.retry.span)
         provider = self._get_or_add_provider(library.technology, origin)

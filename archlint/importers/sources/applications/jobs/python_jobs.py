@@ -88,22 +88,24 @@ def _tasks_of_class(task: Scope, parents: list[ast.expr], runner: str) -> Iterat
 def _decorator_options(function: Scope, decorator: ast.expr) -> Options | None:
     """Return a decorator's options, over those of its `base` class, or None if `**options` hides some."""
     options: Options = {}
-    for keyword in decorator.keywords if isinstance(decorator, ast.Call) else ():
-        if keyword.arg is None:
-            return None
-        options[keyword.arg] = function, keyword.value
-        if keyword.arg == "base":
-            options = _class_attributes(function.resolve(keyword.value)) | options
+    if isinstance(decorator, ast.Call):
+        for keyword in decorator.keywords:
+            if keyword.arg is None:
+                return None
+            options[keyword.arg] = function, keyword.value
+            if keyword.arg == "base":
+                options = _class_attributes(function.resolve(keyword.value)) | options
     return options
 
 
 def _class_attributes(holder: Scope | str) -> Options:
     """Return the attributes of one of the application's classes, including inherited ones."""
     options: Options = {}
-    for ancestor in holder.ancestors() if isinstance(holder, Scope) else ():
-        for name, values in ancestor.bindings.items():
-            if isinstance(values[-1], ast.expr):
-                options.setdefault(name, (ancestor, values[-1]))
+    if isinstance(holder, Scope):
+        for ancestor in holder.ancestors():
+            for name, values in ancestor.bindings.items():
+                if isinstance(values[-1], ast.expr):
+                    options.setdefault(name, (ancestor, values[-1]))
     return options
 
 

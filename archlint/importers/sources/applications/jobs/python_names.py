@@ -168,10 +168,11 @@ class Scope:
         """Return this scope, followed by its base classes in the application."""
         ancestors = [self]
         for scope in ancestors:
-            for base in scope.node.bases if isinstance(scope.node, ast.ClassDef) else ():
-                parent = (scope.outer or scope).resolve(base, steps + MAX_ALIASES)
-                if isinstance(parent, Scope) and parent not in ancestors:
-                    ancestors.append(parent)
+            if isinstance(scope.node, ast.ClassDef):
+                for base in scope.node.bases:
+                    parent = (scope.outer or scope).resolve(base, steps + MAX_ALIASES)
+                    if isinstance(parent, Scope) and parent not in ancestors:
+                        ancestors.append(parent)
         return ancestors
 
     def _resolve_binding(self, name: str, steps: int) -> Scope | str:

@@ -21,7 +21,7 @@ _PROVIDERS = {"aws": "aws", "google": "gcp", "azurerm": "azure"}
 
 
 def state_billing(cloud: Cloud, draft: Draft) -> None:
-    """State the billing region and the billed items of all cloud resources in the draft."""
+    """Set the billing region and the billed items of all cloud resources in the draft."""
     placed = [
         (region, resource) for resource in cloud if resource.component and (region := _region_of_resource(resource))
     ]
@@ -46,7 +46,7 @@ def _region_of_resource(resource: Resource) -> str | None:
 
 
 def _bill_component(resource: Resource, bill: Bill) -> None:
-    """State the billing details of a resource that is a component."""
+    """Set the billing details of a resource that is a component."""
     if resource.type in _COMPONENT_READERS:
         _COMPONENT_READERS[resource.type](resource, bill)
     if bill.stated("kind") == "nat":

@@ -84,7 +84,7 @@ def _launch_template_bodies(reference: Value, cloud: Cloud) -> list[Value]:
 
 
 def _bill_machines(bodies: list[Value], bill: Bill) -> None:
-    """State the type, image and extras of an EC2 machine, from its own body and those of its templates."""
+    """Set the type, image and extras of an EC2 machine, from its own body and those of its templates."""
     bill.set("instance_type", next(filter(None, (body.get("instance_type").text() for body in bodies)), None))
     for body in bodies:
         is_spot = body.at("instance_market_options").get("market_type").text() or body.get("spot_price").text()

@@ -51,7 +51,7 @@ class Bill:
         return None if self._prefix else self._statement.stated(field)
 
     def state(self, field: str, value: object) -> None:
-        """State a field, unless the component already has it."""
+        """Set a field, unless the component already has it."""
         if self.stated(field) is None:
             self._statement.state(field, value, self._origin)
 
@@ -103,7 +103,7 @@ class Bill:
             state_setting(self._statement, key, value)
 
     def set(self, key: str, value: str | float | None) -> None:
-        """State a setting of the component, unless the value is empty or the setting exists."""
+        """Set a setting of the component, unless the value is empty or the setting exists."""
         if value and self.stated(f"settings.{key}") is None:
             self._statement.entry("settings", key, value, self._origin)
 
@@ -117,10 +117,11 @@ class Bill:
             return
         for pool in pools:
             self.add(pool.machine, pool.least, pool.most)
-            for item, size in pool.disks if pool.least is not None else ():
-                least = pool.least or 0
-                most = pool.most or 0
-                self.add(item, None if size is None else size * least, (size or 0) * most)
+            if pool.least is not None:
+                for item, size in pool.disks:
+                    least = pool.least or 0
+                    most = pool.most or 0
+                    self.add(item, None if size is None else size * least, (size or 0) * most)
 
     def _matches_stated_instances(self, key: str, pools: Sequence[Pool]) -> bool:
         """Return whether the component's instances and its setting `key` already describe all the pools."""
@@ -139,7 +140,7 @@ BillersByType = Mapping[str, Callable[[Resource, Bill], None]]
 
 
 def sold_as(product: str, **settings: str) -> Callable[[Resource, Bill], None]:
-    """Return a function that states a resource's product, and settings from the properties that are named.
+    """Return a function that sets a resource's product, and settings from the properties that are named.
 
     It is for resources whose technology does not determine the product.
     """

@@ -42,7 +42,7 @@ def is_in_third_year(product: str, version: Value) -> bool:
 
 
 def state_image(references: Iterable[Value], bill: Bill) -> None:
-    """State Windows or an image licence on the bill, if the name of the image shows it.
+    """Set Windows or an image licence on the bill, if the name of the image shows it.
 
     `references` name an image or the data source that looks it up. A bare id is assumed to be Linux.
     """

@@ -2,7 +2,7 @@
 
 Three operators make one with `minAvailable: 1` unasked: CloudNativePG (`BuildPrimaryPodDisruptionBudget`), Zalando's
 (`enable_pod_disruption_budget`) and Spotahome's (`ensurePodDisruptionBudget`). The others make none for a single
-instance, or let one pod go, unless the resource states a budget. Strimzi's `maxUnavailable: 0` is meant for its Drain
+instance, or let one pod go, unless the resource declares a budget. Strimzi's `maxUnavailable: 0` is meant for its Drain
 Cleaner, which moves the pods.
 
 CockroachDB's copies the budget of the resource (`PdbBuilder`), and Oracle's always has `maxUnavailable: 1`. The
@@ -42,7 +42,7 @@ _OFF_FOR_ZALANDO = re.compile(r"enable_pod_disruption_budget\W{1,9}false", re.IG
 
 
 def state_blocking_budget(resource: Resource, component: Component, around: DraftContext) -> None:
-    """State the disruption budget of a single-instance store if the budget blocks the eviction of that instance."""
+    """Set the disruption budget of a single-instance store if the budget blocks the eviction of that instance."""
     kind = resource.item.kind
     instances = component.leaf(INSTANCES)
     if instances is None or instances.value != 1 or resource.role:
@@ -55,7 +55,7 @@ def state_blocking_budget(resource: Resource, component: Component, around: Draf
 
 
 def _state_if_blocking(component: Component, budget: Part) -> None:
-    """State a budget that a resource configures, if it would keep a single instance from being evicted."""
+    """Set a budget that a resource configures, if it would keep a single instance from being evicted."""
     if budget.name == "pdb" and not budget.first("enable", "enabled").flag():
         return
     min_available = budget["minAvailable"]

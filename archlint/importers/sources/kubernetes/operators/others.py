@@ -1,4 +1,4 @@
-"""Drafts the stores and brokers of operators whose resources state little more than counts and sizes."""
+"""Drafts the stores and brokers of operators whose resources set little more than counts and sizes."""
 
 from __future__ import annotations
 
@@ -228,7 +228,7 @@ def resources_of(objects: Objects) -> Iterator[Resource]:
 
 
 def _state_store(resource: Resource, component: Component, around: DraftContext) -> None:
-    """State the technology, nodes, disk, failover, settings, backup and voters of a resource, by its `Shape`."""
+    """Set the technology, nodes, disk, failover, settings, backup and voters of a resource, by its `Shape`."""
     shape = SHAPES[resource.item.kind]
     spec = resource.spec
     version = _first_value_at(spec, shape.version)
@@ -249,7 +249,7 @@ def _state_store(resource: Resource, component: Component, around: DraftContext)
 
 
 def _state_heap(component: Component, sets: Part) -> None:
-    """State the heap and memory limit of the search node set whose heap takes the largest share of its limit."""
+    """Set the heap and memory limit of the search node set whose heap takes the largest share of its limit."""
     candidates = []
     for node_set in sets.each():
         # Elastic's operator has a pod template. OpenSearch's has the same fields on the set.
@@ -267,7 +267,7 @@ def _state_heap(component: Component, sets: Part) -> None:
 
 
 def _state_voters(component: Component, sets: Part, shape: Shape) -> None:
-    """State how many nodes of a search cluster may be its master, if that is not all of them."""
+    """Record how many nodes of a search cluster may be its master, if that is not all of them."""
     voting = [node_set for node_set in sets.each() if _may_lead(node_set.at(*shape.roles))]
     if voting and len(voting) < len(list(sets.each())):
         voters = sum(count(node_set[shape.nodes[-1]], 1) or 0 for node_set in voting)
@@ -280,7 +280,7 @@ def _may_lead(roles: Part) -> bool:
 
 
 def _state_nodes(resource: Resource, component: Component, shape: Shape) -> None:
-    """State the instances of a resource as the sum of its node sets, or else as the operator's default."""
+    """Set the instances of a resource to the sum of its node sets, or else to the operator's default."""
     spec = resource.spec
     # A node set without a count has one member.
     default_per_set = 1 if EACH in shape.nodes else None
@@ -306,8 +306,8 @@ def _state_nodes(resource: Resource, component: Component, shape: Shape) -> None
 
 
 def _state_shards(component: Component, spec: Part, size: int) -> None:
-    """State the instances and shards of a Redis cluster."""
-    # `clusterSize` counts the leaders, and as many followers, unless these state their own numbers.
+    """Set the instances and shards of a Redis cluster."""
+    # `clusterSize` counts the leaders, and as many followers, unless these set their own numbers.
     leaders, followers = (count(spec[role]["replicas"], size) for role in ("redisLeader", "redisFollower"))
     if leaders is None or followers is None:
         return
@@ -333,7 +333,7 @@ def _first_value_at(part: Part, path: KeyPath) -> Part:
 
 
 def _state_kibana(resource: Resource, component: Component, around: DraftContext) -> None:
-    """State the instances of a Kibana, and add its call to Elasticsearch."""
+    """Set the instances of a Kibana, and add its call to Elasticsearch."""
     component.state("instances", count(resource.spec["count"]), resource.spec["count"].origin)
     reference = resource.spec["elasticsearchRef"]["name"]
     target = around.directory.named(resource.namespace, f"{reference.text()}-es-http")

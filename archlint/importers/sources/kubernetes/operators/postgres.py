@@ -60,7 +60,7 @@ def resources_of(objects: Objects) -> Iterator[Resource]:
 
 
 def _state_zalando(resource: Resource, component: Component, around: DraftContext) -> None:
-    """State the version, nodes, disk, settings, replication mode and logical backup of a Zalando cluster."""
+    """Set the version, nodes, disk, settings, replication mode and logical backup of a Zalando cluster."""
     spec = resource.spec
     version = spec["postgresql"]["version"]
     component.state("technology", technology("postgresql", version.text()), version.origin)
@@ -82,7 +82,7 @@ def _state_zalando(resource: Resource, component: Component, around: DraftContex
 
 
 def _state_zalando_pooler(resource: Resource, component: Component, around: DraftContext) -> None:
-    """State the PgBouncer of a Zalando cluster, with its instances and its dependency on the database."""
+    """Set the PgBouncer of a Zalando cluster, with its instances and its dependency on the database."""
     pooler = resource.spec["connectionPooler"]
     switch = resource.spec["enableConnectionPooler"]
     switch = switch if switch else pooler
@@ -95,7 +95,7 @@ def _state_zalando_pooler(resource: Resource, component: Component, around: Draf
 
 
 def _state_cloudnativepg(resource: Resource, component: Component, around: DraftContext) -> None:
-    """State the version, nodes, disk, settings, replication, backups and placement of a CloudNativePG cluster."""
+    """Set the version, nodes, disk, settings, replication, backups and placement of a CloudNativePG cluster."""
     spec = resource.spec
     image = spec["imageName"] if spec["imageName"] else spec["imageCatalogRef"]["major"]
     version = (image.text() or "").rpartition(":")[2]
@@ -117,7 +117,7 @@ def _state_cloudnativepg(resource: Resource, component: Component, around: Draft
 
 
 def _state_nodes(component: Component, instances: Part, operator: str) -> None:
-    """State the number of instances, and automatic failover if there are several."""
+    """Set the number of instances, and automatic failover if there are several."""
     nodes = count(instances)
     component.state("instances", nodes, instances.origin)
     # The operators promote a replica themselves, and keep the old primary from writing.
@@ -128,7 +128,7 @@ def _state_nodes(component: Component, instances: Part, operator: str) -> None:
 
 
 def _state_synchronous(component: Component, spec: Part) -> None:
-    """State the replication mode of a CloudNativePG cluster if it has synchronous replicas."""
+    """Set the replication mode of a CloudNativePG cluster if it has synchronous replicas."""
     synchronous = spec["postgresql"]["synchronous"]
     least = spec["minSyncReplicas"]
     method = synchronous["method"].text()
@@ -147,7 +147,7 @@ def _state_synchronous(component: Component, spec: Part) -> None:
 
 
 def _state_backup(resource: Resource, component: Component) -> None:
-    """State the backup retention of a CloudNativePG cluster, and the interval of its scheduled backup."""
+    """Set the backup retention of a CloudNativePG cluster, and the interval of its scheduled backup."""
     backup = resource.spec["backup"]
     retention = backup["retentionPolicy"]
     text = retention.text() or ""
@@ -161,7 +161,7 @@ def _state_backup(resource: Resource, component: Component) -> None:
 
 
 def _state_placement(resource: Resource, component: Component) -> None:
-    """State the spread or anti-affinity of a CloudNativePG cluster.
+    """Set the spread or anti-affinity of a CloudNativePG cluster.
 
     If any `scheduling` field is set, also set the operator's default anti-affinity, budget and probes.
     """
@@ -186,7 +186,7 @@ def _state_placement(resource: Resource, component: Component) -> None:
 
 
 def _state_pooler(resource: Resource, component: Component, around: DraftContext) -> None:
-    """State the instances and settings of a CloudNativePG pooler, and its dependency on the database."""
+    """Set the instances and settings of a CloudNativePG pooler, and its dependency on the database."""
     spec = resource.spec
     component.state("kind", "pooler", resource.origin)
     component.state("technology", "pgbouncer", spec["pgbouncer"].origin)

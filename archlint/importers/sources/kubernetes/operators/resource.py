@@ -70,14 +70,14 @@ def primary_and_copies(name: str, *copies: str) -> Mapping[str, bool]:
 
 
 def state_settings(component: Component, settings: Part) -> None:
-    """State the scalar entries of a technology's own configuration as settings, unchanged."""
+    """Copy the scalar entries of a technology's own configuration to settings, unchanged."""
     for key, value in settings.items():
         if isinstance(value.value, str | int | float | bool) and value.text() is not None:
             component.entry("settings", key, value.value, value.origin)
 
 
 def state_no_backup(resource: Resource, component: Component, around: DraftContext, *places: Part) -> None:
-    """State `backup: none` if all `places` for backup settings are certainly empty.
+    """Set `backup: none` if all `places` for backup settings are certainly empty.
 
     Nothing is set if the cluster has a backup tool for all volumes, such as Velero.
     """
@@ -88,7 +88,7 @@ def state_no_backup(resource: Resource, component: Component, around: DraftConte
 
 
 def state_memory(component: Component, resources: Part) -> None:
-    """State the memory limit of one instance of a service."""
+    """Set the memory limit of one instance of a service."""
     # It is unknown how the operator places pods, so `scheduling` stays unset.
     part = resources["limits"]["memory"]
     byte_count = amount(part)
@@ -97,7 +97,7 @@ def state_memory(component: Component, resources: Part) -> None:
 
 
 def state_resources(component: Component, resources: Part) -> None:
-    """State the CPU and memory requests and limits of one instance under `scheduling`.
+    """Set the CPU and memory requests and limits of one instance under `scheduling`.
 
     Use it only for operators of which it is known what else they do for pods.
     """
@@ -111,7 +111,7 @@ def state_resources(component: Component, resources: Part) -> None:
 
 
 def state_size(component: Component, part: Part) -> None:
-    """State the disk size of one node from a Kubernetes quantity."""
+    """Set the disk size of one node from a Kubernetes quantity."""
     byte_count = amount(part)
     if byte_count:
         component.state("disk.size", size(int(byte_count)), part.origin)

@@ -64,7 +64,7 @@ def resources_of(objects: Objects) -> Iterator[Resource]:
 
 
 def _state_kafka(resource: Resource, component: Component, around: DraftContext) -> None:
-    """State the version, mode, brokers, storage, resources, settings and placement of a Kafka cluster."""
+    """Set the version, mode, brokers, storage, resources, settings and placement of a Kafka cluster."""
     kafka = resource.spec["kafka"]
     version = kafka.first("version", "metadataVersion")
     slug = technology("kafka", kafka["version"].text())
@@ -84,7 +84,7 @@ def _state_kafka(resource: Resource, component: Component, around: DraftContext)
 
 
 def _state_mode(resource: Resource, component: Component, around: DraftContext) -> None:
-    """State whether a Kafka cluster uses KRaft or ZooKeeper, and add its dependency on ZooKeeper."""
+    """Record whether a Kafka cluster uses KRaft or ZooKeeper, and add its dependency on ZooKeeper."""
     zookeeper = resource.spec["zookeeper"]
     kraft = resource.item.annotation("strimzi.io/kraft")
     if zookeeper.is_unknown:
@@ -101,7 +101,7 @@ def _state_mode(resource: Resource, component: Component, around: DraftContext) 
 
 
 def _state_pools(resource: Resource, component: Component) -> None:
-    """State the brokers, voters, disk and resources of a Kafka cluster from its node pools."""
+    """Set the brokers, voters, disk and resources of a Kafka cluster from its node pools."""
     brokers = [pool for pool in resource.parts if "broker" in _roles(pool)]
     voters = [pool for pool in resource.parts if "controller" in _roles(pool)]
     if all(is_certain(pool.spec["roles"]) for pool in resource.parts):
@@ -115,12 +115,12 @@ def _state_pools(resource: Resource, component: Component) -> None:
 
 
 def _roles(pool: Object) -> set[str | None]:
-    """Return the roles of a node pool; "broker" if it states none."""
+    """Return the roles of a node pool; "broker" if it sets none."""
     return {role.text() for role in pool.spec["roles"].each()} or {"broker"}
 
 
 def _state_sum(component: Component, field: str, pools: list[Object]) -> None:
-    """State `field` as the sum of the pools' replicas, if all of them are certain."""
+    """Set `field` to the sum of the pools' replicas, if all of them are certain."""
     replica_fields = [pool.spec["replicas"] for pool in pools if count(pool.spec["replicas"]) is not None]
     if not replica_fields or not all(is_certain(pool.spec["replicas"]) for pool in pools):
         return
@@ -131,7 +131,7 @@ def _state_sum(component: Component, field: str, pools: list[Object]) -> None:
 
 
 def _state_storage(component: Component, storage: Part) -> None:
-    """State the disk size of one node as the sum of its volumes."""
+    """Set the disk size of one node to the sum of its volumes."""
     volumes = list(storage["volumes"].each()) if storage["volumes"].is_list else [storage]
     sizes = [amount(volume["size"]) for volume in volumes if volume["size"]]
     if sizes and all(sizes):
@@ -143,7 +143,7 @@ def _state_storage(component: Component, storage: Part) -> None:
 
 
 def _state_placement(component: Component, kafka: Part, origin: Origin) -> None:
-    """State the zone spread and anti-affinity of Kafka or ZooKeeper pods.
+    """Set the zone spread and anti-affinity of Kafka or ZooKeeper pods.
 
     If any `scheduling` field is set, also set the disruption budget and probes that Strimzi adds.
     """
@@ -167,7 +167,7 @@ def _state_placement(component: Component, kafka: Part, origin: Origin) -> None:
 
 
 def _state_zookeeper(resource: Resource, component: Component, around: DraftContext) -> None:
-    """State the nodes, storage, resources and placement of the ZooKeeper of a Kafka cluster."""
+    """Set the nodes, storage, resources and placement of the ZooKeeper of a Kafka cluster."""
     zookeeper = resource.spec["zookeeper"]
     component.state("technology", "zookeeper", zookeeper.origin)
     component.state("instances", count(zookeeper["replicas"]), zookeeper["replicas"].origin)
@@ -222,14 +222,14 @@ def _state_topic(broker: Component, name: str, item: Object) -> None:
 
 
 def _state_client(resource: Resource, component: Component, around: DraftContext) -> None:
-    """State the instances and memory of a Kafka Connect or bridge, and its dependency on the cluster."""
+    """Set the instances and memory of a Kafka Connect or bridge, and its dependency on the cluster."""
     component.state("instances", count(resource.spec["replicas"], 1), resource.spec["replicas"].origin)
     state_memory(component, resource.spec["resources"])
     _depend_on_cluster(resource, component, resource.spec["bootstrapServers"], None, around)
 
 
 def _state_mirror(resource: Resource, component: Component, around: DraftContext) -> None:
-    """State the instances and memory of a MirrorMaker, and its dependencies on its source and target clusters."""
+    """Set the instances and memory of a MirrorMaker, and its dependencies on its source and target clusters."""
     component.state("instances", count(resource.spec["replicas"], 1), resource.spec["replicas"].origin)
     state_memory(component, resource.spec["resources"])
     for cluster in (*resource.spec["clusters"].each(), resource.spec["target"]):
