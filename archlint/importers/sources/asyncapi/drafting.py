@@ -91,10 +91,14 @@ class Drafting:
         """Return a placeholder for the broker of a channel without servers, or nothing if it needs no broker."""
         bindings = self._references.resolve(channel.part["bindings"], "note")
         protocols = [*(name for name, _ in bindings.items()), *protocols]
-        family = next((FAMILIES[protocol] for protocol in protocols if protocol in FAMILIES), "")
-        is_direct = bool(protocols) and all(protocol in DIRECT for protocol in protocols)
-        is_path = (channel.address or "/").startswith("/")  # of a URL
-        return [] if not family and (is_direct or is_path) else [Server("", family, (), channel.part)]
+        for protocol in protocols:
+            if protocol in FAMILIES:
+                return [Server("", FAMILIES[protocol], (), channel.part)]
+        if protocols and DIRECT.issuperset(protocols):
+            return []
+        if not channel.address or channel.address.startswith("/"):  # a URL path, not a topic
+            return []
+        return [Server("", "", (), channel.part)]
 
     def _binding_protocols(self, operation: Operation) -> Iterator[str]:
         """Yield the protocols for which an operation or its messages have bindings."""
@@ -133,7 +137,7 @@ class Drafting:
     def _draft_operation(
         self, operation: Operation, component: Component, server: Server, reference: str, topic: Statement
     ) -> None:
-        """State that the component publishes to or consumes from a topic, with the settings of the bindings."""
+        """Record that the component publishes to or consumes from a topic, with the settings of the bindings."""
         bindings = [self._binding_for_server(part, server) for part in operation.bindings]
         origin = (operation.part["action"] or operation.part).origin
         for message in operation.messages:
@@ -148,10 +152,12 @@ class Drafting:
         consumed = component.item("consumes", reference, origin)
         channel = self._binding_for_server(self._references.resolve(operation.channel.part["bindings"], "note"), server)
         facts: dict[str, Fact] = {}
+        # If the operation has no binding, pass an absent part so that the channel's binding is still read.
         for binding in bindings or [channel["nothing"]]:
             for fact in consume_facts(server.family, binding, channel):
-                if fact[1] is not None:
-                    facts.setdefault(fact[0], fact)
+                field, value, _ = fact
+                if value is not None:
+                    facts.setdefault(field, fact)
         for fact in facts.values():
             consumed.state(*fact)
         name, origin = dead_letter(server.family, channel)
@@ -159,7 +165,7 @@ class Drafting:
             consumed.state("dead_letter", self._brokers.topic(server, name, origin)[0], origin)
 
     def _draft_exchange_route(self, channel: Channel, component: Component, server: Server) -> None:
-        """If the channel is an AMQP exchange that routes to another channel, state a publish to that channel too."""
+        """If the channel is an AMQP exchange that routes to another channel, set a publish to that channel too."""
         binding = self._binding_for_server(self._references.resolve(channel.part["bindings"], "note"), server)
         if server.family == "amqp" and (target := binding["channel"]):
             part = self._references.resolve(target, "note")
@@ -167,7 +173,7 @@ class Drafting:
                 component.item("publishes", topic[0], target.origin.noted("routed by the exchange"))
 
     def _state_message_key(self, message: Part, server: Server, topic: Statement) -> None:
-        """State the key of a Kafka topic from the bindings of a message, unless the topic has a key."""
+        """Set the key of a Kafka topic from the bindings of a message, unless the topic has a key."""
         if server.family != "kafka" or topic.stated("key") is not None:
             return
         for bindings in bindings_of(message, self._references):

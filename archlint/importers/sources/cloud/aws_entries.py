@@ -48,8 +48,8 @@ def prepare(cloud: Cloud) -> None:
             cloud.stand_for(listener.id, balancer.id)
     for rule in cloud.of("aws_lb_listener_rule"):
         balancer = cloud.single(rule.get("listener_arn"), "aws_lb")
-        for group in _forwarded_groups(rule, cloud) if balancer is not None else ():
-            if balancer is not None:
+        if balancer is not None:
+            for group in _forwarded_groups(rule, cloud):
                 cloud.lead(balancer, group, rule.origin)
     for url in cloud.of("aws_lambda_function_url"):
         for function in cloud.reached(url.get("function_name", "target_function_arn"), "aws_lambda_function"):
@@ -60,13 +60,17 @@ def prepare(cloud: Cloud) -> None:
 def _merge_balanced_instances(cloud: Cloud) -> None:
     """Merge the EC2 instances behind one balancer into one resource, because they do the same work."""
     instances_by_balancer: dict[str, dict[str, Resource]] = {}
-    for type, group, targets in _MEMBERSHIPS:
+    for type, balancer_key, targets_key in _MEMBERSHIPS:
         for resource in cloud.of(type):
-            balancer = cloud.single(resource.get(group), "aws_lb_target_group", "aws_elb") if group else resource
-            for value in resource.get(targets).blocks() if targets == "targets" else (resource.get(targets),):
-                for instance in cloud.reached(value, "aws_instance") if balancer is not None else ():
-                    if balancer is not None:
-                        instances_by_balancer.setdefault(balancer.id, {})[instance.id] = instance
+            balancer = (
+                cloud.single(resource.get(balancer_key), "aws_lb_target_group", "aws_elb") if balancer_key else resource
+            )
+            if balancer is None:
+                continue
+            references = resource.get(targets_key).blocks() if targets_key == "targets" else [resource.get(targets_key)]
+            for reference in references:
+                for instance in cloud.reached(reference, "aws_instance"):
+                    instances_by_balancer.setdefault(balancer.id, {})[instance.id] = instance
     for instances in instances_by_balancer.values():
         # One of them may have been joined to others already, behind another port of the balancer.
         first, *others = {merged.id: merged for id in instances if (merged := cloud.follow(id)) is not None}.values()
@@ -100,16 +104,18 @@ def _listener_actions(listener: Resource) -> Value:
 def _forwarded_groups(listener: Resource, cloud: Cloud) -> list[Resource]:
     """Return the target groups of a listener or listener rule, without those of weight 0."""
     actions = _listener_actions(listener)
-    forwards = (action.get("forward", "forward_config").block() for action in actions.blocks())
-    weighted = (group for forward in forwards for group in forward.get("target_group", "target_groups").blocks())
-    # If Terraform ignores edits of the listener, another tool may shift the weights.
-    unused = (group for group in weighted if group.get("weight").integer() == 0 and not listener.ignored)
-    unused_ids = {resource.id for group in unused for resource in cloud.reached(group)}
+    unused_ids: set[str] = set()
+    for action in actions.blocks():
+        forward = action.get("forward", "forward_config").block()
+        for weighted in forward.get("target_group", "target_groups").blocks():
+            # If Terraform ignores edits of the listener, another tool may shift the weights.
+            if weighted.get("weight").integer() == 0 and not listener.ignored:
+                unused_ids.update(resource.id for resource in cloud.reached(weighted))
     return [group for group in cloud.reached(actions, "aws_lb_target_group") if group.id not in unused_ids]
 
 
 def _state_balancer(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the technology (ALB or NLB), idle timeout and zones of a load balancer."""
+    """Set the technology (ALB or NLB), idle timeout and zones of a load balancer."""
     kind = resource.get("load_balancer_type", "type")
     technology = {"network": "nlb", "gateway": "", "application": "alb"}.get(kind.text() or "application")
     component.state(
@@ -139,6 +145,7 @@ class _Attributes(dict[str, Value]):
 def _attributes(resource: Resource, name: str) -> _Attributes:
     """Return as a mapping the attributes that CloudFormation lists as keys and values under `name`."""
     pairs = resource.get(name)
+    # A list has no key `-`, so looking it up gives the value for missing attributes.
     attributes = _Attributes(Value(pairs.part["-"], pairs.known))
     for pair in pairs.blocks():
         attributes[pair.get("key").text() or ""] = pair.get("value")
@@ -146,7 +153,7 @@ def _attributes(resource: Resource, name: str) -> _Attributes:
 
 
 def _state_classic_balancer(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the idle timeout, zones and health check of a classic load balancer."""
+    """Set the idle timeout, zones and health check of a classic load balancer."""
     idle = resource.get("idle_timeout") or resource.at("connection_settings").get("idle_timeout")
     state_seconds(component, "idle_timeout", idle)
     state_zones(component, resource.get("availability_zones"))
@@ -157,7 +164,7 @@ def _state_classic_balancer(resource: Resource, component: Component, cloud: Clo
 
 
 def _state_health_check(component: Component, probe: Value, origin: Origin) -> None:
-    """State the interval, timeout and failure threshold of a balancer's health check."""
+    """Set the interval, timeout and failure threshold of a balancer's health check."""
     health_check = component.item("health_check", "balancer", origin)
     state_seconds(health_check, "interval", probe.get("interval", "health_check_interval_seconds"))
     state_seconds(health_check, "timeout", probe.get("timeout", "health_check_timeout_seconds"))
@@ -165,19 +172,19 @@ def _state_health_check(component: Component, probe: Value, origin: Origin) -> N
 
 
 def _state_rest_gateway(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the description of a REST API, and the tier "rest"."""
+    """Set the description of a REST API, and the tier "rest"."""
     component.state("description", resource.get("description").text(), resource.get("description").origin)
     state_tier(component, "rest", resource.origin)
 
 
 def _state_http_gateway(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the tier of an API Gateway v2: http or websocket."""
+    """Set the tier of an API Gateway v2: http or websocket."""
     kind = resource.get("protocol_type")
     state_tier(component, _HTTP_TIERS.get(kind.text() or "HTTP"), kind.origin)
 
 
 def _state_distribution(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the origin read timeout of a CloudFront distribution."""
+    """Set the origin read timeout of a CloudFront distribution."""
     for origin in _origins(resource):
         custom = origin.at("custom_origin_config")
         state_seconds(component, "timeout", custom.get("origin_read_timeout"))
@@ -190,7 +197,7 @@ def _origins(resource: Resource) -> Iterator[Value]:
 
 
 def _state_db_proxy(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the idle timeout of an RDS proxy."""
+    """Set the idle timeout of an RDS proxy."""
     state_seconds(component, "idle_timeout", resource.get("idle_client_timeout"))
 
 
@@ -221,10 +228,10 @@ def _route_integration(api: Resource, integration: Value, origin: Origin, cloud:
 
 
 def route_requests(api: Resource, target: Resource, integration: Value, origin: Origin, cloud: Cloud) -> None:
-    """Route a gateway to a target, and record whether the gateway waits for the answer."""
+    """Route a gateway to a target, and record whether the gateway waits for the response."""
     cloud.lead(api, target, origin)
     parameters = integration.get("request_parameters", "requestParameters").items()
-    # A gateway that invokes a function as an event answers at once.
+    # A gateway that invokes a function as an event responds immediately.
     waits = not any(
         key.lower().endswith(".x-amz-invocation-type") and value.text() == "'Event'" for key, value in parameters
     )
@@ -234,7 +241,7 @@ def route_requests(api: Resource, target: Resource, integration: Value, origin: 
 
 
 def state_timeouts(cloud: Cloud) -> None:
-    """State the timeout of each gateway as the longest of its integrations, if all of them state one."""
+    """Set the timeout of each gateway to the longest of its integrations, if all of them set one."""
     # Each integration has its own timeout. Only the longest holds for all requests of the gateway.
     timeouts: dict[Component, list[Value]] = {}
     for api, integration in cloud.integrations:
@@ -253,9 +260,10 @@ def _route_gateway(resource: Resource, cloud: Cloud, draft: Draft) -> None:
         for method in (method for path in paths.values() for method in path.values()):
             if integration := method.get("x-amazon-apigateway-integration"):
                 _route_integration(resource, integration, integration.origin, cloud)
-        for target, _ in cloud.components(value) if not paths.targets() else ():
-            if not _is_authorizer(target, resource):
-                cloud.lead(resource, target, value.origin)
+        if not paths.targets():
+            for target, _ in cloud.components(value):
+                if not _is_authorizer(target, resource):
+                    cloud.lead(resource, target, value.origin)
 
 
 def relate_authorizers(cloud: Cloud) -> None:
@@ -296,8 +304,10 @@ def _route_by_permission(resource: Resource, cloud: Cloud, draft: Draft) -> None
 def _route_data_source(resource: Resource, cloud: Cloud, draft: Draft) -> None:
     """Route an AppSync API to the components that one of its data sources names."""
     api = cloud.single(resource.get("api_id"), "aws_appsync_graphql_api")
-    for target in cloud.reached(resource.body) if api is not None else ():
-        if api is not None and target.component is not None and target is not api:
+    if api is None:
+        return
+    for target in cloud.reached(resource.body):
+        if target.component is not None and target is not api:
             cloud.lead(api, target, resource.origin)
 
 
@@ -311,12 +321,12 @@ def _route_target_group(resource: Resource, cloud: Cloud, draft: Draft) -> None:
 def _route_attachment(resource: Resource, cloud: Cloud, draft: Draft) -> None:
     """Route a target group or classic balancer to the instance, function or group that an attachment names."""
     group = cloud.single(resource.get("target_group_arn"), "aws_lb_target_group")
-    for target in cloud.reached(resource.get("target_id", "autoscaling_group_name")) if group is not None else ():
-        if group is not None:
+    if group is not None:
+        for target in cloud.reached(resource.get("target_id", "autoscaling_group_name")):
             _add_to_target_group(target, group, resource.origin, cloud)
     balancer = cloud.single(resource.get("elb"), "aws_elb")
-    for target in cloud.reached(resource.get("autoscaling_group_name", "instance")) if balancer is not None else ():
-        if balancer is not None:
+    if balancer is not None:
+        for target in cloud.reached(resource.get("autoscaling_group_name", "instance")):
             cloud.lead(balancer, target, resource.origin)
 
 
@@ -341,7 +351,7 @@ def _route_classic_balancer(resource: Resource, cloud: Cloud, draft: Draft) -> N
 
 
 def _add_to_target_group(target: Resource, group: Resource, origin: Origin, cloud: Cloud) -> None:
-    """Route a target group to `target`. For a service, also state the group's health check and drain time."""
+    """Route a target group to `target`. For a service, also set the group's health check and drain time."""
     cloud.lead(group, target, origin)
     if target.component is None or target.component.section != "services":
         return
@@ -353,12 +363,12 @@ def _add_to_target_group(target: Resource, group: Resource, origin: Origin, clou
             target.component, probe, group.get("health_check").origin if group.get("health_check") else group.origin
         )
     path = probe.get("path", "health_check_path")
-    # ECS replaces each task that fails; a balancer alone fails open.
+    # Probe depth only matters on ECS, which replaces every failing task. A load balancer alone fails open.
     if (text := path.text()) and target.type == "aws_ecs_service":
         state_probe_depth(target.component.item("health_check", "balancer", path.origin), [(text, path.origin)])
     drain = group.get("deregistration_delay")
     drain = drain or _attributes(group, "target_group_attributes")["deregistration_delay.timeout_seconds"]
-    # Container services stop a task only after its target is drained: what counts there is the time to stop.
+    # ECS only stops a task after its target has drained, so its drain time comes from `stopTimeout` instead.
     if target.type not in ("aws_lambda_function", "aws_ecs_service"):
         state_seconds(target.component, "deploy.drain", drain)
 
@@ -373,14 +383,15 @@ def route_by_modules(cloud: Cloud) -> None:
         networks = [
             resource for resource in resources if resource.component and resource.component.stated("kind") in LEADING
         ]
-        if len(networks) == 1 and not names_behind(networks[0], cloud):
-            groups = [
-                resource
-                for resource in resources
-                if resource.type == "aws_lb_target_group" and networks[0].type == "aws_lb"
-            ]
-            for target in (*groups, *filter(None, map(cloud.follow, networks[0].offered))):
-                cloud.lead(networks[0], target, networks[0].origin.noted("inferred from its module"))
+        if len(networks) != 1 or names_behind(networks[0], cloud):
+            continue
+        network = networks[0]
+        targets = []
+        if network.type == "aws_lb":
+            targets = [resource for resource in resources if resource.type == "aws_lb_target_group"]
+        targets += [offered for offered in map(cloud.follow, network.offered) if offered]
+        for target in targets:
+            cloud.lead(network, target, network.origin.noted("inferred from its module"))
 
 
 def open_to_clients(cloud: Cloud, draft: Draft) -> None:
@@ -458,10 +469,9 @@ def _add_client_call(
 
     If clients cannot call that kind of component, the last network depends on it instead.
     """
-    if target.section in ("brokers", "jobs", "clients") or (target.section == "networks"):
-        for network in through[-1:]:
-            if target is not network:
-                network.depend(target.name, origin)
+    if target.section in ("brokers", "jobs", "clients", "networks"):
+        if through and target is not through[-1]:
+            through[-1].depend(target.name, origin)
         return
     known = draft.find(CLIENTS)
     name = CLIENTS if known is None or known.section == "clients" else f"{CLIENTS}-clients"
@@ -497,7 +507,7 @@ def _routes_from(
 
 def is_internal(network: Resource) -> bool:
     """Return whether a balancer or gateway of any cloud has only private addresses."""
-    if frontends := list(network.get("frontend_ip_configuration").blocks()):  # of Azure: private ones name a subnet
+    if frontends := list(network.get("frontend_ip_configuration").blocks()):  # private Azure ones have a subnet
         return all(frontend.get("subnet_id").template() for frontend in frontends)
     scheme = network.get("scheme").text()
     endpoint = network.at("endpoint_configuration")
@@ -513,9 +523,12 @@ def only_target_behind(network: Resource, cloud: Cloud) -> tuple[Component, tupl
     Returns None if there are none or several, or if the target is a broker or a network.
     """
     routes = list(_routes_from(network, cloud, ()))
-    if len({target.name for target, _, _ in routes}) != 1 or routes[0][0].section in ("brokers", "networks"):
+    if len({target.name for target, _, _ in routes}) != 1:
         return None
-    return routes[0][0], tuple(hop.name for hop in routes[0][2])
+    target, _, hops = routes[0]
+    if target.section in ("brokers", "networks"):
+        return None
+    return target, tuple(hop.name for hop in hops)
 
 
 def names_behind(network: Resource, cloud: Cloud) -> set[str]:

@@ -103,7 +103,7 @@ def _route_balancers(cloud: Cloud) -> None:
 
 
 def _state_application_gateway(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the longest backend timeout and the slowest probe of an application gateway."""
+    """Set the longest backend timeout and the slowest probe of an application gateway."""
     _state_longest_time(component, "timeout", resource.get("backend_http_settings").blocks(), "request_timeout")
     if probe := max(
         resource.get("probe").blocks(), key=lambda candidate: candidate.get("interval").number() or 0, default=None
@@ -113,12 +113,12 @@ def _state_application_gateway(resource: Resource, component: Component, cloud: 
 
 
 def _state_front_door(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State how long a Front Door profile waits for its origins."""
+    """Record how long a Front Door profile waits for its origins."""
     state_seconds(component, "timeout", resource.get("response_timeout_seconds"))
 
 
 def _state_balancer(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the longest idle timeout among the rules of an Azure load balancer."""
+    """Set the longest idle timeout among the rules of an Azure load balancer."""
     rules = [rule for rule in cloud.of("azurerm_lb_rule") if resource in cloud.reached(rule.get("loadbalancer_id"))]
     _state_longest_time(component, "idle_timeout", rules, "idle_timeout_in_minutes", 60)
 
@@ -126,13 +126,13 @@ def _state_balancer(resource: Resource, component: Component, cloud: Cloud) -> N
 def _state_longest_time(
     component: Component, field: str, blocks: Iterable[Resource | Value], key: str, unit: float = 1
 ) -> None:
-    """State `field` as the largest value of `key` among the blocks. `unit` is the seconds of one unit."""
+    """Set `field` to the largest value of `key` among the blocks. `unit` is the seconds of one unit."""
     if values := [block.get(key) for block in blocks]:
         state_seconds(component, field, max(values, key=lambda value: value.number() or 0), unit)
 
 
 def _state_instances(component: Component, scaled: Resource, count: Value, least: int, cloud: Cloud) -> None:
-    """State the instances as the bounds of autoscaling over all its profiles, or else as `count`."""
+    """Set the instances to the bounds of autoscaling over all its profiles, or else to `count`."""
     settings = [setting for setting in cloud.attached(scaled, _AUTOSCALE) if setting.get("enabled").flag() is not False]
     bounds = [profile.at("capacity") for setting in settings for profile in setting.get("profile").blocks()]
     if not bounds:
@@ -152,7 +152,7 @@ def _resolve_to_account(resource: Resource, cloud: Cloud) -> Resource | None:
 
 
 def state_iso_duration(statement: Statement, field: str, value: Value) -> None:
-    """State `field` from a duration such as `PT5M`. 10,000 days or more mean no bound, and state nothing."""
+    """Set `field` from a duration such as `PT5M`. 10,000 days or more mean no bound, and set nothing."""
     match = _ISO_DURATION.fullmatch(value.text() or "")
     if match and any(match.groups()):
         days, hours, minutes, seconds = (int(part or 0) for part in match.groups())
@@ -162,7 +162,7 @@ def state_iso_duration(statement: Statement, field: str, value: Value) -> None:
 
 
 def _state_service_bus(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the tier of a Service Bus namespace, and add its queues and topics with their settings."""
+    """Set the tier of a Service Bus namespace, and add its queues and topics with their settings."""
     sku = resource.get("sku")
     state_tier(component, (sku.text() or "").lower() or None, sku.origin)
     for entity in cloud.attached(resource, "azurerm_servicebus_queue", "azurerm_servicebus_topic"):
@@ -177,13 +177,13 @@ def bus_topic_name(entity: Resource) -> str:
 
 
 def state_delivery_settings(topic: Statement, entity: Resource) -> None:
-    """State the lock duration and maximum delivery count of a Service Bus queue or subscription on the topic."""
+    """Set the lock duration and maximum delivery count of a Service Bus queue or subscription on the topic."""
     state_setting(topic, "LockDuration", entity.get("lock_duration"))
     state_setting(topic, "MaxDeliveryCount", entity.get("max_delivery_count"))
 
 
 def _state_event_hubs(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the tier and throughput units of an Event Hubs namespace, and add its hubs as topics."""
+    """Set the tier and throughput units of an Event Hubs namespace, and add its hubs as topics."""
     sku = resource.get("sku")
     state_tier(component, (sku.text() or "").lower() or None, sku.origin)
     max_units = resource.get("maximum_throughput_units")
@@ -203,11 +203,11 @@ def _state_event_hubs(resource: Resource, component: Component, cloud: Cloud) ->
 
 
 def _state_cosmos_account(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the API, consistency, regions, backups and partition key of a Cosmos DB account."""
+    """Set the API, consistency, regions, backups and partition key of a Cosmos DB account."""
     kind = resource.get("kind")
     capabilities = {capability.get("name").text() for capability in resource.get("capabilities").blocks()}
     mode = next((name for name in ("Cassandra", "Gremlin", "Table") if f"Enable{name}" in capabilities), None)
-    default_mode = "mongodb" if kind.text() == "MongoDB" else "nosql" if kind.text() == "GlobalDocumentDB" else None
+    default_mode = {"MongoDB": "mongodb", "GlobalDocumentDB": "nosql"}.get(kind.text() or "")
     component.state("mode", mode.lower() if mode else default_mode, kind.origin)
     level = resource.at("consistency_policy").get("consistency_level")
     component.state("consistency", _CONSISTENCY.get(level.text() or ""), level.origin)
@@ -231,13 +231,17 @@ def _state_cosmos_account(resource: Resource, component: Component, cloud: Cloud
 
 
 def _state_cosmos_regions(resource: Resource, component: Component, is_serverless: bool) -> None:
-    """State the replication, failover and tier of a Cosmos DB account from its regions."""
+    """Set the replication, failover and tier of a Cosmos DB account from its regions."""
     regions = list(resource.get("geo_location").blocks())
     multi_write = resource.get("multiple_write_locations_enabled", "enable_multiple_write_locations")
     if len(regions) > 1:
         origin = resource.get("geo_location").origin
-        is_strong = component.stated("consistency") == "linearizable"  # a write then waits for all regions
-        mode = "multi-leader" if multi_write.flag() else "sync" if is_strong else "async"
+        if multi_write.flag():
+            mode = "multi-leader"
+        elif component.stated("consistency") == "linearizable":  # a write then waits for all regions
+            mode = "sync"
+        else:
+            mode = "async"
         component.state("replication", {"mode": mode, "factor": len(regions)}, origin.noted("one replica per region"))
         state_tier(component, "multi-write" if multi_write.flag() else "multi-region", origin)
         failover = resource.get("automatic_failover_enabled", "enable_automatic_failover")
@@ -250,7 +254,7 @@ def _state_cosmos_regions(resource: Resource, component: Component, is_serverles
 
 
 def _state_sql_database(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the tier, disk size and backups of an Azure SQL database."""
+    """Set the tier, disk size and backups of an Azure SQL database."""
     component.state("model", "relational", resource.origin)
     sku = resource.get("sku_name")
     redundant = resource.get("zone_redundant")
@@ -258,7 +262,7 @@ def _state_sql_database(resource: Resource, component: Component, cloud: Cloud) 
     state_tier(
         component, "zone-redundant" if redundant.flag() else tier, (redundant if redundant.flag() else sku).origin
     )
-    if tier is None or redundant.flag():  # else `tier` says it
+    if tier is None or redundant.flag():  # otherwise the tier already shows the SKU
         state_setting(component, "sku_name", sku)
     state_size(component, "disk.size", resource.get("max_size_gb"), GIB)
     days = resource.at("short_term_retention_policy").get("retention_days")
@@ -269,9 +273,14 @@ def _state_sql_database(resource: Resource, component: Component, cloud: Cloud) 
 
 
 def _state_database_server(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the version, standby, size, backups and replica source of a PostgreSQL, MySQL or MariaDB server."""
+    """Set the version, standby, size, backups and replica source of a PostgreSQL, MySQL or MariaDB server."""
     component.state("model", "relational", resource.origin)
-    slug = "postgresql" if "postgresql" in resource.type else "mariadb" if "mariadb" in resource.type else "mysql"
+    if "postgresql" in resource.type:
+        slug = "postgresql"
+    elif "mariadb" in resource.type:
+        slug = "mariadb"
+    else:
+        slug = "mysql"
     state_technology(component, slug, resource.get("version"))
     state_managed_by(component, f"azure-{slug}", resource.origin)
     standby = resource.at("high_availability").get("mode")
@@ -305,7 +314,7 @@ def _state_database_server(resource: Resource, component: Component, cloud: Clou
 
 
 def _state_mongo_cluster(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the shards and standbys of an Azure Mongo cluster."""
+    """Set the shards and standbys of an Azure Mongo cluster."""
     # It speaks the protocol of MongoDB, but has neither its elections nor its limits.
     component.state("model", "document", resource.origin)
     mode = resource.get("high_availability_mode")
@@ -315,7 +324,7 @@ def _state_mongo_cluster(resource: Resource, component: Component, cloud: Cloud)
 
 
 def _state_citus_cluster(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the shards and standbys of a Cosmos DB for PostgreSQL cluster."""
+    """Set the shards and standbys of a Cosmos DB for PostgreSQL cluster."""
     component.state("model", "relational", resource.origin)
     workers = resource.get("node_count").integer()
     # `node_count` does not include the coordinator.
@@ -328,7 +337,7 @@ def _state_citus_cluster(resource: Resource, component: Component, cloud: Cloud)
 
 
 def _state_shards(component: Component, shards: int | None, origin: Origin, *, has_standby: bool) -> None:
-    """State the shards, nodes and failover of a store in which each shard is one node, or two with a standby."""
+    """Set the shards, nodes and failover of a store in which each shard is one node, or two with a standby."""
     if shards is None or shards < 1:
         return
     component.state(INSTANCES, 2 * shards if has_standby else shards, origin)
@@ -340,7 +349,7 @@ def _state_shards(component: Component, shards: int | None, origin: Origin, *, h
 
 
 def _state_redis(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the version, nodes, shards, zones and eviction policy of an Azure Cache for Redis."""
+    """Set the version, nodes, shards, zones and eviction policy of an Azure Cache for Redis."""
     state_technology(component, "redis", resource.get("redis_version"))
     state_managed_by(component, "azure-cache", resource.origin)
     family = resource.get("family")
@@ -349,14 +358,18 @@ def _state_redis(resource: Resource, component: Component, cloud: Cloud) -> None
         component.entry("settings", "size", f"{family.text()}{capacity.integer()}", capacity.origin)
     sku = resource.get("sku_name")
     shards = resource.get("shard_count")
-    copies = {"Basic": 1, "Standard": 2, "Premium": 2}.get(sku.text() or "")
+    default_nodes = {"Basic": 1, "Standard": 2, "Premium": 2}.get(sku.text() or "")
     replicas = resource.get("replicas_per_master").integer() or resource.get("replicas_per_primary").integer()
-    if copies is None or shards.is_hidden or resource.get("replicas_per_master", "replicas_per_primary").is_hidden:
+    if (
+        default_nodes is None
+        or shards.is_hidden
+        or resource.get("replicas_per_master", "replicas_per_primary").is_hidden
+    ):
         return
-    nodes_per_shard = 1 + replicas if replicas else copies
+    nodes_per_shard = 1 + replicas if replicas else default_nodes
     shard_count = max(1, shards.integer() or 1)
     component.state(INSTANCES, nodes_per_shard * shard_count, sku.origin.noted("two nodes, or one in the basic tier"))
-    if copies > 1:
+    if default_nodes > 1:
         component.state("failover.automatic", True, sku.origin)
     if shard_count > 1:
         component.state("shards", shard_count, shards.origin)
@@ -366,7 +379,7 @@ def _state_redis(resource: Resource, component: Component, cloud: Cloud) -> None
 
 
 def _state_managed_redis(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the zones of an Azure Managed Redis, and one node if high availability is off."""
+    """Set the zones of an Azure Managed Redis, and one node if high availability is off."""
     state_managed_by(component, "azure-managed-redis", resource.origin)
     standby = resource.get("high_availability_enabled")
     if standby.flag() is False:
@@ -375,7 +388,7 @@ def _state_managed_redis(resource: Resource, component: Component, cloud: Cloud)
 
 
 def _state_storage_account(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the replication type and soft delete of a storage account."""
+    """Set the replication type and soft delete of a storage account."""
     component.state("model", "object", resource.origin)
     kind = resource.get("account_replication_type")
     if (kind.text() or "").startswith(("RAGRS", "RAGZRS")):
@@ -387,7 +400,7 @@ def _state_storage_account(resource: Resource, component: Component, cloud: Clou
 
 
 def state_stack(component: Component, stack: Value) -> None:
-    """State the language runtime from a setting such as `node_version = "18-lts"` or `dotnet_version = "v6.0"`."""
+    """Set the language runtime from a setting such as `node_version = "18-lts"` or `dotnet_version = "v6.0"`."""
     for language in ("node", "python", "dotnet", "php", "ruby"):
         version = stack.get(f"{language}_version")
         if match := re.match(r"[~v]?(\d{1,2}(?:\.\d{1,2})?)", version.text() or ""):
@@ -395,7 +408,7 @@ def state_stack(component: Component, stack: Value) -> None:
 
 
 def _state_web_app(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the runtime of a web or function app, and its tier and instances from its service plan."""
+    """Set the runtime of a web or function app, and its tier and instances from its service plan."""
     state_stack(component, resource.at("site_config", "application_stack"))
     plan = cloud.single(resource.get("service_plan_id", "app_service_plan_id"), *PLAN_TYPES)
     if plan is None:
@@ -412,7 +425,7 @@ def _state_web_app(resource: Resource, component: Component, cloud: Cloud) -> No
 
 
 def _state_container_app(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the replica bounds and memory limit of a container app."""
+    """Set the replica bounds and memory limit of a container app."""
     template = resource.at("template")
     state_bounds(component, template.get("min_replicas"), template.get("max_replicas"))
     for container in list(template.get("container").blocks())[:1]:
@@ -422,7 +435,7 @@ def _state_container_app(resource: Resource, component: Component, cloud: Cloud)
 
 
 def _state_aks_cluster(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the version, tier, machine size and node count of an AKS cluster."""
+    """Set the version, tier, machine size and node count of an AKS cluster."""
     channel = resource.get("automatic_upgrade_channel", "automatic_channel_upgrade")
     version = resource.get("kubernetes_version")
     plan = resource.get("support_plan")
@@ -439,7 +452,7 @@ def _state_aks_cluster(resource: Resource, component: Component, cloud: Cloud) -
         count = None if pool.get("min_count", "max_count").is_hidden else pool.get("node_count").integer()
         low = pool.get("min_count").integer()
         high = pool.get("max_count").integer()
-        bounds.append((low, high) if low is not None and high else (count, count))  # 0 of each: not scaled
+        bounds.append((low, high) if low is not None and high else (count, count))  # both 0: no autoscaling
     if all(low is not None and high is not None for low, high in bounds):
         lows = sum(low or 0 for low, _ in bounds)
         highs = sum(high or 0 for _, high in bounds)
@@ -447,7 +460,7 @@ def _state_aks_cluster(resource: Resource, component: Component, cloud: Cloud) -
 
 
 def _state_node_count(component: Component, low: int, high: int, origin: Origin) -> None:
-    """State the instances as one number if `low` equals `high`, or else as `min` and `max`."""
+    """Set the instances to one number if `low` equals `high`, or else to `min` and `max`."""
     if low == high:
         component.state(INSTANCES, low, origin)
     else:
@@ -455,7 +468,7 @@ def _state_node_count(component: Component, low: int, high: int, origin: Origin)
 
 
 def _state_scale_set(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the instances, machine size, spot use and zones of a virtual machine scale set."""
+    """Set the instances, machine size, spot use and zones of a virtual machine scale set."""
     _state_instances(component, resource, resource.get("instances"), 0, cloud)
     state_machine_size(component, "vm_size", [resource.get("sku", "sku_name")])
     if resource.get("priority").text() == "Spot" and not resource.at("priority_mix"):
@@ -464,7 +477,7 @@ def _state_scale_set(resource: Resource, component: Component, cloud: Cloud) -> 
 
 
 def _state_machines(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """State the count, size and zones of Azure virtual machines."""
+    """Set the count, size and zones of Azure virtual machines."""
     bodies = [resource.body, *resource.others]
     component.state(INSTANCES, len(bodies) if resource.is_counted else None, resource.origin)
     state_machine_size(component, "vm_size", [body.get("size", "vm_size") for body in bodies])

@@ -12,14 +12,14 @@ from archlint.production.values import Value
 
 
 def state_ceilings(cloud: Cloud) -> None:
-    """State the throughput limits of all DynamoDB tables, Cosmos DB accounts, API gateways and task queues."""
+    """Set the throughput limits of all DynamoDB tables, Cosmos DB accounts, API gateways and task queues."""
     for resource in cloud.of(*_READERS):
         if resource.component is not None:
             _READERS[resource.type](resource, resource.component, cloud)
 
 
 def _state_table_ceilings(table: Resource, component: Component, cloud: Cloud) -> None:
-    """State the highest read and write capacity of a DynamoDB table and of its global indexes."""
+    """Set the highest read and write capacity of a DynamoDB table and of its global indexes."""
     is_on_demand = component.stated("mode") == "on-demand" and bool(table.get("billing_mode"))
     indexes = list(table.get("global_secondary_index", "global_secondary_indexes").blocks())
     for kind in ("Read", "Write"):
@@ -32,6 +32,7 @@ def _state_table_ceilings(table: Resource, component: Component, cloud: Cloud) -
         ]
         if _is_changed_elsewhere(table, "global_secondary_index"):
             continue
+        # A write may update every index, so the smallest one limits writes. Read capacities add up.
         if kind == "Write":
             state_ceiling(component, "IndexWriteCapacityUnits", units, min)
         elif all(map(is_set, units)):
@@ -39,7 +40,7 @@ def _state_table_ceilings(table: Resource, component: Component, cloud: Cloud) -
 
 
 def _state_autoscaling(table: Resource, component: Component, kind: str, cloud: Cloud) -> None:
-    """State the most capacity units of `kind` ("Read" or "Write") that autoscaling gives a table.
+    """Set the most capacity units of `kind` ("Read" or "Write") that autoscaling gives a table.
 
     They are unknown if Terraform ignores changes to the capacity.
     """
@@ -74,6 +75,7 @@ def _units_of_index(table: Resource, index: Value, kind: str, cloud: Cloud) -> V
     targets = list(_scaling_targets(table, f"index:{kind}", cloud))
     for target in targets:
         scaled = (target.get("resource_id").template() or "").partition("/index/")[2]
+        # A target whose index name is unknown may be for this index.
         if scaled == name or not scaled or "$" in scaled:
             return target.get("max_capacity")
     provisioned = index.at("provisioned_throughput").get(f"{kind}CapacityUnits")
@@ -93,7 +95,7 @@ def _scaling_targets(table: Resource, dimension: str, cloud: Cloud) -> Iterator[
 
 
 def _state_cosmos_ceilings(account: Resource, component: Component, cloud: Cloud) -> None:
-    """State the sum and the lowest of the request units of a Cosmos DB account's databases and containers."""
+    """Set the sum and the lowest of the request units of a Cosmos DB account's databases and containers."""
     # The account is one component, and no file says which container a call uses.
     parts = [
         part
@@ -115,7 +117,7 @@ def _belongs_to_account(part: Resource, account: Resource, cloud: Cloud) -> bool
 
 
 def _state_task_queue_ceilings(queue: Resource, component: Component, cloud: Cloud) -> None:
-    """State the dispatch rate and concurrency limits of a Cloud Tasks queue."""
+    """Set the dispatch rate and concurrency limits of a Cloud Tasks queue."""
     topic = component.topic(topic_name(queue), queue.origin)
     for key in ("max_dispatches_per_second", "max_concurrent_dispatches"):
         state_ceiling(topic, key, [queue.at("rate_limits").get(key)])

@@ -1,4 +1,4 @@
-"""Drafts what a Compose service states of itself: instances, health check, memory, deployment and settings."""
+"""Drafts what a Compose service declares: instances, health check, memory, deployment and settings."""
 
 from __future__ import annotations
 
@@ -23,14 +23,14 @@ from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
 
 _BYTES = re.compile(r"(\d+(?:\.\d+)?)\s*(?:([kmgtp])i?b?|b)?", re.IGNORECASE)
 DEFAULT_STOP_GRACE = 10
-"""Seconds, where `stop_grace_period` is not stated."""
+"""The default `stop_grace_period`, in seconds."""
 _POWERS = "kmgtp"
 _DURABLE_BROKERS = frozenset({"kafka", "redpanda", "pulsar", "rabbitmq"})
 """Brokers that people rely on to keep messages on disk."""
 
 
 def instances_of(service: Service) -> tuple[int, Origin, bool] | None:
-    """Return the number of containers, its origin, and whether a file states it; None if it is unknown.
+    """Return the number of containers, its origin, and whether a file sets it; None if it is unknown.
 
     Compose starts one container by default.
     """
@@ -55,7 +55,7 @@ def is_for_swarm(service: Service) -> bool:
 
 
 def state_facts(service: Service, component: Component) -> None:
-    """State the health check, restart policy, memory, deployment and start-up of a service."""
+    """Set the health check, restart policy, memory, deployment and start-up of a service."""
     spec = service.spec
     _state_health_check(spec["healthcheck"], component)
     _state_restart(service, component)
@@ -66,7 +66,7 @@ def state_facts(service: Service, component: Component) -> None:
 
 
 def _state_startup(service: Service, component: Component) -> None:
-    """State what a service's command, variables and image say about its start, its shutdown and its version."""
+    """Record what a service's command, variables and image say about its start, its shutdown and its version."""
     spec = service.spec
     image = service.spec["image"]
     variables = {
@@ -93,7 +93,7 @@ _RESTARTS = {
 
 
 def _state_restart(service: Service, component: Component) -> None:
-    """State `restart` from the service's restart policy."""
+    """Set `restart` from the service's restart policy."""
     policy = service.spec.at("deploy", "restart_policy", "condition")
     stated = policy if policy else service.spec["restart"]
     if stated and stated.origin is not None:
@@ -103,8 +103,8 @@ def _state_restart(service: Service, component: Component) -> None:
 
 
 def state_absences(service: Service, component: Component, *, in_swarm: bool) -> None:
-    """State what a service means by leaving settings out: it is not restarted, or its data is not persistent."""
-    # Docker restarts a container only if that is stated. Swarm always restarts it.
+    """Set the fields that follow from omitted settings: the service isn't restarted, or its data isn't persistent."""
+    # Docker restarts a container only if it has a restart policy. Swarm always restarts it.
     has_policy = service.spec.at("deploy", "restart_policy") or service.spec["restart"]
     if not (has_policy or in_swarm or is_for_swarm(service) or service.runs_once):
         component.state("restart", "none", service.origin.noted("no `restart` policy, so Docker won't restart it"))
@@ -124,7 +124,7 @@ _EMULATOR_IMAGE = re.compile(r"dynamodb-local|localstack|azurite|emulator|fake|m
 
 
 def _state_lost_data(service: Service, component: Component) -> None:
-    """State `disk.persistent: false` for a store whose data directory is on no volume."""
+    """Set `disk.persistent: false` for a store whose data directory is on no volume."""
     # Compose deletes what a container wrote together with the container.
     spec = service.spec
     if spec["volumes_from"] or spec["extends"] or is_for_swarm(service) or _EMULATOR_IMAGE.search(service.image_text):
@@ -167,6 +167,7 @@ def _unmounted_data_folder(service: Service, targets: list[str | None]) -> str |
     if folder is None or any(spec[key] for key in ("command", "entrypoint", "env_file", "configs", "build")):
         return None
     for item, target in zip(_persistent_mounts(service), targets, strict=True):
+        # An unknown mount may hold the data, and a MySQL configuration may move it.
         if target is None or target.startswith("/etc/mysql"):
             return None
         is_named = item["source"] if item.is_mapping else item.text() != target
@@ -181,7 +182,7 @@ def _mount_target(service: Service, item: Part) -> str | None:
 
 
 def _state_health_check(check: Layers, statement: Statement) -> None:
-    """State the interval, timeout, start period and retries of a health check, or `none` if it is disabled."""
+    """Set the interval, timeout, start period and retries of a health check, or `none` if it is disabled."""
     if not check:
         return
     test = check["test"]
@@ -201,7 +202,7 @@ def _state_health_check(check: Layers, statement: Statement) -> None:
 
 
 def _state_duration(stated: Layers, statement: Statement, field: str) -> None:
-    """State `field` from a Compose duration such as "30s", if it is known and not zero."""
+    """Set `field` from a Compose duration such as "30s", if it is known and not zero."""
     text = stated.known()
     seconds = None if text is None else quantities.seconds_of(text)
     if seconds and stated.origin is not None:
@@ -209,7 +210,7 @@ def _state_duration(stated: Layers, statement: Statement, field: str) -> None:
 
 
 def _state_memory(spec: Layers, statement: Statement) -> None:
-    """State the memory limit from `deploy.resources` or `mem_limit`."""
+    """Set the memory limit from `deploy.resources` or `mem_limit`."""
     for stated in (spec.at("deploy", "resources", "limits", "memory"), spec["mem_limit"]):
         size = bytes_of(stated.known() or "")
         if size and stated.origin is not None:
@@ -227,7 +228,7 @@ def bytes_of(text: str) -> int | None:
 
 
 def _state_deployment(spec: Layers, statement: Statement) -> None:
-    """State the drain time, and the strategy and batch size of a rollout from `update_config`."""
+    """Set the drain time, and the strategy and batch size of a rollout from `update_config`."""
     _state_duration(spec["stop_grace_period"], statement, "deploy.drain")
     update = spec.at("deploy", "update_config")
     order = update["order"]
@@ -248,10 +249,13 @@ def settings_of(service: Service, slug: str) -> Iterator[tuple[str, str | int, O
     """Yield the key, value and origin of each known setting of the technology in a service's variables and command."""
     for variable in service.environment.values():
         value = variable.text.known if variable.text is not None else None
-        for pair in () if value is None else settings_in_variable(slug, service.image_text, variable.key, value):
-            yield (*pair, variable.origin)
-    arguments = service.arguments
-    if len(arguments) > 2 and arguments[0][1].endswith("sh") and arguments[1][1].endswith("c"):
-        arguments = [(arguments[2][0], word) for word in words_of([without_comments(arguments[2][1])])]
-    for index, key, setting in settings_in_arguments(slug, [word for _, word in arguments]):
-        yield key, setting, arguments[index][0].origin
+        if value is not None:
+            for key, setting in settings_in_variable(slug, service.image_text, variable.key, value):
+                yield key, setting, variable.origin
+    parts = [part for part, _ in service.arguments]
+    words = service.words
+    if len(words) > 2 and words[0].endswith("sh") and words[1].endswith("c"):  # `sh -c SCRIPT`
+        words = words_of([without_comments(words[2])])
+        parts = [parts[2]] * len(words)
+    for index, key, setting in settings_in_arguments(slug, words):
+        yield key, setting, parts[index].origin

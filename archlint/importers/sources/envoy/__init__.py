@@ -67,7 +67,8 @@ def _draft_proxy(document: Part, file: SourceFile, is_only_file: bool, draft: Dr
         for key in TELEMETRY_KEYS
         for cluster, used_at in clusters_named_in(field_at(document, key))
     ]
-    uses.sort(key=lambda use: not use.repeats_a_write)  # of several routes to one cluster, the first stands
+    # The first route to a cluster wins, so start with those that retry writes.
+    uses.sort(key=lambda use: not use.repeats_a_write)
     for use in uses:
         if (cluster_used := clusters.get(use.cluster)) is not None:
             state_use(proxy, cluster_used, use, draft)
@@ -85,16 +86,18 @@ def _proxy_name(document: Part, file: SourceFile, is_only_file: bool, draft: Dra
     folder = as_name(os.path.basename(os.path.dirname(os.path.abspath(file.path)))) if file.path else ""
     name = stem if stem and stem not in _GENERIC_NAMES else "envoy"
     existing = draft.find(name)
-    return f"{folder}-{name}" if folder and (existing is not None or (name == "envoy" and not is_only_file)) else name
+    is_ambiguous = existing is not None or (name == "envoy" and not is_only_file)
+    return f"{folder}-{name}" if folder and is_ambiguous else name
 
 
 def _state_control_plane(document: Part, proxy: Component, clusters: dict[str, Cluster]) -> None:
-    """State that the proxy depends on the clusters that send its dynamic configuration."""
+    """Record that the proxy depends on the clusters that send its dynamic configuration."""
     # Without them, the proxy keeps serving with its last configuration.
     for name, origin in clusters_named_in(field_at(document, "dynamic_resources")):
-        for target in clusters[name].targets if name in clusters else ():
-            if target != proxy.name:
-                proxy.depend(target, origin.noted("its configuration comes from there"), phase="control")
+        if name in clusters:
+            for target in clusters[name].targets:
+                if target != proxy.name:
+                    proxy.depend(target, origin.noted("its configuration comes from there"), phase="control")
 
 
 def _state_idle_timeout(listeners: Sequence[Part], proxy: Component) -> None:
@@ -119,6 +122,7 @@ def _note_gaps(document: Part, uses: Sequence[Use], clusters: dict[str, Cluster]
     if undefined:
         message = f"ignored routes to clusters that aren't defined statically: {listed_names(undefined[:5])}"
         draft.note(message, static.origin, kind="undefined-clusters", subjects=undefined[:5])
+    # The first letter is omitted so that both upper and lower case match.
     if "ocal_ratelimit" in document.file.text or "ocalRateLimit" in document.file.text:
         draft.note(
             "ignored a local rate limit because it applies per proxy and the number of proxies is unknown",

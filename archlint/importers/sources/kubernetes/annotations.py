@@ -22,9 +22,12 @@ GKE_CLASSES = ("gce", "gce-internal")
 
 def idle_timeout(ingress: Object) -> int | None:
     """Return the idle timeout in seconds that the annotation of an Ingress gives its ALB, or None."""
-    pairs = (pair.partition("=") for pair in (ingress.annotation(_ATTRIBUTES).text() or "").split(","))
-    timeouts = (text.strip() for key, _, text in pairs if key.strip() == "idle_timeout.timeout_seconds")
-    return next((int(text) for text in timeouts if text.isdecimal() and len(text) < 10), None)
+    for attribute in (ingress.annotation(_ATTRIBUTES).text() or "").split(","):
+        key, _, value = attribute.partition("=")
+        seconds = value.strip()
+        if key.strip() == "idle_timeout.timeout_seconds" and seconds.isdecimal() and len(seconds) < 10:
+            return int(seconds)
+    return None
 
 
 def share_a_group(item: Object, other: Object) -> bool:
@@ -34,7 +37,7 @@ def share_a_group(item: Object, other: Object) -> bool:
 
 
 def state_annotations(ingress: Object, network: Component, call: Statement) -> None:
-    """State the technology and idle timeout of the network, and the call's timeout, from an Ingress's annotations.
+    """Set the technology and idle timeout of the network, and the call's timeout, from an Ingress's annotations.
 
     `call` is that of the clients to one backend of the Ingress.
     """
@@ -55,29 +58,32 @@ def state_annotations(ingress: Object, network: Component, call: Statement) -> N
 
 
 def state_resent_writes(item: Object, objects: Objects, network: Component, call: Statement) -> None:
-    """State the retries of ingress-nginx if an annotation or its ConfigMap lets it repeat POST and PATCH."""
-    cases = item.annotation(_NEXT_UPSTREAM)
-    tries = item.annotation(f"{_NEXT_UPSTREAM}-tries")
-    switch = cases if "non_idempotent" in (cases.text() or "") else None
-    for config in objects.of("ConfigMap") if network.stated("technology") in ("nginx", "ingress-nginx") else ():
-        data = config.part["data"]
-        if data["retry-non-idempotent"].flag():
-            switch = switch or data["retry-non-idempotent"]
-            cases = cases or data["proxy-next-upstream"]
-            tries = tries or data["proxy-next-upstream-tries"]
-    words = (cases.text() or "") if cases else "error timeout"
+    """Set the retries of ingress-nginx if an annotation or its ConfigMap lets it repeat POST and PATCH."""
+    conditions = item.annotation(_NEXT_UPSTREAM)
+    attempts = item.annotation(f"{_NEXT_UPSTREAM}-tries")
+    enabled_by = conditions if "non_idempotent" in (conditions.text() or "") else None
+    if network.stated("technology") in ("nginx", "ingress-nginx"):
+        for config in objects.of("ConfigMap"):
+            data = config.part["data"]
+            if data["retry-non-idempotent"].flag():
+                enabled_by = enabled_by or data["retry-non-idempotent"]
+                conditions = conditions or data["proxy-next-upstream"]
+                attempts = attempts or data["proxy-next-upstream-tries"]
+    words = (conditions.text() or "") if conditions else "error timeout"
     failures = [failure for word, failure in _FAILURES_AFTER_SENDING.items() if word in words]
-    if switch is None or not failures or tries.integer() == 1:
+    if enabled_by is None or not failures or attempts.integer() == 1:
         return
     if network.stated("retries") is None:
-        default_origin = switch.origin.based_on("default of ingress-nginx")
-        network.state("retries.attempts", tries.integer() or 3, tries.origin if tries.integer() else default_origin)
-        network.state("retries", {"on": failures, "writes": True}, switch.origin)
-    call.state("access", "write", switch.origin.noted("writes are retried too"))
+        default_origin = enabled_by.origin.based_on("default of ingress-nginx")
+        network.state(
+            "retries.attempts", attempts.integer() or 3, attempts.origin if attempts.integer() else default_origin
+        )
+        network.state("retries", {"on": failures, "writes": True}, enabled_by.origin)
+    call.state("access", "write", enabled_by.origin.noted("writes are retried too"))
 
 
 def state_backend_timeout(service: Object, objects: Objects, call: Statement) -> None:
-    """State how long the balancer of GKE waits for a Service, if all its ports have one BackendConfig."""
+    """Record how long the balancer of GKE waits for a Service, if all its ports have one BackendConfig."""
     annotations = service.part.at("metadata", "annotations")
     annotation = annotations.first("cloud.google.com/backend-config", "beta.cloud.google.com/backend-config")
     names = set(_CONFIG_NAME.findall(annotation.text() or ""))
@@ -87,7 +93,7 @@ def state_backend_timeout(service: Object, objects: Objects, call: Statement) ->
 
 
 def state_middlewares(item: Object, route: Part, objects: Objects, call: Statement) -> None:
-    """State the retries of a call from the retry middleware of a Traefik route."""
+    """Set the retries of a call from the retry middleware of a Traefik route."""
     for reference in route["middlewares"].each():
         namespace = reference["namespace"].text() or item.namespace
         name = reference["name"].text() or ""
@@ -98,8 +104,8 @@ def state_middlewares(item: Object, route: Part, objects: Objects, call: Stateme
 
 
 def _state_retry_middleware(retry: Part, call: Statement) -> None:
-    """State the attempts and failures of a Traefik retry, and `access: write` if it repeats writes too."""
-    # Without `status`, Traefik repeats only what it could not send. It counts the first try among its attempts.
+    """Set the attempts and failures of a Traefik retry, and `access: write` if it repeats writes too."""
+    # Without `status`, Traefik only retries requests that it couldn't send. `attempts` includes the first one.
     resends = any((status.text() or "").startswith("5") for status in retry["status"].each())
     failures = ["connect", "5xx"] if resends else ["connect"]
     call.state("retries", {"attempts": retry["attempts"].integer(), "on": failures}, retry["attempts"].origin)
@@ -116,7 +122,7 @@ def is_canary(ingress: Object) -> bool:
 
 
 def _state_ingress_nginx(ingress: Object, network: Component) -> None:
-    """State the technology ingress-nginx and its default idle timeout, if the Ingress has annotations for it."""
+    """Set the technology ingress-nginx and its default idle timeout, if the Ingress has annotations for it."""
     # The ingress class may have any name. The annotations also show whether it keeps connections to the pods.
     nginx_annotations = {
         key.removeprefix(_NGINX_PREFIX): part

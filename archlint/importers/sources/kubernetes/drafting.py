@@ -176,7 +176,7 @@ def _state_components(
     objects: Objects,
     unread: Mapping[deployed.Workload, list[NoEffect]],
 ) -> None:
-    """State the fields of each workload's component: scaling, technology, deploy, disk, settings, pod and owner."""
+    """Set the fields of each workload's component: scaling, technology, deploy, disk, settings, pod and owner."""
     defaults: dict[str, Defaults] = {}
     for group in versions:
         first = group[0]
@@ -224,7 +224,7 @@ def _ineffective_settings(
 
 
 def _state_job(workload: Workload) -> None:
-    """State the deadline and restarts of a Job or CronJob, and the schedule and overlap of a CronJob."""
+    """Set the deadline and restarts of a Job or CronJob, and the schedule and overlap of a CronJob."""
     spec = workload.item.spec
     component = workload.at
     job = spec.at("jobTemplate", "spec") if workload.kind == "CronJob" else spec
@@ -264,7 +264,7 @@ def _command_of(workload: Workload) -> str:
 
 
 def _state_deploy(workload: Workload) -> None:
-    """State the rollout strategy of a workload, with `max_unavailable` and `max_surge`."""
+    """Set the rollout strategy of a workload, with `max_unavailable` and `max_surge`."""
     component = workload.at
     spec = workload.item.spec
     strategy = spec["strategy"] if spec["strategy"] else spec["updateStrategy"]
@@ -284,15 +284,16 @@ def _state_deploy(workload: Workload) -> None:
 
 
 def _state_disk(workload: Workload, objects: Objects) -> None:
-    """State the size of a store's largest volume, and `disk.persistent: false` if no volume holds its data."""
+    """Set the size of a store's largest volume, and `disk.persistent: false` if no volume holds its data."""
     if not workload.is_store:
         return
     claims = [claim["spec"] for claim in workload.item.spec["volumeClaimTemplates"].each()]
     for volume in workload.pod["volumes"].each():
         name = volume["persistentVolumeClaim"]["claimName"].text()
         claim_object = objects.find("PersistentVolumeClaim", workload.namespace, name) if name else None
-        claims += [claim_object.spec] if claim_object is not None else []
-        claims += [volume["ephemeral"]["volumeClaimTemplate"]["spec"]]
+        if claim_object is not None:
+            claims.append(claim_object.spec)
+        claims.append(volume["ephemeral"]["volumeClaimTemplate"]["spec"])
     is_known = is_whole(workload.item.spec["volumeClaimTemplates"]) and is_whole(workload.pod["volumes"])
     if (
         workload.section == "datastores"
@@ -304,16 +305,20 @@ def _state_disk(workload: Workload, objects: Objects) -> None:
     elif is_known and (folder := _unmounted_data_folder(workload)):
         origin = workload.main["volumeMounts"].origin.noted(f"no volume holds {folder}")
         workload.at.state("disk.persistent", False, origin)
-    sizes = [(byte_count, part) for claim in claims if (byte_count := amount(part := _requested_storage(claim)))]
+    sizes = []
+    for claim in claims:
+        part = _requested_storage(claim)
+        if byte_count := amount(part):
+            sizes.append((byte_count, part))
     if sizes:
         byte_count, part = max(sizes, key=lambda pair: pair[0])
         workload.at.state("disk.size", size(int(byte_count)), part.origin)
 
 
 def _state_lost_data(workload: Workload) -> None:
-    """State `disk.persistent: false` if all volumes of a pod are temporary; a `hostPath`, for example, is not.
+    """Set `disk.persistent: false` if all volumes of a pod are temporary; a `hostPath`, for example, is not.
 
-    If its data folder is set to a temporary path on purpose, also state `tier: best-effort`.
+    If its data folder is set to a temporary path on purpose, also set `tier: best-effort`.
     """
     volumes = list(workload.pod["volumes"].each())
     kinds = {key for volume in volumes for key, _ in volume.items() if key != "name"}
@@ -335,8 +340,11 @@ def _unmounted_data_folder(workload: Workload) -> str | None:
     if not folder or may_be_moved or not is_certain(main):
         return None
     paths = [PurePosixPath(mount["mountPath"].text() or "/") for mount in main["volumeMounts"].each()]
-    overlaps = any(path.is_relative_to(folder) or PurePosixPath(folder).is_relative_to(path) for path in paths)
-    return folder if paths and not overlaps and not any(path.is_relative_to("/etc/mysql") for path in paths) else None
+    for path in paths:
+        overlaps = path.is_relative_to(folder) or PurePosixPath(folder).is_relative_to(path)
+        if overlaps or path.is_relative_to("/etc/mysql"):  # a mounted MySQL configuration may move the data
+            return None
+    return folder if paths else None
 
 
 def _requested_storage(claim: Part) -> Part:
@@ -344,7 +352,7 @@ def _requested_storage(claim: Part) -> Part:
 
 
 def _state_owner(workload: Workload) -> None:
-    """State the owner from a label or annotation `owner` or `team`."""
+    """Set the owner from a label or annotation `owner` or `team`."""
     for place in ("labels", "annotations"):
         for key in ("owner", "team"):
             part = workload.item.part["metadata"][place][key]
@@ -376,7 +384,7 @@ def _draft_blocking_budgets(objects: Objects, draft: Draft) -> None:
 
 
 def _note_selector_mismatches(workloads: Sequence[Workload], draft: Draft) -> None:
-    """Add a note on workloads whose selector does not match their own pods, which the cluster refuses."""
+    """Add a note on workloads whose selector does not match their own pods, which the cluster rejects."""
     mismatched = [
         workload.item
         for workload in workloads
@@ -410,7 +418,7 @@ def _note_unknown_strategies(workloads: Sequence[Workload], draft: Draft) -> Non
 
 
 def _state_system_name(workloads: Sequence[Workload], draft: Draft) -> None:
-    """State the system's name if all workloads have the same `app.kubernetes.io/part-of` label."""
+    """Set the system's name if all workloads have the same `app.kubernetes.io/part-of` label."""
     parts = [workload.item.part["metadata"]["labels"][_PART_OF] for workload in workloads]
     names = {part.text() for part in parts}
     if len(names) == 1 and parts[0].text():

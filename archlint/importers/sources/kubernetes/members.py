@@ -36,24 +36,29 @@ def single_node_setting(workload: Workload, objects: Objects) -> Origin | None:
 
 
 def state_standalone(versions: Sequence[Workload], objects: Objects) -> None:
-    """State `replication.mode: none` for several pods that form no cluster.
+    """Set `replication.mode: none` for several pods that form no cluster.
 
     That holds for search nodes set to `single-node`, and for ZooKeeper or etcd in a Deployment without any
     configuration.
     """
     first = versions[0]
-    if first.at.stated(INSTANCES) != 1 and (origin := single_node_setting(first, objects)):
+    if first.at.stated(INSTANCES) == 1:
+        return
+    if origin := single_node_setting(first, objects):
         first.at.state("replication.mode", "none", origin.noted("each node runs alone"))
-    if first.runs is None or first.runs.technology.slug not in _NEED_PEERS or first.at.stated(INSTANCES) == 1:
+    if first.runs is None or first.runs.technology.slug not in _NEED_PEERS:
         return
     config_keys = ("command", "args", "env", "envFrom", "volumeMounts")
-    configured = any(container[key] for version in versions for container in version.containers for key in config_keys)
-    if not configured and all(version.kind == "Deployment" and version.shows_all_containers for version in versions):
-        first.at.state("replication.mode", "none", first.origin.noted("no ensemble is configured"))
+    for version in versions:
+        if version.kind != "Deployment" or not version.shows_all_containers:
+            return
+        if any(container[key] for container in version.containers for key in config_keys):
+            return
+    first.at.state("replication.mode", "none", first.origin.noted("no ensemble is configured"))
 
 
 def state_unreplicated(versions: Sequence[Workload], program: Program, objects: Objects) -> None:
-    """State that the pods of a store do not replicate, unless another container or workload may see to that."""
+    """Record that the pods of a store do not replicate, unless another container or workload may see to that."""
     first, *others = versions
     if others or not first.is_store or first.is_partial or not first.shows_all_containers:
         return
@@ -71,7 +76,7 @@ def state_unreplicated(versions: Sequence[Workload], program: Program, objects: 
 
 
 def state_fixed_primary(workload: Workload, objects: Objects) -> None:
-    """State `failover: none` for a store of several pods whose primary is fixed by a `REPLICATION_MODE` variable."""
+    """Set `failover: none` for a store of several pods whose primary is fixed by a `REPLICATION_MODE` variable."""
     count = workload.at.stated(INSTANCES)
     if workload.is_store and isinstance(count, int) and count > 1:
         for name, value in environment_of(workload.main, workload.namespace, objects).variables.items():
@@ -80,7 +85,7 @@ def state_fixed_primary(workload: Workload, objects: Objects) -> None:
 
 
 def state_chart_replication(workload: Workload) -> None:
-    """State the replicas of a well-known chart whose pods include an arbiter, or form several shards."""
+    """Set the replicas of a well-known chart whose pods include an arbiter, or form several shards."""
     values = workload.item.part[KNOWN_CHART]["values"]
     data_nodes = values["replicaCount"].integer()
     pods = workload.at.leaf(INSTANCES)
@@ -94,7 +99,7 @@ def state_chart_replication(workload: Workload) -> None:
 
 
 def state_voters(workloads: Sequence[Workload], objects: Objects) -> None:
-    """State the master count of a search cluster as the voters of its data nodes, which need a majority of those."""
+    """Set the voters of a search cluster's data nodes to the number of masters, whose majority they depend on."""
     search = [
         workload
         for workload in workloads

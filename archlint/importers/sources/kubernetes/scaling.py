@@ -94,7 +94,7 @@ class Scaling:
 
     def __init__(self, objects: Objects, workloads: Sequence[Workload], strays: Strays[Workload], draft: Draft) -> None:
         self._scalers: dict[tuple[str, str, str], Scaler] = {}
-        self._patched = {left.name_of_all for left, _ in objects.twice if left.spec["replicas"]}
+        self._patched = {dropped.name_of_all for dropped, _ in objects.twice if dropped.spec["replicas"]}
         self._uncertain_namespaces: set[str] = set()
         """Namespaces with an autoscaler whose target is unknown."""
         without_target: list[Object] = []
@@ -107,12 +107,11 @@ class Scaling:
             if target["name"].is_unknown or target["kind"].is_unknown:
                 self._uncertain_namespaces.add(item.namespace)
                 continue
-            other = self._scalers.get((item.namespace, kind, name))
-            if other is not None:
+            earlier = self._scalers.get((item.namespace, kind, name))
+            if earlier is not None:
                 duplicates.append(item)
-            if other is None or (scaler.least or 0) < (
-                other.least or 0
-            ):  # they fight: the fewest pods are what may be left
+            # Competing autoscalers may leave only the lower minimum running.
+            if earlier is None or (scaler.least or 0) < (earlier.least or 0):
                 self._scalers[item.namespace, kind, name] = scaler
             if (item.namespace, kind, name) not in workload_keys:
                 without_target.append(item)
@@ -184,7 +183,7 @@ def _has_custom_rollout_percentage(workload: Workload) -> bool:
 
 
 def state_scaling(versions: Sequence[Workload], scaling: Scaling) -> None:
-    """State the instances of a component as the sum over its versions, and its autoscaling."""
+    """Set the instances of a component to the sum over its versions, and its autoscaling."""
     first = versions[0]
     all_bounds = [bounds for version in versions if (bounds := scaling.bounds(version)) is not None]
     if len(all_bounds) < len(versions):
@@ -209,20 +208,20 @@ def state_scaling(versions: Sequence[Workload], scaling: Scaling) -> None:
 
 
 def _state_replicas_reset(versions: Sequence[Workload], scaling: Scaling) -> None:
-    """State `deploy.replicas` for a workload with both `replicas` and an autoscaler: each deploy resets its count."""
+    """Set `deploy.replicas` for a workload with both `replicas` and an autoscaler: each deploy resets its count."""
     scaler = scaling.of(versions[0])
     if len(versions) > 1 or scaler is None or versions[0].is_partial:
         return
     replicas = versions[0].item.spec["replicas"]
     count = replicas.integer()
     if count is not None and (count > 0 or (count == 0 and scaler.wakes)):
-        # Without its value, the template would print the chart's default: the line itself has to go.
+        # Point at the template's line, because removing only the value would print the chart's default.
         line = versions[0].item.spec.written_key("replicas")
         versions[0].at.state("deploy.replicas", count, line.also_at(replicas.origin))
 
 
 def state_autoscaling(component: Component, scaler: Scaler) -> None:
-    """State the metric and target of an autoscaler."""
+    """Set the metric and target of an autoscaler."""
     metric = scaler.metric
     if metric is not None:
         component.state("autoscaling.metric", metric.metric, metric.origin)
@@ -233,24 +232,24 @@ def _scalers(objects: Objects) -> Iterator[tuple[Object, Scaler]]:
     """Yield each HorizontalPodAutoscaler and ScaledObject with its `Scaler`."""
     for item in objects.of("HorizontalPodAutoscaler"):
         spec = item.spec
-        least = spec["minReplicas"]
-        most = spec["maxReplicas"]
-        bounds = (_count(least, 1), _count(most, None))
+        minimum = spec["minReplicas"]
+        maximum = spec["maxReplicas"]
+        bounds = (_count(minimum, 1), _count(maximum, None))
         metrics = tuple(_metrics(spec))
-        yield item, Scaler(*bounds, item.origin, *_bound_origins(item, least, most), metrics, wakes=False)
+        yield item, Scaler(*bounds, item.origin, *_bound_origins(item, minimum, maximum), metrics, wakes=False)
     for item in objects.of(SCALED_OBJECT):
         spec = item.spec
-        least = spec["minReplicaCount"]
-        most = spec["maxReplicaCount"]
-        bounds = _count(least, 0), _count(most, 100)
-        yield item, Scaler(*bounds, item.origin, *_bound_origins(item, least, most), tuple(_triggers(spec)))
+        minimum = spec["minReplicaCount"]
+        maximum = spec["maxReplicaCount"]
+        bounds = _count(minimum, 0), _count(maximum, 100)
+        yield item, Scaler(*bounds, item.origin, *_bound_origins(item, minimum, maximum), tuple(_triggers(spec)))
 
 
 def _bound_origins(scaler: Object, least: Part, most: Part) -> tuple[Origin, Origin]:
     """Return the origins of an autoscaler's minimum and maximum."""
 
     def origin_of(bound: Part) -> Origin:
-        """Return the origin of a bound, or that of the autoscaler if the bound is not stated."""
+        """Return the origin of a bound, or that of the autoscaler if the bound isn't set."""
         if bound.integer() is None:
             return scaler.origin.without(str(bound.name))
         return bound.origin.also_at(scaler.spec.written_key(str(bound.name)), scaler.origin)
@@ -285,16 +284,16 @@ def _knative_scaler(workload: Workload) -> Scaler | None:
 
 def _metrics(spec: Part) -> Iterator[Metric]:
     """Yield the metrics of a HorizontalPodAutoscaler, in all its API versions."""
-    old = spec["targetCPUUtilizationPercentage"]
-    if (percent := old.number()) is not None and percent > 0:
-        yield Metric("cpu", _percent_to_fraction(percent), old.origin)
+    legacy_target = spec["targetCPUUtilizationPercentage"]
+    if (percent := legacy_target.number()) is not None and percent > 0:
+        yield Metric("cpu", _percent_to_fraction(percent), legacy_target.origin)
     for entry in spec["metrics"].each():
         for kind in ("resource", "containerResource"):
             name = entry[kind]["name"]
             if name.text() in ("cpu", "memory"):
-                new = entry[kind]["target"]["averageUtilization"]
-                old = entry[kind]["targetAverageUtilization"]
-                percent = new.number() or old.number()
+                target = entry[kind]["target"]["averageUtilization"]
+                legacy_target = entry[kind]["targetAverageUtilization"]
+                percent = target.number() or legacy_target.number()
                 yield Metric(
                     name.text(),
                     _percent_to_fraction(percent) if percent else None,
@@ -339,7 +338,7 @@ def _metric_kind(name: str) -> str | None:
 def state_budgets(
     objects: Objects, workloads: Sequence[Workload], pods: Labelled[Workload], strays: Strays[Workload], draft: Draft
 ) -> None:
-    """State the disruption budget of each workload, or `none` if no budget selects its pods.
+    """Set the disruption budget of each workload, or `none` if no budget selects its pods.
 
     Adds notes on budgets that are invalid or select no pod.
     """
@@ -360,7 +359,7 @@ def state_budgets(
         if not selected and is_certain(budget.spec["selector"]):
             unmatched.append(budget)
         key = budget.namespace, selector.key if selector is not None else None
-        if key in seen:  # the first of those that select the same stands
+        if key in seen:  # the first budget with this selector wins
             continue
         seen.add(key)
         for workload in selected:
@@ -370,28 +369,31 @@ def state_budgets(
     _state_no_budget(
         [workload for workload in workloads if workload.follows is None and workload not in covered], objects
     )
-    if unmatched := [
-        budget
-        for budget in unmatched
-        if not _state_stray(strays.budget(budget, _budget_selector(budget), _has_no_budget))
-    ]:
-        _note_unmatched_budgets(unmatched, draft)
+    unexplained = []
+    for budget in unmatched:
+        stray = strays.budget(budget, _budget_selector(budget), _has_no_budget)
+        if not _state_stray(stray):
+            unexplained.append(budget)
+    if unexplained:
+        _note_unmatched_budgets(unexplained, draft)
 
 
 def _has_no_budget(workload: Workload) -> bool:
-    """Return whether the workload's component states `disruption_budget: none`."""
+    """Return whether the workload's component has `disruption_budget: none`."""
     return bool(workload.at.stated("scheduling.disruption_budget") == "none")
 
 
 def _state_stray(stray: tuple[Workload, NoEffect] | None) -> bool:
     """Mark a safeguard as without effect on the workload that it is meant for. Return whether there is one."""
-    if stray is not None:
-        state_verdicts(stray[0].at, [stray[1]])
-    return stray is not None
+    if stray is None:
+        return False
+    workload, verdict = stray
+    state_verdicts(workload.at, [verdict])
+    return True
 
 
 def _state_no_budget(workloads: Sequence[Workload], objects: Objects) -> None:
-    """State `disruption_budget: none`, except where a budget may be elsewhere or may select by unknown labels."""
+    """Set `disruption_budget: none`, except where a budget may be elsewhere or may select by unknown labels."""
     budgets = (
         (budget.namespace, budget.spec["selector"]["matchLabels"]) for budget in objects.of("PodDisruptionBudget")
     )
@@ -408,20 +410,22 @@ def _state_no_budget(workloads: Sequence[Workload], objects: Objects) -> None:
 
 
 def _share_above_100(budget: Object) -> Part | None:
-    """Return the field of a budget that is above 100%, for which the cluster refuses the budget; or None."""
-    parts = (budget.spec["minAvailable"], budget.spec["maxUnavailable"])
-    return next(
-        (part for part in parts if isinstance(amount := count_or_share(part), str) and int(amount[:-1]) > 100), None
-    )
+    """Return the field of a budget that is above 100%, which makes the cluster reject it, or None."""
+    for part in (budget.spec["minAvailable"], budget.spec["maxUnavailable"]):
+        amount = count_or_share(part)
+        if isinstance(amount, str) and int(amount.removesuffix("%")) > 100:
+            return part
+    return None
 
 
 def _budget_selector(budget: Object) -> Selector | None:
     """Return the selector of a budget, or None if it selects no pod of any file."""
     # An empty selector selects all pods since `policy/v1`.
     selector = selector_of(budget.spec["selector"])
+    if selector is None or not selector.is_empty:
+        return selector
     is_v1beta1 = budget.part["apiVersion"].text() == "policy/v1beta1"
-    is_unknown = selector is not None and selector.is_empty and not is_certain(budget.spec["selector"])
-    return None if selector is None or is_unknown or (selector.is_empty and is_v1beta1) else selector
+    return None if is_v1beta1 or not is_certain(budget.spec["selector"]) else selector
 
 
 def _workloads_of_budget(budget: Object, selector: Selector | None, pods: Labelled[Workload]) -> list[Workload]:
@@ -433,15 +437,15 @@ def _workloads_of_budget(budget: Object, selector: Selector | None, pods: Labell
 
 
 def state_budget(component: Component, budget: Object) -> None:
-    """State `min_available` or `max_unavailable` from a PodDisruptionBudget, unless the component has a budget."""
-    least = budget.spec["minAvailable"]
-    most = budget.spec["maxUnavailable"]
+    """Set `min_available` or `max_unavailable` from a PodDisruptionBudget, unless the component has a budget."""
+    min_field = budget.spec["minAvailable"]
+    max_field = budget.spec["maxUnavailable"]
     if component.stated("scheduling.disruption_budget") is not None:
         return
-    min_available = count_or_share(least)
-    component.state("scheduling.disruption_budget.min_available", min_available, least.origin)
+    min_available = count_or_share(min_field)
+    component.state("scheduling.disruption_budget.min_available", min_available, min_field.origin)
     if min_available is None:
-        component.state("scheduling.disruption_budget.max_unavailable", count_or_share(most), most.origin)
+        component.state("scheduling.disruption_budget.max_unavailable", count_or_share(max_field), max_field.origin)
 
 
 def _note_unmatched_budgets(budgets: list[Object], draft: Draft) -> None:
@@ -466,5 +470,8 @@ def blocking_field(budget: Object) -> Part | None:
     """Return the field by which a budget allows no eviction at any number of pods, or None."""
     if _budget_selector(budget) is None or _share_above_100(budget) is not None:
         return None
-    blocking = ((budget.spec["maxUnavailable"], (0, "0%")), (budget.spec["minAvailable"], ("100%",)))
-    return next((part for part, values in blocking if count_or_share(part) in values), None)
+    if count_or_share(budget.spec["maxUnavailable"]) in (0, "0%"):
+        return budget.spec["maxUnavailable"]
+    if count_or_share(budget.spec["minAvailable"]) == "100%":
+        return budget.spec["minAvailable"]
+    return None

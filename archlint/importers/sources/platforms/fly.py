@@ -51,7 +51,9 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
     repository.claim(repository.named(*_NAMES))
     for path in repository.select(repository.named(*_NAMES), FORM):
         try:
-            files |= {path: file} if recognises(file := repository.open(path)) else {}
+            file = repository.open(path)
+            if recognises(file):
+                files[path] = file
         except SourceError as error:
             repository.skip(Gap(path, FORM, error.cause))
     apps = {path: file.documents[0]["app"].text() or path for path, file in files.items()}
@@ -67,9 +69,9 @@ def draft_from(sources: Sources, draft: Draft) -> None:
         app = as_name(config["app"].text() or posixpath.basename(posixpath.dirname(config.file.name))) or "app"
         record_settings(draft, app, config)
         groups = dict(config["processes"].items()) or {"app": config["app"] or config}
-        for group, stated in groups.items():
+        for group, definition in groups.items():
             name = as_name(f"{app}-{group}") if len(groups) > 1 else app
-            component = component_of(draft, name, config.at("build", "image"), stated.origin)
+            component = component_of(draft, name, config.at("build", "image"), definition.origin)
             services = _sections_for_group([config["http_service"], *as_list(config["services"])], group)
             _state_services(component, services, draft)
             _state_machines(component, config, group)
@@ -84,7 +86,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             if services or len(groups) == 1:
                 hosts |= {f"{app}.{domain}".lower(): name for domain in _DOMAINS}
     for component, config in running:
-        # An application knows its own public address for the links that it writes.
+        # An application's own public address is there to build links, so it isn't a call.
         own_host = f"{config['app'].text()}.fly.dev"
         connect(
             component, dict(config["env"].items()), {host: hosts[host] for host in hosts if host != own_host}, draft
@@ -114,34 +116,35 @@ def _folders(config: Part, group: str) -> tuple[str, ...]:
 
 
 def _state_services(component: Component, services: list[Part], draft: Draft) -> None:
-    """State what the service sections say: entry or worker, minimum machines, concurrency and health check."""
+    """Record what the service sections say: entry or worker, minimum machines, concurrency and health check."""
     public = next((service for service in services if service.name == "http_service" or service["ports"]), None)
     if public is not None:
         draft.entries.setdefault(component.name, public.origin)
     if not services:
         draft.workers.add(component.name)
-    for service in services[:1] if component.section == "services" else ():
-        # More machines may be stopped and ready, so a minimum of 0 or 1 does not show that there is only one.
-        least = service["min_machines_running"]
-        if service["auto_stop_machines"].text() in ("true", "stop", "suspend") and (least.integer() or 0) > 1:
-            component.state(f"{INSTANCES}.min", least.integer(), least.origin)
-        limit = service.at("concurrency", "hard_limit")
-        if service.at("concurrency", "type").text() == "requests" and (limit.integer() or 0) > 0:
-            component.state("capacity.concurrency", limit.integer(), limit.origin)
+    if component.section == "services":
+        for service in services[:1]:
+            # More machines may be stopped and ready, so a minimum of 0 or 1 does not show that there is only one.
+            least = service["min_machines_running"]
+            if service["auto_stop_machines"].text() in ("true", "stop", "suspend") and (least.integer() or 0) > 1:
+                component.state(f"{INSTANCES}.min", least.integer(), least.origin)
+            limit = service.at("concurrency", "hard_limit")
+            if service.at("concurrency", "type").text() == "requests" and (limit.integer() or 0) > 0:
+                component.state("capacity.concurrency", limit.integer(), limit.origin)
     checks = [
         check
         for service in services
         for key in ("checks", "http_checks", "tcp_checks")
         for check in as_list(service[key])
     ]
-    for stated in checks[:1]:
-        check = component.item("health_check", "readiness", stated.origin)
+    for definition in checks[:1]:
+        check = component.item("health_check", "readiness", definition.origin)
         for field, key in (("interval", "interval"), ("timeout", "timeout"), ("startup_grace", "grace_period")):
-            state_duration(check, field, stated[key], "ms")
+            state_duration(check, field, definition[key], "ms")
 
 
 def _state_machines(component: Component, config: Part, group: str) -> None:
-    """State the memory, restart policy, volumes and deploy settings of a process group's machines."""
+    """Set the memory, restart policy, volumes and deploy settings of a process group's machines."""
     for machine in _sections_for_group(as_list(config["vm"]), group)[:1]:
         state_memory(component, machine.first("memory", "memory_mb"), "mb")
     for restart in _sections_for_group(as_list(config["restart"]), group)[:1]:
@@ -159,6 +162,7 @@ def _state_machines(component: Component, config: Part, group: str) -> None:
     strategy = config.at("deploy", "strategy")
     unavailable = config.at("deploy", "max_unavailable")
     component.state("deploy.strategy", _STRATEGIES.get(strategy.text() or ""), strategy.origin)
+    # A value below 1 is a share of the machines. Otherwise it is a count.
     if strategy.text() in (None, "rolling") and (max_unavailable := unavailable.number() or 0) > 0:
         component.state(
             "deploy.max_unavailable", int(max_unavailable) or quantities.share(max_unavailable), unavailable.origin

@@ -1,4 +1,4 @@
-"""Drafts the stores and brokers of operators whose resources state little more than counts and sizes."""
+"""Drafts the stores and brokers of operators whose resources set little more than counts and sizes."""
 
 from __future__ import annotations
 
@@ -228,7 +228,7 @@ def resources_of(objects: Objects) -> Iterator[Resource]:
 
 
 def _state_store(resource: Resource, component: Component, around: DraftContext) -> None:
-    """State the technology, nodes, disk, failover, settings, backup and voters of a resource, by its `Shape`."""
+    """Set the technology, nodes, disk, failover, settings, backup and voters of a resource, by its `Shape`."""
     shape = SHAPES[resource.item.kind]
     spec = resource.spec
     version = _first_value_at(spec, shape.version)
@@ -249,7 +249,7 @@ def _state_store(resource: Resource, component: Component, around: DraftContext)
 
 
 def _state_heap(component: Component, sets: Part) -> None:
-    """State the heap and memory limit of the search node set whose heap takes the largest share of its limit."""
+    """Set the heap and memory limit of the search node set whose heap takes the largest share of its limit."""
     candidates = []
     for node_set in sets.each():
         # Elastic's operator has a pod template. OpenSearch's has the same fields on the set.
@@ -267,7 +267,7 @@ def _state_heap(component: Component, sets: Part) -> None:
 
 
 def _state_voters(component: Component, sets: Part, shape: Shape) -> None:
-    """State how many nodes of a search cluster may be its master, if that is not all of them."""
+    """Record how many nodes of a search cluster may be its master, if that is not all of them."""
     voting = [node_set for node_set in sets.each() if _may_lead(node_set.at(*shape.roles))]
     if voting and len(voting) < len(list(sets.each())):
         voters = sum(count(node_set[shape.nodes[-1]], 1) or 0 for node_set in voting)
@@ -280,34 +280,34 @@ def _may_lead(roles: Part) -> bool:
 
 
 def _state_nodes(resource: Resource, component: Component, shape: Shape) -> None:
-    """State the instances of a resource as the sum of its node sets, or else as the operator's default."""
+    """Set the instances of a resource to the sum of its node sets, or else to the operator's default."""
     spec = resource.spec
-    # A set that states no number has one member.
+    # A node set without a count has one member.
     default_per_set = 1 if EACH in shape.nodes else None
-    counts = (
-        [(count(part) if part else default_per_set, part.origin) for part in _values_at(spec, shape.nodes)]
-        if shape.nodes
-        else []
-    )
-    known_counts = [(number, origin) for number, origin in counts if number is not None]
-    if resource.item.plain_kind == "RedisCluster" and known_counts:
-        _state_shards(component, spec, known_counts[0][0])
-    elif shape.nodes and known_counts:
-        origin = (
-            known_counts[0][1].noted(f"total of {len(known_counts)} sets")
-            if len(known_counts) > 1
-            else known_counts[0][1]
-        )
-        component.state("instances", sum(number for number, _ in known_counts), origin)
-        if len(known_counts) > 1 and spec["sharding"]["enabled"].flag():  # each replica set of MongoDB is a shard
-            component.state("shards", len(known_counts), spec["sharding"]["enabled"].origin)
-    elif shape.otherwise is not None:
-        component.state("instances", shape.otherwise, resource.origin.noted("the operator's default"))
+    counts = []
+    origins = []
+    if shape.nodes:
+        for part in _values_at(spec, shape.nodes):
+            number = count(part) if part else default_per_set
+            if number is not None:
+                counts.append(number)
+                origins.append(part.origin)
+    if not counts:
+        if shape.otherwise is not None:
+            component.state("instances", shape.otherwise, resource.origin.noted("the operator's default"))
+    elif resource.item.plain_kind == "RedisCluster":
+        _state_shards(component, spec, counts[0])
+    elif len(counts) == 1:
+        component.state("instances", counts[0], origins[0])
+    else:
+        component.state("instances", sum(counts), origins[0].noted(f"total of {len(counts)} sets"))
+        if spec["sharding"]["enabled"].flag():  # each MongoDB replica set is a shard
+            component.state("shards", len(counts), spec["sharding"]["enabled"].origin)
 
 
 def _state_shards(component: Component, spec: Part, size: int) -> None:
-    """State the instances and shards of a Redis cluster."""
-    # `clusterSize` counts the leaders, and as many followers, unless these state their own numbers.
+    """Set the instances and shards of a Redis cluster."""
+    # `clusterSize` counts the leaders, and as many followers, unless these set their own numbers.
     leaders, followers = (count(spec[role]["replicas"], size) for role in ("redisLeader", "redisFollower"))
     if leaders is None or followers is None:
         return
@@ -328,12 +328,12 @@ def _values_at(part: Part, path: KeyPath) -> Iterator[Part]:
 
 
 def _first_value_at(part: Part, path: KeyPath) -> Part:
-    """Return the first stated value at a path, or an absent value."""
+    """Return the first value that is set at a path, or an absent value."""
     return next((candidate for candidate in _values_at(part, path) if candidate), part["-"])
 
 
 def _state_kibana(resource: Resource, component: Component, around: DraftContext) -> None:
-    """State the instances of a Kibana, and add its call to Elasticsearch."""
+    """Set the instances of a Kibana, and add its call to Elasticsearch."""
     component.state("instances", count(resource.spec["count"]), resource.spec["count"].origin)
     reference = resource.spec["elasticsearchRef"]["name"]
     target = around.directory.named(resource.namespace, f"{reference.text()}-es-http")
