@@ -31,7 +31,7 @@ class Breach(NamedTuple):
     """A hop that breaks a required capability.
 
     `message` says the fact and who is hurt; who requires the capability is appended later. `explains` lists elements
-    whose findings have the same cause. If `reported` is false, there is no finding, because another check judges the
+    whose findings have the same cause. If `reported` is false, there is no finding, because another check covers the
     same fact. `others` are the breaches by other settings of the same hop.
     """
 
@@ -75,13 +75,13 @@ Hop: TypeAlias = Breach | Kept | Open | Unknown
 Rule: TypeAlias = Callable[[Requirement, Journey, Analyses], Iterable[Hop]]
 
 
-def judge_by_technology(
+def check_by_technology(
     answer: Answer, component: Component, summary: str, *related: Related, field: str, claimed: bool = False
 ) -> Breach | Kept | Open:
-    """Return whether the component breaks or keeps a capability, or leaves it open, by its technology.
+    """Return whether the component's technology breaks the capability, provides it, or leaves it undetermined.
 
-    `field` can state the same capability, and `claimed` means that it does. Such a claim outweighs a default. It does
-    not outweigh a stated setting, or what the technology cannot do.
+    `claimed` means that the manifest declares the capability in `field`. That overrides a default setting, but not an
+    explicit setting or a limitation of the technology.
     """
     if answer.lost and not (claimed and answer.lost[0].is_default):
         return technology_breach(answer.lost[0], component.label, summary, *related)
@@ -98,7 +98,7 @@ def with_settings_remedy(breach: Breach, answer: Answer) -> Breach:
     """Return the breach with a remedy that also names the settings that the technology needs."""
     if not answer.lost:
         return breach
-    # A stronger word in a field alone would only silence the check.
+    # Declaring a stronger guarantee without changing the settings would only silence the check.
     lost = answer.lost[0]
     return breach._replace(remedy=lost.remedy if lost.key is None else breach.remedy + " " + _whole_remedy(lost))
 
@@ -108,7 +108,7 @@ def _whole_remedy(gap: Missing) -> Remedy:
 
 
 def technology_breach(gap: Missing, name: str, summary: str, *related: Related) -> Breach:
-    """Return the breach of a technology that lacks the capability with its stated or default settings."""
+    """Return the breach of a technology that lacks the capability with its declared or default settings."""
     cause_text = f" ({gap.cause})" if gap.cause else ""
     return Breach(
         at=gap.at,

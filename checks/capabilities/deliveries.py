@@ -11,7 +11,7 @@ from archlint.analysis.capabilities.requirements import Requirement
 from archlint.analysis.duplicates.redelivery import delivered_again
 from archlint.analysis.limits.partitioned_logs import acks
 from archlint.analysis.technology import does
-from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, judge_by_technology, technology_breach
+from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, check_by_technology, technology_breach
 from archlint.checks.capabilities.durable_writes import weak_acks_breach
 from archlint.checks.fixes.outboxes import advise_outbox
 from archlint.fix import manual_step
@@ -84,17 +84,17 @@ def at_least_once_delivery(requirement: Requirement, journey: Journey, analyses:
                 severity=ERROR,
             )
         else:
-            yield from _judge_topic_delivery(topic, analyses)
+            yield from _check_topic_delivery(topic, analyses)
     yield from filter(None, map(_dropped_message_breach, journey.consumes))
     yield from (_early_ack_breach(consume) for consume in journey.consumes if consume.spec.commit == "before-work")
 
 
-def _judge_topic_delivery(topic: Topic, analyses: Analyses) -> Iterator[Hop]:
+def _check_topic_delivery(topic: Topic, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether messages can be lost on the way into the broker, to the consumers or to the dead letters."""
     summary = f"'{topic.label}' can lose messages"
     claimed = topic.spec.delivery is not None
     answer = answer_of(topic, "AtLeastOnceDelivery", "messages", analyses, *clients(topic))
-    hop = judge_by_technology(answer, topic, summary, field="delivery", claimed=claimed)
+    hop = check_by_technology(answer, topic, summary, field="delivery", claimed=claimed)
     if isinstance(hop, Open) and not answer.undecided and does(topic, "delivers-again"):
         hop = Kept(topic, "it redelivers a message until it is acknowledged")
     yield hop
@@ -103,7 +103,7 @@ def _judge_topic_delivery(topic: Topic, analyses: Analyses) -> Iterator[Hop]:
     for use in uses:
         answer = answer_of(topic, "AtLeastOnceDelivery", use, analyses, *clients(topic), settled=settled)
         if answer.lost or answer.undecided or answer.given:
-            yield judge_by_technology(answer, topic, summary, field="delivery", claimed=claimed and use == "publishes")
+            yield check_by_technology(answer, topic, summary, field="delivery", claimed=claimed and use == "publishes")
     if does(topic, "passes-on") and not places_with_dead_letter(topic):
         yield Open(topic, ("dead_letter",), "it drops a message after the last attempt")
 
@@ -122,16 +122,16 @@ def _early_ack_breach(consume: Consume) -> Breach:
 
 
 def _dropped_message_breach(consume: Consume) -> Breach | None:
-    """Return a breach if the consumer drops a message after its last try, with `dead_letter: none`."""
-    tries = consume.spec.max_deliveries
+    """Return a breach if the consumer drops a message after its last attempt, with `dead_letter: none`."""
+    attempts = consume.spec.max_deliveries
     dead_letter = consume.spec.dead_letter or (consume.topic.spec.dead_letter if consume.topic is not None else None)
-    if dead_letter != "none" or not isinstance(tries, int):
+    if dead_letter != "none" or not isinstance(attempts, int):
         return None
     return Breach(
         at=consume,
         field="dead_letter",
         message=(
-            f"'{consume.consumer.label}' drops a message from '{consume.name}' after {show(tries, 'deliveries')}, "
+            f"'{consume.consumer.label}' drops a message from '{consume.name}' after {show(attempts, 'deliveries')}, "
             "because it has no dead-letter queue (`dead_letter: none`)"
         ),
         summary=f"'{consume.consumer.label}' drops failed messages",
@@ -139,7 +139,7 @@ def _dropped_message_breach(consume: Consume) -> Breach | None:
             "Add a dead-letter queue with an alert, and set `dead_letter` to its name.", changes="dead_letter"
         ),
         severity=ERROR,
-        evidence=(Evidence("deliveries", tries),),
+        evidence=(Evidence("deliveries", attempts),),
     )
 
 
@@ -193,6 +193,6 @@ def clients(topic: Topic) -> tuple[Element, ...]:
 
 
 def places_with_dead_letter(topic: Topic) -> list[Topic | Consume]:
-    """Return the topic and its consumes, each only if it states a destination for dead letters."""
+    """Return the topic and its `consumes` entries, keeping only those that set a dead-letter destination."""
     places: list[Topic | Consume] = [topic, *topic.consumers]
     return [place for place in places if place.spec.dead_letter not in (None, "none")]

@@ -28,7 +28,7 @@ from archlint.checks.capabilities.breaches import (
     Hop,
     Kept,
     Open,
-    judge_by_technology,
+    check_by_technology,
     technology_breach,
     with_settings_remedy,
 )
@@ -57,9 +57,9 @@ from archlint.plugin import (
 def durable_write(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Hop]:
     """Yield the outcomes for DurableWrite: a breach for each store or topic that can lose an acknowledged write."""
     for call, store in journey.commits():
-        yield from _judge_store_durability(store, call, analyses)
+        yield from _check_store_durability(store, call, analyses)
     for publish in journey.messages():
-        yield from _judge_publish_durability(publish, analyses)
+        yield from _check_publish_durability(publish, analyses)
     yield from external_write_hops(journey)
 
 
@@ -70,16 +70,17 @@ def external_write_hops(journey: Journey) -> Iterator[Open]:
             yield Open(call.target, (), "it is another system")
 
 
-def judge_failover(store: Datastore | Cache, call: Call, analyses: Analyses) -> Iterator[Hop]:
-    """Yield whether the copy that becomes the leader has all acknowledged writes; nothing if no copy takes over."""
+def check_failover(store: Datastore | Cache, call: Call, analyses: Analyses) -> Iterator[Hop]:
+    """Yield whether a failover preserves all acknowledged writes. Yield nothing if the store can't fail over."""
     automatic = any(does(store, trait) for trait in ("fails-over", "promotes-a-replica"))
-    if store.spec.failover == "none" or not (
-        store.spec.failover or (automatic and has_trait(store, "copies", analyses))
-    ):
+    if store.spec.failover == "none":
+        return
+    can_fail_over = store.spec.failover or (automatic and has_trait(store, "copies", analyses))
+    if not can_fail_over:
         return
     writer = Related(call, "writes here")
     summary = f"'{store.label}' loses writes on failover"
-    reported = store.spec.rpo is None  # it says how much may be lost, and LAW013 compares that
+    reported = store.spec.rpo is None  # an RPO allows some loss, which LAW013 checks
     lossy = losses_without_a_current_copy(store, analyses.geography)
     lag = lag_of(store)
     by_provider = does(store, "shares-its-storage") or does(store, "replaces-its-leader")
@@ -111,11 +112,11 @@ def judge_failover(store: Datastore | Cache, call: Call, analyses: Analyses) -> 
     elif answer.lost and not (runs_itself(store) or automatic):  # a provider has defaults of its own
         yield Open(store, ("replication.mode",))
     else:
-        hop = judge_by_technology(answer, store, summary, writer, field="replication.mode")
+        hop = check_by_technology(answer, store, summary, writer, field="replication.mode")
         yield hop._replace(explains=(store,), reported=reported) if isinstance(hop, Breach) else hop
 
 
-def _judge_store_durability(store: Component, call: Call, analyses: Analyses) -> Iterator[Hop]:
+def _check_store_durability(store: Component, call: Call, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether a crash or failover of the store can lose an acknowledged write of the call."""
     writer = Related(call, "writes here")
     summary = f"'{store.label}' loses writes if it crashes"
@@ -136,9 +137,9 @@ def _judge_store_durability(store: Component, call: Call, analyses: Analyses) ->
                 related=(writer,),
             )
         if store.backed_by is not None or store.spec.backed_by is None:
-            return  # a copy
+            return  # the cache only holds a copy of the data
     if isinstance(store, Datastore | Cache):
-        yield from judge_failover(store, call, analyses)
+        yield from check_failover(store, call, analyses)
     if (
         stated(store.spec, "disk.persistent") is False
         and stated(store.spec, "nodes") == 1
@@ -194,7 +195,7 @@ def _judge_store_durability(store: Component, call: Call, analyses: Analyses) ->
         yield Kept(store, "a write waits for several replicas")
         return
     field = "durability.acknowledged_after"
-    hop = judge_by_technology(answer, store, summary, writer, field=field, claimed=acknowledged is not None)
+    hop = check_by_technology(answer, store, summary, writer, field=field, claimed=acknowledged is not None)
     if isinstance(hop, Open) and not answer.undecided and waits_for_a_copy(store, analyses):
         hop = Kept(store, "a second node has every write")
     elif isinstance(hop, Open) and not answer.undecided and does(store, "spreads-over-zones"):
@@ -202,7 +203,7 @@ def _judge_store_durability(store: Component, call: Call, analyses: Analyses) ->
     yield hop._replace(explains=(store,)) if isinstance(hop, Breach) else hop
 
 
-def _judge_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[Hop]:
+def _check_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether a message of this publish can be lost, by its settings and those of the topic."""
     topic = publish.topic
     publisher = publish.publisher.label
@@ -226,12 +227,13 @@ def _judge_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[
     if ack_setting is not None and ack_setting.value in ("none", "leader"):
         yield weak_acks_breach(publish, ack_setting)
     elif ack_setting is not None and min_in_sync is not None and min_in_sync.value < 2:
-        yield from _judge_low_min_in_sync(publish, topic, ack_setting, min_in_sync, analyses)
+        yield from _check_low_min_in_sync(publish, topic, ack_setting, min_in_sync, analyses)
     elif ack_setting is None and does(topic, "keeps-partitions"):
         yield Open(publish, ("acks",))
     elif min_in_sync is None and waits_for_in_sync(topic, analyses):
         yield Open(topic, ("min_insync_replicas",))
-    if (election := unclean(topic, analyses.measures) or unclean(topic.broker, analyses.measures)) and election.value:
+    election = unclean(topic, analyses.measures) or unclean(topic.broker, analyses.measures)
+    if election and election.value:
         yield _unclean_election_breach(topic, election)
     settled = () if publish.spec.acks is None else ("publisher_confirms",)
     answer = answer_of(topic, "DurableWrite", "messages", analyses, publish.publisher, settled=settled)
@@ -278,10 +280,10 @@ def weak_acks_breach(publish: Publish, ack_setting: SettingValue) -> Breach:
     )
 
 
-def _judge_low_min_in_sync(
+def _check_low_min_in_sync(
     publish: Publish, topic: Topic, ack_setting: SettingValue, min_in_sync: SettingValue, analyses: Analyses
 ) -> Iterator[Hop]:
-    """Yield a breach for `acks: all` with fewer than two copies in sync, or Unknown if both counts are unstated."""
+    """Yield a breach for `acks: all` with fewer than two in-sync replicas, or Unknown if neither count is set."""
     copy_count = copies(topic, analyses.measures)
     if copy_count is None and min_in_sync.by_default:
         yield unknown_at(topic, "replication_factor")

@@ -88,16 +88,14 @@ def _distant_leader_findings(
     written = route.written() or {component for component in route.components if isinstance(component, Datastore)}
     reported: set[Component] = set()
     for call, store in route.possible_reads():
-        if call.spec.max_staleness is not None or store in reported:
+        if call.spec.max_staleness is not None or store in reported or store not in written:
             continue
-        leader = geography.region(stated(store.spec, "primary")) if store in written else None
-        if leader is None and store in written and geography.regions(store):
+        leader = geography.region(stated(store.spec, "primary"))
+        if leader is None and geography.regions(store):
             leader = _best_leader_region(call.caller, store, analyses)
-        trips = (
-            []
-            if leader is None
-            else [(geography.rtt(region, leader), region) for region in geography.regions(call.caller)]
-        )
+        if leader is None:
+            continue
+        trips = [(geography.rtt(region, leader), region) for region in geography.regions(call.caller)]
         slow_trips = [(trip, origin) for trip, origin in trips if trip is not None and trip >= MILLISECOND]
         if not slow_trips:
             continue

@@ -13,7 +13,7 @@ from archlint.analysis.capabilities.staleness import OldRead, fallback_age, old_
 from archlint.analysis.formulas.thresholds import round_up
 from archlint.analysis.replication.counts import replication_of
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open
-from archlint.checks.capabilities.read_hops import judge_store_read
+from archlint.checks.capabilities.read_hops import check_store_read
 from archlint.checks.fixes.primaries import from_primary
 from archlint.plugin import (
     WARNING,
@@ -44,14 +44,14 @@ def read_your_writes(requirement: Requirement, journey: Journey, analyses: Analy
     """
     # Where the system requires it, nothing says that the users of a read-only flow also write.
     applies = isinstance(requirement.at, Flow) or bool(journey.written()) or any(journey.topics)
-    for hop in _judge_reads_after_writes(journey, analyses):
+    for hop in _check_reads_after_writes(journey, analyses):
         if applies or not isinstance(hop, Breach):
             yield hop
         else:
             yield Open(hop.at, (), "it can return stale data to a session that wrote in another flow")
 
 
-def _judge_reads_after_writes(journey: Journey, analyses: Analyses) -> Iterator[Hop]:
+def _check_reads_after_writes(journey: Journey, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether each read sees what the journey has written. If it writes nothing, all reads count."""
     written = journey.written() | set(journey.topics)
     awaited = journey.awaited()
@@ -60,18 +60,18 @@ def _judge_reads_after_writes(journey: Journey, analyses: Analyses) -> Iterator[
     late_writes = {store: call for call, store in journey.writes() if store not in written_at_once}
     for call, target in _strict_reads(journey):
         if call not in awaited and target in late_writes and late_writes[target].caller is call.caller:
-            continue  # a consumer reads what it keeps itself
+            continue  # a consumer is reading back its own writes
         stale_reads = [
             stale
             for stale in old_reads(call, analyses)
             if isinstance(stale, Unknown) or only_reads or stale.source in written
         ]
         for stale in stale_reads:
-            yield from (stale,) if isinstance(stale, Unknown) else _judge_stale_read(stale)
+            yield from (stale,) if isinstance(stale, Unknown) else _check_stale_read(stale)
         if stale_reads:
             continue
         if not isinstance(target, Datastore):
-            yield judge_store_read(call, target, "ReadYourWrites", analyses)
+            yield check_store_read(call, target, "ReadYourWrites", analyses)
         elif (
             call in awaited
             and target in late_writes
@@ -80,7 +80,7 @@ def _judge_reads_after_writes(journey: Journey, analyses: Analyses) -> Iterator[
             yield _late_write_breach(call, late_writes[target])
         elif only_reads or target in written:
             writers = (write.caller for write, store in journey.writes() if store is target)
-            yield judge_store_read(call, target, "ReadYourWrites", analyses, *writers)
+            yield check_store_read(call, target, "ReadYourWrites", analyses, *writers)
 
 
 def _late_write_breach(read: Call, write: Call) -> Breach:
@@ -99,11 +99,11 @@ def _late_write_breach(read: Call, write: Call) -> Breach:
 
 
 def _strict_reads(journey: Journey) -> Iterator[tuple[Call, Component]]:
-    """Yield each possible read that states no `max_staleness`, and so accepts no old data, with its target."""
+    """Yield (call, target) for each possible read that needs fresh data because it doesn't set `max_staleness`."""
     return ((call, target) for call, target in journey.possible_reads() if call.spec.max_staleness is None)
 
 
-def _judge_stale_read(stale: OldRead) -> Iterator[Hop]:
+def _check_stale_read(stale: OldRead) -> Iterator[Hop]:
     """Yield a breach for a stale read, unless `primary_after_write` covers the lag of the replicas."""
     time_on_primary = stale.call.spec.primary_after_write
     if not time_on_primary or stale.kind not in ("replicas", "copy"):
@@ -188,7 +188,7 @@ def monotonic_reads(requirement: Requirement, journey: Journey, analyses: Analys
         if not lagging and any(stale.kind == "replicas" and stale.at in (call, target) for stale in stale_reads):
             yield Kept(target, "one replica serves all reads")
         elif not lagging:
-            yield judge_store_read(call, target, "MonotonicReads", analyses)
+            yield check_store_read(call, target, "MonotonicReads", analyses)
         for stale in lagging:
             lag_text = f"up to {show(stale.age, 's')}" if stale.age is not None else "different amounts"
             yield Breach(
@@ -219,7 +219,7 @@ def _answering_copy_count(stale: OldRead) -> int:
 def bounded_staleness(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Hop]:
     """Yield the outcomes for BoundedStaleness: a breach for each read of data that may be older than the bound.
 
-    A call that states `max_staleness` is judged by that instead.
+    A call that sets `max_staleness` is checked against that instead.
     """
     if requirement.figure is None:
         return
@@ -229,7 +229,7 @@ def bounded_staleness(requirement: Requirement, journey: Journey, analyses: Anal
         yield from _serve_stale_breach(call, target, requirement.figure)
         stale_reads = list(old_reads(call, analyses, capability="BoundedStaleness"))
         if not stale_reads:
-            yield judge_store_read(call, target, "BoundedStaleness", analyses)
+            yield check_store_read(call, target, "BoundedStaleness", analyses)
         for stale in stale_reads:
             if isinstance(stale, Unknown):
                 yield stale
@@ -292,7 +292,7 @@ def max_staleness_breaches(call: Call, analyses: Analyses) -> Iterator[Breach | 
 
 
 def staleness_breach(stale: OldRead, limit: float, limit_name: str) -> Breach:
-    """Return the breach of a read whose data is older than `limit` seconds. `limit_name` says what states the limit."""
+    """Return the breach of a read whose data is older than `limit` seconds. `limit_name` names the limit's source."""
     assert stale.age is not None
     age = show(stale.age, "s")
     allowed = show(limit, "s")
@@ -340,7 +340,7 @@ def staleness_breach(stale: OldRead, limit: float, limit_name: str) -> Breach:
 
 
 def _advise_overlapping_quorums(stale: OldRead) -> Remedy:
-    """Return the Fix for a read that is stale because its stated quorum misses that of the writes; else ""."""
+    """Return the fix for a declared read quorum that doesn't overlap the write quorum, or "" for other causes."""
     copies = replication_of(stale.answers).most_copies
     written = present(stated(stale.answers.spec, "replication.write_quorum"))
     if stale.field != "replication.read_quorum" or copies is None or written is None:
@@ -352,4 +352,4 @@ def _advise_overlapping_quorums(stale: OldRead) -> Remedy:
 def causal_order(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Hop]:
     """Yield the outcome for CausalOrder of each read: a breach if the store shows changes in any order."""
     for call, target in journey.possible_reads():
-        yield judge_store_read(call, target, "CausalOrder", analyses)
+        yield check_store_read(call, target, "CausalOrder", analyses)

@@ -90,9 +90,9 @@ def replica_limit_breaches(journey: Journey, times: float) -> Iterator[Breach]:
                 summary=f"stateful '{service.label}' can't scale out",
                 remedy="Move the state to a datastore, or shard it by key.",
             )
-        elif (
-            peak_replicas := _replicas_at_peak_throughput(service)
-        ) is not None and peak_replicas <= times * count.value:
+            continue
+        peak_replicas = _replicas_at_peak_throughput(service)
+        if peak_replicas is not None and peak_replicas <= times * count.value:
             yield Breach(
                 at=service,
                 field="capacity",
@@ -106,7 +106,7 @@ def replica_limit_breaches(journey: Journey, times: float) -> Iterator[Breach]:
 
 
 def _replicas_at_peak_throughput(service: Service) -> int | None:
-    """Return the replica count with the highest throughput, or None if no fall is stated or measured."""
+    """Return the replica count with the highest throughput, or None if no drop is declared or measured."""
     try:
         model = model_of(service) if shares_state(service) else None
     except Unknown:
@@ -120,10 +120,14 @@ def weak_scaling_breaches(journey: Journey) -> Iterator[Breach]:
         points = sorted(
             (point.replicas, float(point.rate)) for point in stated(service.spec, "capacity.measured") or ()
         )
-        if len(points) < 2 or not points[0][1] or has_cells(service):
+        if len(points) < 2:
             continue
-        replica_growth = points[-1][0] / points[0][0]
-        gain = points[-1][1] / points[0][1]
+        fewest_replicas, rate_at_fewest = points[0]
+        most_replicas, rate_at_most = points[-1]
+        if not rate_at_fewest or has_cells(service):
+            continue
+        replica_growth = most_replicas / fewest_replicas
+        gain = rate_at_most / rate_at_fewest
         if gain < min(replica_growth, GROWTH) / 2:
             yield Breach(
                 at=service,

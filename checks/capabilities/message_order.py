@@ -9,7 +9,7 @@ from archlint.analysis.capabilities.guaranteed import Answer, Capability, answer
 from archlint.analysis.capabilities.journeys import Journey
 from archlint.analysis.capabilities.requirements import Requirement
 from archlint.analysis.primitives.messages import is_spread_at_random, sequences_of
-from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, judge_by_technology, technology_breach
+from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, check_by_technology, technology_breach
 from archlint.checks.capabilities.deliveries import clients, places_with_dead_letter
 from archlint.fix import manual_step
 from archlint.plugin import (
@@ -41,7 +41,7 @@ def per_key_order(requirement: Requirement, journey: Journey, analyses: Analyses
             )
             yield from _independent_breaches(topic, summary, analyses)
         else:
-            yield from _judge_topic_order(topic, "PerKeyOrder", summary, analyses)
+            yield from _check_topic_order(topic, "PerKeyOrder", summary, analyses)
 
 
 def _order_by_technology(topic: Topic, capability: Capability, analyses: Analyses) -> Answer:
@@ -56,7 +56,7 @@ def _independent_breaches(topic: Topic, summary: str, analyses: Analyses) -> Ite
         yield from (technology_breach(gap, topic.label, summary) for gap in lost[0].declared)
     for consume in _consumers_with_dead_letters(topic):
         if consume.spec.redrive:
-            yield _judge_dead_letter_order(consume, topic, summary, analyses)
+            yield _check_dead_letter_order(consume, topic, summary, analyses)
 
 
 def _consumers_with_dead_letters(topic: Topic) -> list[Consume]:
@@ -64,20 +64,20 @@ def _consumers_with_dead_letters(topic: Topic) -> list[Consume]:
     return [consume for consume in topic.consumers if topic in places or consume in places]
 
 
-def _judge_topic_order(topic: Topic, capability: Capability, summary: str, analyses: Analyses) -> Iterator[Hop]:
+def _check_topic_order(topic: Topic, capability: Capability, summary: str, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether the topic keeps the required order, by its technology, keys and dead letters."""
     answer = _order_by_technology(topic, capability, analyses)
-    # A stated `ordering` is what the team relies on. It counts only where the technology does not deny it.
+    # A declared `ordering` is only the team's expectation, so it doesn't count if the technology contradicts it.
     claimed = topic.spec.ordering is not None and not answer.lost
-    yield judge_by_technology(answer, topic, summary, field="ordering", claimed=claimed)
+    yield check_by_technology(answer, topic, summary, field="ordering", claimed=claimed)
     keyed = all(publish.spec.key or topic.spec.key for publish in topic.publishers)
     if (sequences_of(topic) or 1) > 1 and not keyed and not claimed:
         yield Open(topic, ("key",))
     for consume in _consumers_with_dead_letters(topic):
-        yield _judge_dead_letter_order(consume, topic, summary, analyses)
+        yield _check_dead_letter_order(consume, topic, summary, analyses)
 
 
-def _judge_dead_letter_order(consume: Consume, topic: Topic, summary: str, analyses: Analyses) -> Hop:
+def _check_dead_letter_order(consume: Consume, topic: Topic, summary: str, analyses: Analyses) -> Hop:
     """Return whether the dead letters of this consumer break the order of messages."""
     # A dead letter leaves a gap in the order. It is out of order only once it is handled.
     if consume.spec.redrive is False:
@@ -136,6 +136,6 @@ def total_order(requirement: Requirement, journey: Journey, analyses: Analyses) 
                 severity=ERROR,
             )
         else:
-            yield from _judge_topic_order(topic, "TotalOrder", _no_order_summary(topic), analyses)
+            yield from _check_topic_order(topic, "TotalOrder", _no_order_summary(topic), analyses)
             continue
         yield from _independent_breaches(topic, _no_order_summary(topic), analyses)

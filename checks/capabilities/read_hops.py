@@ -1,4 +1,4 @@
-"""Judges the consistency that a store or cache gives to a read which uses no copy with a known lag."""
+"""Checks the consistency of datastore and cache reads that don't go to a replica with a known lag."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from archlint.analysis.capabilities.traits import has_trait, regions_of
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.replication.consistency_levels import stated_levels
 from archlint.analysis.technology import does
-from archlint.checks.capabilities.breaches import Breach, Kept, Open, judge_by_technology, with_settings_remedy
+from archlint.checks.capabilities.breaches import Breach, Kept, Open, check_by_technology, with_settings_remedy
 from archlint.plugin import ERROR, Cache, Call, Component, Datastore, Related, either, quoted_edit, stated
 
 _WEAK = frozenset({"eventual", "bounded"})
@@ -23,15 +23,15 @@ _SUMMARIES: Mapping[str, str] = {
 }
 
 
-def judge_store_read(
+def check_store_read(
     call: Call, store: Component, capability: Capability, analyses: Analyses, *writers: Component
 ) -> Breach | Kept | Open:
     """Return whether a read of the store breaks or keeps the capability, or leaves it open.
 
-    The quorums decide, or the stated `consistency`, the technology, or the fact that one node answers all reads.
+    That depends on the quorums, the declared `consistency`, the technology, and whether one node serves all reads.
     """
     if isinstance(store, Cache) and store.backed_by is not None:
-        return _judge_cache_read(store, capability)
+        return _check_cache_read(store, capability)
     summary = _SUMMARIES[capability].format(caller=call.caller.label, store=store.label)
     reader = Related(call, "reads here")
     consistency = stated(store.spec, "consistency")
@@ -46,14 +46,14 @@ def judge_store_read(
     if consistency in _WEAK and capability == "CausalOrder":
         return with_settings_remedy(_causal_order_breach(store, consistency, summary, reader), answer)
     if quorums_overlap and isinstance(store, Datastore):
-        return _judge_quorum_read(call, store, capability, summary, analyses, *writers)
+        return _check_quorum_read(call, store, capability, summary, analyses, *writers)
     if consistency in _WEAK and capability == "ReadYourWrites" and not from_primary:
         return with_settings_remedy(_weak_consistency_breach(store, consistency, summary, reader), answer)
-    # A level for sessions says nothing of whether the clients keep one.
+    # Session consistency only holds if clients keep a session, which the level alone doesn't show.
     claimed = (
         consistency is not None and consistency not in _WEAK and not (consistency == "session" and answer.undecided)
     )
-    hop = judge_by_technology(answer, store, summary, reader, field="consistency", claimed=claimed)
+    hop = check_by_technology(answer, store, summary, reader, field="consistency", claimed=claimed)
     if isinstance(hop, Breach):
         return hop
     if quorums_overlap is False and capability == "ReadYourWrites" and not claimed and not from_primary:
@@ -80,7 +80,7 @@ def single_node_reason(call: Call, store: Component, analyses: Analyses) -> str:
     return "reads go to the primary by default" if does(store, "has-one-leader") else ""
 
 
-def _judge_cache_read(cache: Cache, capability: Capability) -> Kept | Open:
+def _check_cache_read(cache: Cache, capability: Capability) -> Kept | Open:
     """Return whether a read of the cache keeps the capability or leaves it open."""
     # A cache keeps no order: a slow reader can put an old value back after its removal, and entries expire at different
     # times.
@@ -95,7 +95,7 @@ def _judge_cache_read(cache: Cache, capability: Capability) -> Kept | Open:
     return Kept(cache, f"`invalidation: {cache.spec.invalidation}`")
 
 
-def _judge_quorum_read(
+def _check_quorum_read(
     call: Call, store: Datastore, capability: Capability, summary: str, analyses: Analyses, *writers: Component
 ) -> Breach | Kept | Open:
     """Return whether a store whose read and write quorums overlap keeps the capability, also across regions."""
@@ -110,10 +110,11 @@ def _judge_quorum_read(
         if not regions:
             return Open(call.caller, ("zones",))
         if len(regions) > 1:
+            level, level_field = local_levels[0]
             return Breach(
                 at=store,
-                field=local_levels[0][1],
-                message=f"`{local_levels[0][0]}` only waits for one region of '{store.label}', "
+                field=level_field,
+                message=f"`{level}` only waits for one region of '{store.label}', "
                 "so reads in another region miss writes",
                 summary=summary,
                 remedy=either("Read and write with `QUORUM`", "Keep each session in one region"),
@@ -125,7 +126,7 @@ def _judge_quorum_read(
 
 
 def _causal_order_breach(store: Component, consistency: str, summary: str, reader: Related) -> Breach:
-    """Return the breach of a store whose stated `consistency` shows changes in any order."""
+    """Return the breach of a store whose declared `consistency` shows changes in any order."""
     return Breach(
         at=store,
         field="consistency",
@@ -145,7 +146,7 @@ def _causal_order_breach(store: Component, consistency: str, summary: str, reade
 
 
 def _weak_consistency_breach(store: Component, consistency: str, summary: str, reader: Related) -> Breach:
-    """Return the breach of a store whose stated `consistency` allows old data after a write."""
+    """Return the breach of a store whose declared `consistency` allows old data after a write."""
     return Breach(
         at=store,
         field="consistency",

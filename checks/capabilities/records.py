@@ -105,10 +105,8 @@ def confidentiality(requirement: Requirement, journey: Journey, analyses: Analys
     direct_clients = {call.caller for call in sql_calls if not call.through}
     for component in journey.components:
         server_keys = () if component in proxied or isinstance(component, Service) else _SERVER_TLS_SETTINGS
-        for key in (
-            *(_DRIVER_TLS_SETTINGS if component in direct_clients else server_keys),
-            *_DISK_ENCRYPTION_SETTINGS,
-        ):
+        tls_keys = _DRIVER_TLS_SETTINGS if component in direct_clients else server_keys
+        for key in (*tls_keys, *_DISK_ENCRYPTION_SETTINGS):
             setting = named_setting(component, key)
             if setting is not None and flag(setting.value) is False:
                 where = "at rest" if key in _DISK_ENCRYPTION_SETTINGS else "in transit"

@@ -84,7 +84,7 @@ _SYNONYM_PREFIXES = (
 
 
 def _misnamed_finding(misnamed: Misnamed, analyses: Analyses) -> Finding:
-    """Return the finding for a required capability with an unknown name, or a missing or needless figure."""
+    """Return the finding for a required capability with an unknown name, or a missing or unexpected parameter."""
     if misnamed.capability is None:
         spelled = "".join(filter(str.isalpha, misnamed.label.lower()))
         synonyms = (name for word, name in _SYNONYM_PREFIXES if spelled.startswith(word))
@@ -191,9 +191,10 @@ def required_but_not_provided(system: System, analyses: Analyses) -> Iterator[Fi
             if isinstance(hop, Open | Unknown):
                 missing.extend(verdict.needs(hop))
             elif isinstance(hop, Breach) and hop.reported:
-                entry = broken.setdefault((hop.at.system, hop.at.path, hop.field, requirement.capability), (hop, []))
-                if requirement not in entry[1]:
-                    entry[1].append(requirement)
+                key = (hop.at.system, hop.at.path, hop.field, requirement.capability)
+                _, requirements = broken.setdefault(key, (hop, []))
+                if requirement not in requirements:
+                    requirements.append(requirement)
     for breach, requirements in broken.values():
         yield _breach_finding(breach, requirements)
     for outcome in _staleness_breaches(system, analyses):
@@ -208,7 +209,7 @@ def required_but_not_provided(system: System, analyses: Analyses) -> Iterator[Fi
 
 
 def _check_each_requirement(system: System, analyses: Analyses) -> tuple[list[Verdict], list[Exception]]:
-    """Return the verdicts, and the exceptions of the requirements that have none, so that one hides no other."""
+    """Return the verdicts and any exceptions, so that one failing requirement doesn't hide the others."""
     verdicts: list[Verdict] = []
     failures: list[Exception] = []
     journeys: dict[Entrance, Journey] = {}
@@ -233,7 +234,7 @@ def _staleness_breaches(system: System, analyses: Analyses) -> Iterator[Breach |
 
 
 def _breach_finding(breach: Breach, requirements: Iterable[Requirement]) -> Finding:
-    """Return the finding for a breach, with who requires the capability and where that is stated."""
+    """Return the finding for a breach, with who requires the capability and where that is declared."""
     listed = list(requirements)
     required_text = f". This violates {listed[0].capability}, required by {_requirer_text(listed)}" if listed else ""
     stated_at = tuple(

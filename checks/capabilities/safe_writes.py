@@ -12,8 +12,8 @@ from archlint.analysis.capabilities.staleness import OldRead, old_reads, reads_r
 from archlint.analysis.capabilities.traits import has_trait
 from archlint.analysis.primitives.commits import shortfall_of_commit
 from archlint.analysis.replication.writes import agrees_on_each_write
-from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, judge_by_technology, with_settings_remedy
-from archlint.checks.capabilities.durable_writes import external_write_hops, judge_failover
+from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, check_by_technology, with_settings_remedy
+from archlint.checks.capabilities.durable_writes import check_failover, external_write_hops
 from archlint.checks.capabilities.read_hops import single_node_reason
 from archlint.checks.fixes.primaries import from_primary
 from archlint.plugin import (
@@ -43,9 +43,9 @@ def linearizable_write(requirement: Requirement, journey: Journey, analyses: Ana
     written = {store for _, store in accesses}
     for call, store in accesses:
         for reader in [read for read, target in strict_reads if target is store] or [call]:
-            yield _judge_linearizability(store, call, reader, analyses)
+            yield _check_linearizability(store, call, reader, analyses)
         if call.may_write:
-            yield from judge_failover(store, call, analyses)
+            yield from check_failover(store, call, analyses)
     yield from external_write_hops(journey)
     for call, target in strict_reads:
         if isinstance(target, Cache) and target.backed_by in written:
@@ -91,12 +91,15 @@ def _first_writes(journey: Journey) -> Iterator[tuple[Call, Datastore]]:
     first: dict[tuple[Datastore, str], Call] = {}
     awaited = journey.awaited()
     writes = [(call, store) for call, store in journey.commits() if isinstance(store, Datastore)]
-    for call, store in [pair for pair in writes if pair[0] in awaited] or writes:
-        first.setdefault((store, call.caller.label if stated(call.caller.spec, "settings") else ""), call)
+    awaited_writes = [(call, store) for call, store in writes if call in awaited]
+    for call, store in awaited_writes or writes:
+        # Writers without settings of their own share one entry.
+        writer = call.caller.label if stated(call.caller.spec, "settings") else ""
+        first.setdefault((store, writer), call)
     return ((call, store) for (store, _), call in first.items())
 
 
-def _judge_linearizability(store: Datastore, call: Call, read: Call, analyses: Analyses) -> Hop:
+def _check_linearizability(store: Datastore, call: Call, read: Call, analyses: Analyses) -> Hop:
     """Return whether the store shows the write of `call` to `read` at once, and loses no concurrent write."""
     summary = f"'{store.label}' may lose or hide a write"
     access = Related(call, "reads here" if call.reads else "writes here")
@@ -140,11 +143,12 @@ def _judge_linearizability(store: Datastore, call: Call, read: Call, analyses: A
     if not answer.lost and reads_replicas(read, store) and read.may_read:
         answer = answer_of(store, "LinearizableWrite", "replica-reads", analyses, read.caller)
         answer = answer._replace(lost=())  # the reads of copies are reported with their lag
-    hop = judge_by_technology(answer, store, summary, access, field="consistency", claimed=claimed)
+    hop = check_by_technology(answer, store, summary, access, field="consistency", claimed=claimed)
     if isinstance(hop, Open) and not answer.undecided and (reason := single_node_reason(read, store, analyses)):
         return Kept(store, reason)
     if consistency is not None and not claimed and answer.lost and answer.lost[0].is_default:
-        return Open(store, (f"settings.{answer.lost[0].key}",))  # it states an isolation, and so is not left alone
+        # The store declares an isolation level, so it may not be running with default settings.
+        return Open(store, (f"settings.{answer.lost[0].key}",))
     return hop
 
 
@@ -190,10 +194,11 @@ def serializable_transaction(requirement: Requirement, journey: Journey, analyse
             yield with_settings_remedy(breach, answer)
             continue
         rivals = None if answer.lost else multi_leader_breach(store, call, answer, analyses)
-        if consistency == "linearizable" and answer.lost and answer.lost[0].is_default:  # it speaks of one record
+        # Linearizability only covers a single record, so it doesn't prove that transactions are isolated.
+        if consistency == "linearizable" and answer.lost and answer.lost[0].is_default:
             yield Open(store, (f"settings.{answer.lost[0].key}",))
             continue
-        yield rivals or judge_by_technology(
+        yield rivals or check_by_technology(
             answer, store, summary, writer, field="consistency", claimed=consistency is not None
         )
     stores = [store for _, store in _first_writes(journey)]
@@ -216,7 +221,7 @@ def serializable_transaction(requirement: Requirement, journey: Journey, analyse
             if not list(old_reads(call, analyses)):
                 summary = f"'{call.caller.label}' may act on stale data"
                 claimed = stated(target.spec, "consistency") in _ISOLATED_LEVELS
-                yield judge_by_technology(
+                yield check_by_technology(
                     answer, target, summary, field="reads_from" if not claimed else "consistency", claimed=claimed
                 )
         for stale in old_reads(call, analyses):

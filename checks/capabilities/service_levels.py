@@ -1,4 +1,4 @@
-"""Requirements on speed, failures and growth. A figure breaks them, or a control that is stated to be absent."""
+"""Requirements on speed, failures and growth. They're broken by a value, or by a safeguard declared absent."""
 
 from __future__ import annotations
 
@@ -88,9 +88,11 @@ def sub_millisecond_read(requirement: Requirement, journey: Journey, analyses: A
 
 def _p99_lower_bound(component: Component) -> tuple[str, float | None]:
     """Return the field and seconds of the p99, or else of the highest lower percentile; ("", None) without any."""
-    fields = ("latency.p99", "measured.latency_p99", "latency.p95", "latency.p90", "latency.p50")
-    percentiles = ((field, stated(component.spec, field)) for field in fields)
-    return next(((field, float(time)) for field, time in percentiles if isinstance(time, int | float)), ("", None))
+    for field in ("latency.p99", "measured.latency_p99", "latency.p95", "latency.p90", "latency.p50"):
+        seconds = stated(component.spec, field)
+        if isinstance(seconds, int | float):
+            return field, float(seconds)
+    return "", None
 
 
 def _round_trip_from_farthest_caller(call: Call, target: Component, analyses: Analyses) -> float | None:
@@ -148,18 +150,18 @@ def predictable_tail(requirement: Requirement, journey: Journey, analyses: Analy
 
 
 def high_availability(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Breach | Unknown]:
-    """Yield a breach of HighAvailability if the flow promises less than 99.9%.
+    """Yield a breach of HighAvailability if the flow's SLO is below 99.9%.
 
-    Without a promise, yield a breach for each needed component whose availability is below 99.9%.
+    Without an SLO, yield a breach for each needed component whose availability is below 99.9%.
     """
     flow = journey.entrance.flow
-    promised = None if flow is None else stated(analyses.promises.objective(flow), "availability")
-    if flow is not None and isinstance(promised, int | float):
-        if promised < HIGH_AVAILABILITY:
+    slo = None if flow is None else stated(analyses.promises.objective(flow), "availability")
+    if flow is not None and isinstance(slo, int | float):
+        if slo < HIGH_AVAILABILITY:
             yield Breach(
                 at=flow,
                 field="slo.availability",
-                message=f"The '{flow.name}' flow has an availability SLO of {show(promised, 'fraction')}, "
+                message=f"The '{flow.name}' flow has an availability SLO of {show(slo, 'fraction')}, "
                 "but high availability means 99.9% or more",
                 summary=f"the SLO of '{flow.name}' is below 99.9%",
                 remedy=either(
@@ -167,19 +169,18 @@ def high_availability(requirement: Requirement, journey: Journey, analyses: Anal
                     "Remove HighAvailability from `requires`",
                 ),
                 severity=ERROR,
-                exposure=(1 - promised) / (1 - HIGH_AVAILABILITY),
-                evidence=(Evidence("promised", promised, "fraction"),),
+                exposure=(1 - slo) / (1 - HIGH_AVAILABILITY),
+                evidence=(Evidence("promised", slo, "fraction"),),
                 clears=(Clear("slo.availability", HIGH_AVAILABILITY, "99.9%", ERROR),),
             )
-        return  # what is promised is compared with its dependencies by LAW100 and LAW102
+        return  # LAW100 and LAW102 compare the SLO with the flow's dependencies
     for component in analyses.requests.needed_by([journey.entrance.entry]):
         bound = availability_bound(component)
-        # Skip the measured figure if there were too few requests to tell.
+        # Skip the measured value if there were too few requests to tell.
         sources = _AVAILABILITY_FIELDS[1:] if bound is not None and bound < HIGH_AVAILABILITY else _AVAILABILITY_FIELDS
-        figures = ((field, noun, stated(component.spec, field)) for field, noun in sources)
-        field, noun, availability = next(
-            (figure for figure in figures if isinstance(figure[2], int | float)), ("", "", None)
-        )
+        values = ((field, noun, stated(component.spec, field)) for field, noun in sources)
+        numbers = ((field, noun, value) for field, noun, value in values if isinstance(value, int | float))
+        field, noun, availability = next(numbers, ("", "", None))
         if isinstance(availability, int | float) and availability < HIGH_AVAILABILITY:
             yield Breach(
                 at=component,
@@ -265,9 +266,9 @@ def elastic_capacity(requirement: Requirement, journey: Journey, analyses: Analy
                     "Autoscale on the number of in-flight requests (" + quoted_edit("autoscaling: concurrency") + ")."
                 ),
             )
-        elif (max_replicas := stated(component.spec, "replicas.max")) and max_replicas == stated(
-            component.spec, "replicas.min"
-        ):
+            continue
+        max_replicas = stated(component.spec, "replicas.max")
+        if max_replicas and max_replicas == stated(component.spec, "replicas.min"):
             yield Breach(
                 at=component,
                 field="replicas.max",
@@ -303,10 +304,10 @@ def real_time_metrics(requirement: Requirement, journey: Journey, analyses: Anal
     flow = journey.entrance.flow
     system = journey.entrance.component.system
     detection_time = stated(system.manifest.operations, "monitoring.detection")
-    promised = None if flow is None else stated(analyses.promises.objective(flow), "availability")
-    if flow is None or not isinstance(detection_time, int | float) or not isinstance(promised, int | float):
+    slo = None if flow is None else stated(analyses.promises.objective(flow), "availability")
+    if flow is None or not isinstance(detection_time, int | float) or not isinstance(slo, int | float):
         return
-    budget = (1 - promised) * window_of(flow)
+    budget = (1 - slo) * window_of(flow)
     if detection_time > budget:
         yield Breach(
             at=monitoring_of(journey),

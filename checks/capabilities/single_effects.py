@@ -49,17 +49,17 @@ _RESENDS = {
 def exactly_once_effect(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Hop]:
     """Yield the outcomes for ExactlyOnceEffect: a breach where nothing detects a repeated write or message."""
     for call in journey.calls:
-        yield from _judge_repeated_write(call, analyses)
+        yield from _check_repeated_write(call, analyses)
         if call.writes and call.spec.idempotency not in (None, "none", "natural"):
             for store in (target for target in call.targets if isinstance(target, Datastore)):
                 yield from _unreliable_idempotency_breach(call, store, analyses)
     for consume in journey.consumes:
-        yield from _judge_repeated_message(consume, analyses)
+        yield from _check_repeated_message(consume, analyses)
 
 
 def _unreliable_idempotency_breach(call: Call, store: Datastore, analyses: Analyses) -> Iterator[Breach]:
     """Yield a breach if the technology or the several leaders of the store make an idempotency key unreliable."""
-    # A key or a condition stops the second try only where one place decides on both tries.
+    # A key or a condition only stops a duplicate if the same node decides on both attempts.
     answer = answer_of(store, "ExactlyOnceEffect", "writes", analyses, call.caller)
     summary = f"writes to {name_targets(call)} may be duplicated"
     if answer.lost:
@@ -68,7 +68,7 @@ def _unreliable_idempotency_breach(call: Call, store: Datastore, analyses: Analy
         yield rivals._replace(summary=summary)
 
 
-def _judge_repeated_write(call: Call, analyses: Analyses) -> Iterator[Hop]:
+def _check_repeated_write(call: Call, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether a resend of the call can do its write twice; nothing if the call does not write."""
     spec = call.spec
     if not call.may_write:
@@ -137,7 +137,7 @@ def _expired_key_breach(edge: Call | Consume, analyses: Analyses) -> Breach | Un
 
 
 def _repeat_horizon(edge: Call | Consume, analyses: Analyses) -> float:
-    """Return the seconds after which no repeat can come, for a call or consume whose tries are not fully stated."""
+    """Return an upper bound, in seconds, on how late a duplicate can arrive if retries aren't fully declared."""
     if isinstance(edge, Call):
         return max((_REQUEST_LIFETIME, *(_repeat_horizon(consume, analyses) for consume in edge.caller.consumes)))
     topics = (edge.topic, edge.dead_letter) if edge.spec.redrive else (edge.topic,)
@@ -145,7 +145,7 @@ def _repeat_horizon(edge: Call | Consume, analyses: Analyses) -> float:
     return sum(math.inf if expiry is None else float(expiry.value) for expiry in expiries)
 
 
-def _judge_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Hop]:
+def _check_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether the consumer can do the work of a message twice."""
     if consume.topic is not None:
         gap = missing(consume.topic, "ExactlyOnceEffect", "messages", analyses, consume.consumer)
@@ -160,7 +160,7 @@ def _judge_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Ho
     except AbsentOperand:
         raise
     except NotApplicable:
-        yield from _judge_writes_outside_broker(consume)
+        yield from _check_writes_outside_broker(consume)
         yield Kept(consume, "the topic never redelivers messages")
         return
     except Unknown as unknown:
@@ -194,7 +194,7 @@ def _judge_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Ho
     )
 
 
-def _judge_writes_outside_broker(consume: Consume) -> Iterator[Hop]:
+def _check_writes_outside_broker(consume: Consume) -> Iterator[Hop]:
     """Yield a breach or open hop for each write of a consumer that `delivery: exactly-once` does not cover."""
     topic = consume.topic
     if topic is None or topic.spec.delivery != "exactly-once":
@@ -202,7 +202,7 @@ def _judge_writes_outside_broker(consume: Consume) -> Iterator[Hop]:
     # Exactly-once delivery covers only what the broker commits.
     for call in calls_of_message(consume):
         controls = (call.spec.idempotency, consume.spec.dedupe)
-        if not call.writes or controls[0] not in (None, "none") or is_harmless_target(call):
+        if not call.writes or call.spec.idempotency not in (None, "none") or is_harmless_target(call):
             continue
         if "none" not in controls:
             yield Open(call, ("idempotency",))

@@ -47,7 +47,7 @@ RULES: Mapping[str, str] = MappingProxyType(
         "Confidentiality": "records.confidentiality",
     }
 )
-"""The module and function that judge a capability, imported only when it is required. The others have no rule."""
+"""The module and function that check a capability, imported only when it is required. The others have no rule."""
 
 _MODULES_NEEDING_PROOF = ("service_levels", "growth", "records")
 """Modules whose rules need `stated_levels` to show that a capability holds."""
@@ -91,13 +91,13 @@ def verdicts_of(requirement: Requirement, analyses: Analyses, journeys: dict[Ent
     for entrance in entrances(requirement):
         route = journeys.get(entrance) or journeys.setdefault(entrance, journey(entrance))
         # A requirement of the system does not concern a flow that has no hop of that kind.
-        if hops := _judge_hops(requirement, route, analyses):
+        if hops := _check_hops(requirement, route, analyses):
             by_entrance.append(Verdict(requirement, entrance, hops))
     no_hop = Open(requirement.at, (), "the manifest declares no relevant calls or messages")
     return by_entrance or [Verdict(requirement, None, (no_hop,))]
 
 
-def _judge_hops(requirement: Requirement, route: Journey, analyses: Analyses) -> tuple[Hop, ...]:
+def _check_hops(requirement: Requirement, route: Journey, analyses: Analyses) -> tuple[Hop, ...]:
     """Return the outcomes of all hops for a requirement. Of several outcomes for an element, only the worst count."""
     capability = requirement.capability
     hops = list(rule_of(capability)(requirement, route, analyses)) if capability in RULES else []
@@ -107,17 +107,29 @@ def _judge_hops(requirement: Requirement, route: Journey, analyses: Analyses) ->
         from archlint.checks.capabilities.stated_levels import SHOWN_BY
 
         hops += SHOWN_BY[capability](route, analyses) if capability in SHOWN_BY else ()
+    # An unrecognised setting may undo a capability that the component otherwise provides.
     for component in [hop.at for hop in hops if isinstance(hop, Kept) and isinstance(hop.at, Component)]:
         for owner, setting in unread_settings(component, capability, route):
             hops.append(Open(component, (), f"'{owner.label}' sets `{setting.key}`, which archlint doesn't recognise"))
+    return _worst_per_element(hops)
+
+
+def _worst_per_element(hops: list[Hop]) -> tuple[Hop, ...]:
+    """Return the distinct outcomes, dropping any for which the same element has a worse one."""
     broken = {hop.at.path for hop in hops if isinstance(hop, Breach)}
-    unsure = broken | {hop.at.path for hop in hops if isinstance(hop, Open)}
-    hops = [hop for hop in hops if not isinstance(hop, Kept) or hop.at.path not in unsure]
-    return tuple(dict.fromkeys(hop for hop in hops if not isinstance(hop, Open) or hop.at.path not in broken))
+    unproven = broken | {hop.at.path for hop in hops if isinstance(hop, Open)}
+    worst: list[Hop] = []
+    for hop in hops:
+        if isinstance(hop, Kept) and hop.at.path in unproven:
+            continue
+        if isinstance(hop, Open) and hop.at.path in broken:
+            continue
+        worst.append(hop)
+    return tuple(dict.fromkeys(worst))
 
 
 def rule_of(capability: str) -> Rule:
-    """Import and return the rule that judges the capability."""
+    """Import and return the rule that checks the capability."""
     module, name = RULES[capability].split(".")
     rule: Rule = getattr(import_module(f"{__package__}.{module}"), name)
     return rule

@@ -64,7 +64,7 @@ def no_longer_read(part: LostPart) -> Iterator[FileFinding]:
         spec: {template: {spec: {containers: [{name: web, image: "web:2"}]}}}
     """
     vanished = first_few([f"'{name}'" for name in part.vanished], 3)
-    unjudged_note = f". Checks no longer cover {vanished}" if part.vanished else ""
+    unchecked_note = f". Checks no longer cover {vanished}" if part.vanished else ""
     if part.is_refused:
         problem = "can't be deployed"
         advice = f"correct the error in {part.path} before you deploy"
@@ -75,7 +75,7 @@ def no_longer_read(part: LostPart) -> Iterator[FileFinding]:
         at=part.at,
         severity=ERROR if part.is_refused else WARNING,
         summary=f"{part.path} {problem}",
-        message=f"{part.path} {problem} ({part.reason}){unjudged_note}",
+        message=f"{part.path} {problem} ({part.reason}){unchecked_note}",
         quoted=tuple(part.vanished[:3]),
         remedy=as_sentence(part.advice or advice),
     )
@@ -150,6 +150,7 @@ def manifest_hides_a_finding(manifest: LessStated) -> Iterator[FileFinding]:
 
 
 def _self_excuse_finding(manifest: LessStated) -> FileFinding:
+    """Return the finding for a manifest edit that hides a finding introduced by the same change."""
     count = len(manifest.hidden)
     findings = "a finding" if count == 1 else f"{count} findings"
     including = "" if count == 1 else ", including"

@@ -38,7 +38,7 @@ class Cut:
 def cut_values(revisions: Revisions) -> Iterator[Cut]:
     """Yield each changed value that matches a row of the table of cuts.
 
-    The inputs of unread charts and modules are left out, because no edit of them counts as judged anyway.
+    The inputs of unread charts and modules are left out, because edits to them never count as checked anyway.
     """
     edits = [(address, value) for address, values in _changed_values_by_address(revisions) for value in values]
     values = [value for _, value in edits]
@@ -64,7 +64,8 @@ def _schedulers_with_new_autoscaler(revisions: Revisions) -> Iterator[Cut]:
         if new.kind in SCALED and may_be_scheduler(new.address, new.part):
             before = guarded.least_replicas(old, revisions.before)
             after = guarded.least_replicas(new, revisions.after)
-            if before.name == "replicas" != after.name and guarded.has_one_replica(old, revisions.before):
+            gains_autoscaler = before.name == "replicas" and after.name != "replicas"
+            if gains_autoscaler and guarded.has_one_replica(old, revisions.before):
                 yield Cut("second scheduler", new.address, ValuePair(("spec", "replicas"), before, after, (new.part,)))
 
 
@@ -145,7 +146,9 @@ def _meets_row_condition(name: str, value: ValuePair, all_values: Sequence[Value
 
 def _equals_minimum(value: ValuePair) -> bool:
     """Return whether a maximum was lowered so that it now equals the minimum next to it."""
-    minimum = value.section[value.keys[-1].replace("aximum", "inimum").replace("ax", "in")].integer()
+    # Leave the first letter alone to keep its case: `maxReplicas` becomes `minReplicas`, and `MaxSize` `MinSize`.
+    minimum_key = value.keys[-1].replace("aximum", "inimum").replace("ax", "in")
+    minimum = value.section[minimum_key].integer()
     return minimum is not None and minimum == value.after.integer() and minimum < (value.before.integer() or 0)
 
 
@@ -168,7 +171,7 @@ def _persistent_volume_names(value: ValuePair) -> set[str | None]:
 
 
 def _has_disks(value: ValuePair) -> bool:
-    """Return whether the pod that contains the value has claims or folders of its node."""
+    """Return whether the pod that contains the value has persistent volume claims or `hostPath` volumes."""
     return bool(_persistent_volume_names(value)) or any(
         volume["hostPath"] for volume in value.nearest("volumes").each()
     )
@@ -201,12 +204,14 @@ def _cut_name_if_deleted(thing: Object | Resource) -> str | None:
 
 
 def _cut_by_lost_workload(workload: Resource, revisions: Revisions) -> str | None:
-    """Return the cut that a deleted service or function makes, or None if it is retired with all that it had."""
+    """Return the name of the cut made by deleting a service or function, or None if it's cleanly retired."""
     target_ids = workload.body.targets()
-    kept = (change.after for change in revisions.resources if change.before and change.before.id in target_ids)
-    groups = [resource for resource in kept if resource and resource.type.endswith("_target_group")]
-    if any(_is_left_empty(group, revisions) for group in groups):
-        return "no targets"
+    for change in revisions.resources:
+        if not change.before or change.before.id not in target_ids:
+            continue
+        target = change.after
+        if target and target.type.endswith("_target_group") and _is_left_empty(target, revisions):
+            return "no targets"
     return "switched off" if revisions.is_switched_off(workload.address) else None
 
 
@@ -229,8 +234,12 @@ def cut_by_deletion(thing: Object | Resource, revisions: Revisions) -> str | Non
         return _cut_by_lost_workload(thing, revisions)
     if isinstance(thing, Resource):
         remaining = guarded.remaining_resources(thing, revisions)
-        # Records and permissions come and go with people and with outside services.
-        return name if remaining or (remaining is not None and name not in ("network", "access")) else None
+        if remaining is None:
+            return None
+        # Standalone DNS records and permissions are routinely deleted as people and outside services leave.
+        if not remaining and name in ("network", "access"):
+            return None
+        return name
     other_deleted = (deleted for deleted in revisions.deleted if isinstance(deleted, Object) and deleted is not thing)
     loses_workload = any(
         revisions.before.workload_at(deleted.address)

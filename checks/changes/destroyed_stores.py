@@ -108,27 +108,35 @@ def store_destroyed(change: Change[Object | Resource] | EditedField, revisions: 
 
 
 def _findings_in_files(change: Change[Object | Resource], revisions: Revisions) -> Iterator[FileFinding]:
+    """Yield the data loss findings for one changed Kubernetes object or infrastructure resource."""
     old = change.before
     new = change.after
     if isinstance(old, Object) and not isinstance(new, Resource):
         yield from volumes.object_findings(old, new, change.is_renamed, revisions)
-    elif isinstance(old, Resource) and not isinstance(new, Object) and old.is_certain:
-        store = store_at(old.address)
-        if old.address.format == COMPOSE:
-            yield from volumes.compose_findings(old, new, revisions) if new is not None else ()
-        elif store is not None and (new is None or change.is_renamed):
-            yield from _deleted_store_findings(old, new, store, revisions)
-        elif store is not None and new is not None and new.is_certain:
-            yield from _edited_store_findings(old, new, store, revisions)
-        elif store is not None:
+        return
+    if not isinstance(old, Resource) or isinstance(new, Object):
+        return
+    if not old.is_certain:
+        if old.guess is Guess.UNDECIDED and _would_lose_data(old, new, change.is_renamed, revisions):
             raise _unknown_condition(old)
-    elif isinstance(old, Resource) and not isinstance(new, Object):
-        is_undecided = old.guess is Guess.UNDECIDED
-        if is_undecided and _would_lose_data(old, new, change.is_renamed, revisions):
-            raise _unknown_condition(old)
+        return
+    store = store_at(old.address)
+    if old.address.format == COMPOSE:
+        if new is not None:
+            yield from volumes.compose_findings(old, new, revisions)
+        return
+    if store is None:
+        return
+    if new is None or change.is_renamed:
+        yield from _deleted_store_findings(old, new, store, revisions)
+    elif new.is_certain:
+        yield from _edited_store_findings(old, new, store, revisions)
+    else:
+        raise _unknown_condition(old)
 
 
 def _unknown_condition(resource: Resource) -> Unknown:
+    """Return an Unknown that points at the condition which decides whether the resource is deployed."""
     return Unknown(key_in_file("count" if resource.address.format == TERRAFORM else "Condition", resource.origin))
 
 
@@ -221,16 +229,19 @@ def _describe_possible_move(old: Resource, revisions: Revisions) -> str | None:
     That is the most similar new store in another module, or else a new module that is not read.
     """
     address = revisions.moved(old.address)
-    added = (change.after for change in revisions.resources if change.before is None and change.after is not None)
-    candidates = [
-        new
-        for new in added
-        if (new.type, new.address.scope) == (old.type, address.scope)
-        and new.address.modules != address.modules
-        and not (old.physical and new.physical)  # equal names have been paired
-    ]
-    if certain_candidates := [new for new in candidates if new.guess is None]:
-        return f"`{max(certain_candidates, key=lambda new: _shared_word_count(old, new)).address}`"
+    candidates = []
+    for change in revisions.resources:
+        new = change.after
+        if change.before is not None or new is None or new.guess is not None:
+            continue
+        if new.type != old.type or new.address.scope != address.scope or new.address.modules == address.modules:
+            continue
+        # If both have a physical name, the names differ, because equal ones are already paired.
+        if not (old.physical and new.physical):
+            candidates.append(new)
+    if candidates:
+        most_similar = max(candidates, key=lambda new: _shared_word_count(old, new))
+        return f"`{most_similar.address}`"
     unread = (hidden for hidden in revisions.after.hidden if hidden.modules and hidden not in revisions.before.hidden)
     modules = [f"`{hidden}`" for hidden in unread if hidden.scope == address.scope and not hidden.type]
     return f"an address in {' or '.join(modules[:3])}" if modules else None
@@ -250,14 +261,14 @@ def _replaced_store_findings(old: Resource, new: Resource, store: Store, revisio
         return
     if edits := list(replacing_edits(old, new, store, revisions)):
         name, before, after = edits[0]
-        refusal = ". While `prevent_destroy` is set, the plan fails instead" if new.prevents_destroy else ""
+        caveat = ". While `prevent_destroy` is set, the plan fails instead" if new.prevents_destroy else ""
         yield FileFinding(
             at=after.origin if after else new.origin,
             key="replaced",
             severity=severity_of_loss(old, store, revisions),
             summary=store_summary(store, old.physical or old.label, "will be recreated empty"),
             message=f"The next deploy deletes the {store.noun} '{new.address}' and recreates it empty, because "
-            f"{edit_of(name, before.part, after.part)}{refusal}{consequences(old, store, policy, revisions.before)}"
+            f"{edit_of(name, before.part, after.part)}{caveat}{consequences(old, store, policy, revisions.before)}"
             f"{stopped(old.address, revisions)}",
             quoted=(name, *quoted_values(name, before.part, after.part)),
             remedy=either(f"Revert `{name}`", f"Create a second {store.noun} and migrate the data"),
@@ -285,25 +296,27 @@ def _relocated_store_findings(
 
 
 def _aws_region(resource: Resource) -> str | None:
-    """Return the region of an AWS resource, as it or its provider states it, or None for other clouds."""
+    """Return the region set on an AWS resource or its provider, or None for other clouds."""
     # Only in AWS does a resource without a region follow each change of its provider's region.
-    stated_region = resource.get("region")
-    return (
-        None
-        if not resource.address.type.startswith("aws_")
-        else stated_region.text()
-        if stated_region
-        else resource.region
-    )
+    if not resource.address.type.startswith("aws_"):
+        return None
+    region = resource.get("region")
+    return region.text() if region else resource.region
 
 
 def _shrunk_store_findings(old: Resource, new: Resource, store: Store) -> Iterator[FileFinding]:
     """Yield a finding for each size of the store that the change lowers."""
-    # Storage that grows automatically ignores a smaller figure.
-    for name in () if new.get("max_allocated_storage") else store.sizes:
+    # Storage that grows automatically ignores a smaller size.
+    if new.get("max_allocated_storage"):
+        return
+    for name in store.sizes:
         values = compared(old, new, name)
-        if values is not None and 0 < (values[1].number() or 0) < (values[0].number() or 0):
-            before, after = (value.part for value in values)
+        if values is None:
+            continue
+        old_size, new_size = values
+        if 0 < (new_size.number() or 0) < (old_size.number() or 0):
+            before = old_size.part
+            after = new_size.part
             yield FileFinding(
                 at=after.origin,
                 key="size",

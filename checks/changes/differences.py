@@ -38,16 +38,20 @@ def _comparable_value(part: Part) -> object:
 
 
 def _differs(old: object, new: object) -> bool:
+    """Return whether two plain values certainly differ. An unknown part may equal anything."""
     if UNKNOWN_TEXT in (old, new) or (old in _EMPTY and new in _EMPTY):
         return False
     if isinstance(old, dict) and isinstance(new, dict):
         return any(_differs(old.get(key), new.get(key)) for key in old | new)
     if isinstance(old, list) and isinstance(new, list):
-        sides = ((old, new), (new, old))
-        return any(all(_differs(item, other) for other in others) for items, others in sides for item in items)
+        return _has_unmatched_item(old, new) or _has_unmatched_item(new, old)
     if isinstance(old, str) and isinstance(new, str):
         return _texts_differ(old, new)
     return True
+
+
+def _has_unmatched_item(items: list[object], others: list[object]) -> bool:
+    return any(all(_differs(item, other) for other in others) for item in items)
 
 
 def _texts_differ(old: str, new: str) -> bool:
@@ -59,10 +63,14 @@ def _texts_differ(old: str, new: str) -> bool:
         return old != new
     before = old.split(UNKNOWN_TEXT)
     after = new.split(UNKNOWN_TEXT)
-    edges = (before[0], after[0]), (before[-1][::-1], after[-1][::-1])
-    middles = zip(before[1:-1], after[1:-1], strict=True) if len(before) == len(after) else ()
-    is_other_edge = any(not (first.startswith(second) or second.startswith(first)) for first, second in edges)
-    return is_other_edge or any(first not in second and second not in first for first, second in middles)
+    if not (before[0].startswith(after[0]) or after[0].startswith(before[0])):
+        return True
+    if not (before[-1].endswith(after[-1]) or after[-1].endswith(before[-1])):
+        return True
+    if len(before) != len(after):
+        return False
+    middles = zip(before[1:-1], after[1:-1], strict=True)
+    return any(first not in second and second not in first for first, second in middles)
 
 
 def attribute(resource: Resource, path: str) -> Value | None:

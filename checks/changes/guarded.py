@@ -33,9 +33,11 @@ def least_replicas(workload: Object, production: Production) -> Part:
     if not scalers:
         return workload.spec["replicas"]
     folder = posixpath.dirname(workload.file.name)
+    # Prefer an autoscaler with the same deploy target, then one in the workload's folder.
     nearest = max(scalers, key=lambda item: (item.target == workload.target, item.file.name.startswith(f"{folder}/")))
     minimum = nearest.spec[_MINIMUMS[nearest.kind]]
     if nearest.kind == SCALED_OBJECT and not minimum:
+        # KEDA's `minReplicaCount` defaults to 0.
         return minimum.with_value(0)
     return minimum
 
@@ -59,8 +61,13 @@ def has_autoscaling(section: Part) -> bool:
         return False
     if any(part["enabled"].flag() for part in scalers):
         return True
-    keys = (key for part in (section, *scalers) for key, _ in part.items())
-    return any(key.lower().startswith("min") and given_safeguard([key], "2") == "minimum" for key in keys)
+    # Without an explicit switch, a key for the minimum replica count implies autoscaling.
+    for mapping in (section, *scalers):
+        for key, _ in mapping.items():
+            # Only the key matters, so "2" stands in for its value.
+            if key.lower().startswith("min") and given_safeguard([key], "2") == "minimum":
+                return True
+    return False
 
 
 def attached_to(resource: Resource, production: Production) -> list[Resource]:
@@ -74,13 +81,18 @@ def guarded_objects(guard: Object, production: Production) -> list[Object]:
         item for item in production.in_all_clusters() if item is not guard and _may_share_namespace(guard, item)
     ]
     if guard.kind != BUDGET:
-        names = {(part["name"] or part).text() for key, part in guard.spec.items() if "cluster" in key.lower()}
-        return [item for item in neighbours if item.plain_kind.endswith("Cluster") and item.name in names]
+        return _clusters_named_by(guard, neighbours)
     selector = selector_of(guard.spec["selector"])
     if selector is None:
         return []
     workloads = (item for item in neighbours if item.kind in SCALED)
     return [item for item in workloads if selector.selects(texts_of(item.spec.at("template", "metadata", "labels")))]
+
+
+def _clusters_named_by(guard: Object, candidates: list[Object]) -> list[Object]:
+    """Return the operator-managed clusters that the object refers to, as in `clusterName` or `cluster.name`."""
+    names = {(part["name"] or part).text() for key, part in guard.spec.items() if "cluster" in key.lower()}
+    return [item for item in candidates if item.plain_kind.endswith("Cluster") and item.name in names]
 
 
 def guarded_resources(guard: Resource, production: Production) -> list[Resource]:

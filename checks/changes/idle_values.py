@@ -98,7 +98,7 @@ def _unread_value_findings(revisions: Revisions) -> Iterator[FileFinding]:
     for value in _unread_values(_chart_values(revisions.after)):
         file = value.origin.file.name
         prefixes = [value.path[:end] for end in range(1, len(value.path) + 1)]
-        # A section is no news if nothing read it before, or if that was not known, wherever it has moved.
+        # Skip sections that were already unread, or possibly unread, even if they moved to another file.
         if not old_unread_paths.isdisjoint(prefixes):
             continue
         lost_reader = (file, value.path) in old_places
@@ -136,7 +136,7 @@ def _renamed_variable_finding(renamed: RenamedVariable) -> FileFinding:
 
 
 def _chart_values(production: Production) -> list[ChartValue]:
-    """Return the values that are stated for all charts, rendered or not."""
+    """Return the values set for each chart, whether or not it was rendered."""
     rendered = (value for chart in production.charts.values() for value in chart.stated_values())
     return [*rendered, *maybe_read(production.unrendered)]
 
@@ -146,6 +146,7 @@ def _unread_values(values: list[ChartValue]) -> list[ChartValue]:
     read_states = {(value.origin.file.name, value.path, value.read) for value in values}
 
     def is_read(value: ChartValue) -> bool:
+        """Return whether a release reads part of the value, or may read all of it or of a parent section."""
         file = value.origin.file.name
         path = value.path
         ancestors = ((file, path[: end + 1], state) for end in range(len(path)) for state in ("all", "unknown"))
@@ -155,13 +156,17 @@ def _unread_values(values: list[ChartValue]) -> list[ChartValue]:
 
 
 def _unevaluated_expressions(production: Production) -> Iterator[tuple[tuple[Address, str], Part]]:
-    """Yield each Helm expression that reaches an object as plain text: its address and text, and its part."""
-    for item in production.objects if production.charts or production.unrendered else ():
-        if _has_braces(item.part.value) and not _passes_values_on(item):
-            for part in _texts_with_braces(item.part):
-                # A template that prints such a text itself does so on purpose.
-                if (expression := _HELM_EXPRESSION.search(part.value)) and "/templates/" not in f"/{part.file.name}":
-                    yield (item.address, expression[1]), part
+    """Yield ((address, expression), value) for each Helm expression that reaches an object unrendered."""
+    if not (production.charts or production.unrendered):
+        return
+    for item in production.objects:
+        if not _has_braces(item.part.value) or _passes_values_on(item):
+            continue
+        for part in _texts_with_braces(item.part):
+            expression = _HELM_EXPRESSION.search(part.value)
+            # A template that prints such text itself does so on purpose.
+            if expression and "/templates/" not in f"/{part.file.name}":
+                yield (item.address, expression[1]), part
 
 
 def _has_braces(value: object) -> bool:

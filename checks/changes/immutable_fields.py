@@ -42,7 +42,7 @@ _FIELDS = {
 }
 _DATA = ("data", "stringData")
 _DEFAULTED_BY_CLUSTER = ("storageClassName", "volumeName", "reclaimPolicy", "volumeBindingMode")
-"""The cluster gives these a value where none is stated."""
+"""Fields that the cluster fills in if they aren't set."""
 _RECREATE_ANNOTATION = re.compile(r"/hook=|Replace=true|Force=true|/force=enabled|update-strategy=")
 """Matches the annotations that make Helm, Argo CD, Flux and kapp delete an object before they apply it."""
 
@@ -151,21 +151,26 @@ def _immutable_fields(old: Object, new: Object) -> tuple[str, ...]:
 
 
 def _has_changed(name: str, before: Part, after: Part) -> bool:
-    """Return whether the immutable field `name` certainly changes in a way that Kubernetes refuses."""
+    """Return whether the immutable field `name` certainly changes in a way that Kubernetes rejects."""
     if name == "volumeClaimTemplates":
-        pairs = zip(before.each(), after.each(), strict=False)
-        is_other_count = is_certain(before) and is_certain(after) and len(before.value or ()) != len(after.value or ())
-        return is_other_count or any(_claims_differ(*pair) for pair in pairs)
+        return _claim_templates_differ(before, after)
     if name == "podManagementPolicy":
-        return (
-            is_certain(before) and is_certain(after) and (before.text() == "Parallel") != (after.text() == "Parallel")
-        )
+        if not (is_certain(before) and is_certain(after)):
+            return False
+        return (before.text() == "Parallel") != (after.text() == "Parallel")
+    # Unless the Service is headless (`None`), the cluster assigns an IP if none is set.
     if name == "clusterIP" and "None" not in (before.text(), after.text()):
         return bool(before.text() and after.text()) and differs(before, after)
     # A workload without a selector is a patch, or takes the selector from its labels.
     if name in _DEFAULTED_BY_CLUSTER or name == "selector":
         return bool(before and after) and differs(before, after)
     return differs(before, after)
+
+
+def _claim_templates_differ(before: Part, after: Part) -> bool:
+    if is_certain(before) and is_certain(after) and len(before.value or ()) != len(after.value or ()):
+        return True
+    return any(_claims_differ(old, new) for old, new in zip(before.each(), after.each(), strict=False))
 
 
 def _claims_differ(old: Part, new: Part) -> bool:

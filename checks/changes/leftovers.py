@@ -32,10 +32,10 @@ def is_short_lived(resource: Resource, store: Store) -> bool:
 
 
 def goes_with_its_sources(queue: Resource, revisions: Revisions) -> bool:
-    """Return whether the queue takes dead letters, and the change deletes or renames all that send them."""
+    """Return whether this is a dead-letter queue whose sources are all deleted or renamed by the change."""
     senders = list(_sources_of(queue, revisions.before))
-    # A function that shares the queue with its subscription gets its messages from that subscription. It is no source
-    # itself.
+    # A function that shares the queue with its subscription isn't a source itself, because its messages come
+    # from that subscription.
     subscribers = {subscriber_id for sender in senders for subscriber_id in sender.get("endpoint").targets()}
     sources = {sender.address for sender in senders if sender.id not in subscribers}
     changes = [change for change in revisions.resources if change.before and change.before.address in sources]

@@ -22,11 +22,11 @@ _WITHOUT_BACKUPS = ("certificate", "key", "secret resource", "queue", "topic", "
 def policy_of(resource: Resource, name: str) -> str | None:
     """Return the resource's CloudFormation policy `name`, such as "Delete" or "Retain", or None if it is unknown.
 
-    An unstated policy has its default.
+    If the policy isn't set, its default is returned.
     """
-    stated = resource.policies.get(name) if resource.policies is not None else None
-    if stated:
-        return stated.text()
+    declared = resource.policies.get(name) if resource.policies is not None else None
+    if declared:
+        return declared.text()
     takes_snapshot = name == DELETION and resource.address.format == CLOUDFORMATION
     return "Snapshot" if takes_snapshot and resource.type in _SNAPSHOT_BY_DEFAULT else "Delete"
 
@@ -53,7 +53,7 @@ def spelled(resource: Resource, name: str) -> str:
 
 
 def store_summary(store: Store, name: str, event: str) -> str:
-    """Return a summary such as "queue 'orders' will be deleted", without the noun or the name if it is too long."""
+    """Return a summary such as "queue 'orders' will be deleted"."""
     return f"{store.noun} '{name}' {event}"
 
 
@@ -63,8 +63,8 @@ def consequences(resource: Resource, store: Store, policy: str | None, productio
     active_safeguards = [
         spelled(resource, name) for name, default in store.safeguards.items() if is_on(resource, name, default)
     ]
-    refusal = [f"While `{active_safeguards[0]}` is on, the deploy fails instead"] if active_safeguards else []
-    sentences = (*refusal, *_describe_remaining_copies(resource, store, policy, impact))
+    blocker = [f"While `{active_safeguards[0]}` is on, the deploy fails instead"] if active_safeguards else []
+    sentences = (*blocker, *_describe_remaining_copies(resource, store, policy, impact))
     return "".join(f". {sentence}" for sentence in sentences)
 
 
@@ -94,7 +94,7 @@ def _describe_remaining_copies(resource: Resource, store: Store, policy: str | N
 
 def stopped(old: Address, revisions: Revisions) -> str:
     """Return a sentence on the flows or users that need the thing, with ". " in front, or "" if none is known."""
-    # Take the flows from the newer revision: a change that deletes a store has usually moved its users away too.
+    # Take the flows from the head revision: a change that deletes a store has usually moved its users away too.
     flows = impact_of(revisions.new_address(old), revisions.after).flows
     return needed_by(Impact(flows, impact_of(old, revisions.before).users))
 

@@ -115,15 +115,15 @@ def paired(
 
     Several links of one name are paired in order, if their number has not changed.
     """
-    older: dict[tuple[Address, str], list[AnyLink]] = {}
-    newer: dict[tuple[Address, str], list[AnyLink]] = {}
+    base_links: dict[tuple[Address, str], list[AnyLink]] = {}
+    head_links: dict[tuple[Address, str], list[AnyLink]] = {}
     for link in before:
-        older.setdefault((revisions.new_address(link.user), link.name), []).append(link)
+        base_links.setdefault((revisions.new_address(link.user), link.name), []).append(link)
     for link in after:
-        newer.setdefault((link.user, link.name), []).append(link)
-    for key, links in newer.items():
-        if len(older.get(key, ())) == len(links):
-            yield from zip(older[key], links, strict=True)
+        head_links.setdefault((link.user, link.name), []).append(link)
+    for key, links in head_links.items():
+        if len(base_links.get(key, ())) == len(links):
+            yield from zip(base_links[key], links, strict=True)
 
 
 def _lost_consumer_findings(before: Links, after: Links, revisions: Revisions) -> Iterator[FileFinding]:
@@ -149,6 +149,7 @@ def _lost_consumer_findings(before: Links, after: Links, revisions: Revisions) -
 
 
 def _is_out_of_sight(consumer: Consumer, revisions: Revisions) -> bool:
+    """Return whether the consumer only seems deleted, and may still be deployed from files that aren't read."""
     return any(thing.address == consumer.address and revisions.is_out_of_sight(thing) for thing in revisions.deleted)
 
 
@@ -274,11 +275,12 @@ def _lost_address_findings(before: Links, after: Links, revisions: Revisions) ->
 
 
 def _has_lost_port(old: AddressLink, new: AddressLink) -> bool:
+    """Return whether the address matched one of its target's ports before the change, and no longer does."""
     matched_before = not old.ports.isdisjoint(old.offered.numbers)
     is_known = bool(new.ports and new.offered.numbers)
     if not (matched_before and is_known) or not new.ports.isdisjoint(new.offered.numbers | new.offered.possible):
         return False
-    # A container still listens on a port that it only no longer publishes.
+    # Unpublishing a port doesn't stop a container from listening on it.
     has_moved = not new.offered.numbers <= old.offered.numbers
     return new.offered.is_complete or has_moved or new.ports != old.ports
 
@@ -289,12 +291,14 @@ def _is_reported_as_missing(link: AddressLink, revisions: Revisions) -> bool:
 
 
 def _has_lost_host(old: AddressLink, new: AddressLink, after: Links, revisions: Revisions) -> bool:
+    """Return whether an address that no longer matches any known target is certainly broken."""
     assert old.target is not None
     if revisions.reads_less:
         return False
     if new.host == old.host:
-        return not new.user.format  # a platform; CHG003 has the hosts that Kubernetes and Compose lose
-    # Where the old target goes too, its successor may be made outside these files.
+        # CHG003 reports removed Kubernetes and Compose hosts. That leaves platforms, which have no format.
+        return not new.user.format
+    # If the old target is removed too, its replacement may be defined outside these files.
     if not after.is_running(revisions.new_address(old.target)):
         return False
     _, _, domain = new.host.partition(".")

@@ -132,7 +132,9 @@ def _group_by_target(uses: list[Reference]) -> dict[tuple[str, str, str], list[R
 
 
 def _target_kind_and_name(use: Reference) -> tuple[str, str]:
-    return ("Service", use.name.partition(".")[0]) if use.kind == "host" else (use.kind, use.name.partition("/")[0])
+    if use.kind == "host":
+        return "Service", use.name.partition(".")[0]
+    return use.kind, use.name.partition("/")[0]  # a key of the object may follow the slash
 
 
 def _may_still_exist(use: Reference, revisions: Revisions) -> bool:
@@ -141,19 +143,19 @@ def _may_still_exist(use: Reference, revisions: Revisions) -> bool:
         return False
     kind, name = _target_kind_and_name(use)
     user = revisions.after.objects.find(use.user.type, use.user.scope, use.user.name)
-    is_placed = user is not None and user.states_namespace
+    user_sets_namespace = user is not None and user.states_namespace
     # Its file may no longer be read.
     if any(item.name == name and revisions.is_out_of_sight(item) for item in revisions.before.objects.of(kind)):
         return True
     # An operator may create it for a new custom resource of the same name.
     added = (change.after for change in revisions.objects if change.after and not change.before)
-    operated = (item for item in added if "." in item.kind and item.namespace == use.user.scope)
-    if any(f"{name}-".startswith(f"{item.name}-") for item in operated):
+    custom_resources = (item for item in added if "." in item.kind and item.namespace == use.user.scope)
+    if any(f"{name}-".startswith(f"{item.name}-") for item in custom_resources):
         return True
-    # Its namespace may only seem to differ, because one of the two objects states none.
+    # Its namespace may only seem to differ, because one of the two objects doesn't set one.
     namesakes = (item for item in revisions.after.objects.of(kind) if item.name == name)
     elsewhere = (item for item in namesakes if item.namespace != use.user.scope)
-    return any(not item.states_namespace or not (is_placed or "." in use.name) for item in elsewhere)
+    return any(not item.states_namespace or not (user_sets_namespace or "." in use.name) for item in elsewhere)
 
 
 def _namespace_move_note(use: Reference, revisions: Revisions) -> str:

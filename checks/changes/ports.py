@@ -39,7 +39,7 @@ class PortUse:
 
 def broken_ports(revisions: Revisions) -> Iterator[PortUse]:
     """Yield each use of a port number that its target declared before the change, and no longer declares."""
-    # A container can listen on a port that it does not declare. So only the end of a match is a sign of harm.
+    # A container can listen on a port without declaring it, so only report ports that used to match.
     missing = [use for use in _port_uses(revisions.after) if _is_missing(use)]
     if not missing:
         return

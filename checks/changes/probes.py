@@ -27,9 +27,9 @@ def is_switched_off(probe: Part) -> bool:
 
 
 def disarming_command(before: Part, after: Part) -> Part | None:
-    """Return the command by which a probe that is still there can no longer fail, or None.
+    """Return the new command of a probe that still exists but can no longer fail, or None if it can fail.
 
-    It is absent if the change deletes the `test` of Compose and keeps its timing.
+    The result is an absent value if the change deletes a Compose `test` but keeps its timing.
     """
     command = _command_of(after)
     has_lost_test = _has_test(before) and after.is_mapping and not _has_test(after) and not is_switched_off(after)
@@ -49,7 +49,8 @@ def _cannot_fail(command: Part) -> bool:
     words = [item.text() for item in (command.each() if command.is_list else (command,))]
     if None in words:
         return False
-    text = " ".join(" ".join(map(str, words))[-_MAX_LENGTH:].split())
+    command_line = " ".join(map(str, words))[-_MAX_LENGTH:]
+    text = " ".join(command_line.split())
     script = _LAUNCHER.sub("", text).strip("\"'")
     if _ALWAYS_PASSES.fullmatch(script):
         return True

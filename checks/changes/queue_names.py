@@ -39,7 +39,9 @@ def half_renames(revisions: Revisions) -> Iterator[HalfRename]:
     for old, new in paired(before.queue_names, after.queue_names, revisions):
         added = new.queues - old.queues
         dropped = old.queues - queues_by_user[new.user]
-        for name in sorted(dropped) if added else ():
+        if not added:
+            continue
+        for name in sorted(dropped):
             users_of_old_name = [
                 user for user, queues in queues_by_user.items() if name in queues and queues.isdisjoint(added)
             ]
@@ -83,6 +85,8 @@ def _running_users(links: Links) -> dict[str, dict[Address, QueueNames]]:
     """Return the settings of running workloads, by the queue that they name and then by workload."""
     users: dict[str, dict[Address, QueueNames]] = {}
     for setting in links.queue_names:
-        for name in sorted(setting.queues) if links.is_running(setting.user) else ():
+        if not links.is_running(setting.user):
+            continue
+        for name in sorted(setting.queues):
             users.setdefault(name, {}).setdefault(setting.user, setting)
     return users

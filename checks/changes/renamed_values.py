@@ -31,19 +31,19 @@ class RenamedVariable:
 def renamed_variables(revisions: Revisions) -> Iterator[RenamedVariable]:
     """Yield the Terraform variables that the change renames in the module or in its values, but not in both."""
     # Terraform only warns about a value without a variable, and uses the default for a variable without a value.
-    older = {revisions.moved(Address(TERRAFORM, root.folder)).scope: root for root in revisions.before.variables}
+    base_roots = {revisions.moved(Address(TERRAFORM, root.folder)).scope: root for root in revisions.before.variables}
     for new in revisions.after.variables:
-        old = older.get(new.folder)
+        old = base_roots.get(new.folder)
         if old is None:
             continue
-        defaults = {
+        newly_defaulted = {
             name: new.declared[name] for name in sorted(_variables_at_default(new) - _variables_at_default(old))
         }
         for name in sorted(_undeclared_variables(new) - _undeclared_variables(old)):
             if name not in old.given and any(name in root.declared for root in revisions.after.variables):
                 continue  # it is added for another root that shares the file
             value = new.given[name]
-            if declared := _successor_name(name, value, old.declared.get(name), defaults):
+            if declared := _successor_name(name, value, old.declared.get(name), newly_defaulted):
                 yield RenamedVariable(Address(TERRAFORM, new.folder, "var", name), value.origin, declared)
 
 

@@ -32,7 +32,9 @@ def replacing_edits(
         if values is None:
             continue
         before, after = _with_default(old, name, *values)
-        replaces = _replaces_by_value(store, name, before, after) if old.guess is None or (before and after) else None
+        replaces = None
+        if old.guess is None or (before and after):
+            replaces = _replaces_by_value(store, name, before, after)
         if replaces is None and name in store.replaced_by:
             replaces = _values_differ(before, after, store.replaced_by[name]) or _refers_to_another_resource(
                 *values, revisions
@@ -108,19 +110,21 @@ def _lowercase_text(value: Value) -> str | None:
     return None if text is None else text.lower()
 
 
-def _values_differ(before: Value, after: Value, how: str) -> bool:
-    """Return whether the two values differ under the rule `how`.
+def _values_differ(before: Value, after: Value, comparison: str) -> bool:
+    """Return whether the two values differ under the rule `comparison`.
 
     Only "exact" counts an added or removed value, and "loose" ignores differences of spelling.
     """
-    if how != "exact" and not (before and after):
+    if comparison != "exact" and not (before and after):
         return False
-    if how == "loose" and _normalised_spelling(before.text()) == _normalised_spelling(after.text()) != "":
-        return False
+    if comparison == "loose":
+        spelling = _normalised_spelling(before.text())
+        if spelling and spelling == _normalised_spelling(after.text()):
+            return False
     if before.text() == NONE:
         return bool(after.targets() or after.texts()) and after.text() != NONE
-    is_added = bool(before) != bool(after) and bool((before or after).targets())
-    return is_added or differs(before.part, after.part)
+    adds_or_removes_reference = bool(before) != bool(after) and bool((before or after).targets())
+    return adds_or_removes_reference or differs(before.part, after.part)
 
 
 def _refers_to_another_resource(before: Value, after: Value, revisions: Revisions) -> bool:

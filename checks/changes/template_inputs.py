@@ -47,7 +47,9 @@ def _definitions(use: Origin, helpers: Sequence[SourceFile]) -> Iterator[Origin]
         for assignment in re.finditer(rf"{re.escape(variable)} *:?=", use.file.text):
             yield Origin(use.file, *assignment.span())
     included = _INCLUDE.findall(code)
-    for file in (use.file, *helpers) if included else ():
+    if not included:
+        return
+    for file in (use.file, *helpers):
         for definition in _DEFINITION.finditer(file.text):
             if definition[1] in included:
                 last_end = file.text.rfind("end", *definition.span())

@@ -27,7 +27,7 @@ from archlint.production.safeguards import type_of
 
 
 def edited_unknown_safeguards(revisions: Revisions) -> Iterator[str]:
-    """Yield "KEY in FILE" for each such safeguard, and each file with an edited input."""
+    """Yield "KEY in FILE" for each edited input of a safeguard whose value is unknown in both revisions."""
     for old, new in _provenance_pairs(revisions):
         for keys, feeds in old.items():
             # A key that is deleted from an unknown section is still unknown.
@@ -47,7 +47,11 @@ def _differing(old: Sequence[Feed], new: Sequence[Feed]) -> list[Feed]:
 def _provenance_pairs(revisions: Revisions) -> Iterator[tuple[Provenance, Provenance]]:
     """Yield the old and new provenance of each resource, object, release and service that both revisions have."""
     for address, trace_old in tracers_of(revisions.before).items():
-        if (old := trace_old()) and (trace_new := tracers_of(revisions.after).get(revisions.new_address(address))):
+        old = trace_old()
+        if not old:
+            continue
+        trace_new = tracers_of(revisions.after).get(revisions.new_address(address))
+        if trace_new:
             yield old, trace_new()
     for old_object, new_object in revisions.kept_objects:
         if old := _provenance_of_object(old_object, revisions.before):

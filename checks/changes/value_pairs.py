@@ -105,14 +105,14 @@ def _changed_below(outer: ValuePair) -> Iterator[ValuePair]:
         return
     for key in _keys_in_effect(outer.before, outer.after):
         if outer.before[key].value != outer.after[key].value:
-            # `{name: MIN_REPLICAS, value: 3}` states a key too.
+            # In `{name: MIN_REPLICAS, value: 3}`, the real key is the name.
             name = _name_of(outer.before or outer.after) if key in _VALUES else None
             inner = _child_pair(outer, name or key, _value_at_key(outer.before, key), _value_at_key(outer.after, key))
             yield from _changed_probe(inner) if is_probe(key) else _changed_at_and_below(inner)
 
 
 def _changed_at_and_below(pair: ValuePair) -> Iterator[ValuePair]:
-    if pair.after or not is_disabled(_unwrap_single_block(pair.before)):  # what was off may go
+    if pair.after or not is_disabled(_unwrap_single_block(pair.before)):  # removing a disabled section changes nothing
         yield pair
     yield from _changed_below(pair)
 
@@ -190,6 +190,7 @@ def _paired_items(before: Part, after: Part) -> Iterator[tuple[Part, Part]]:
     """
     old_items = _items_by_identity(before)
     new_items = _items_by_identity(after)
+    # A Terraform block that occurs once isn't a list, so pair the single items directly.
     if not (before.is_list and after.is_list) and max(len(old_items), len(new_items)) == 1:
         old, new = (side[0] if side.is_list else side for side in (before, after))
         yield old, new
@@ -197,6 +198,16 @@ def _paired_items(before: Part, after: Part) -> Iterator[tuple[Part, Part]]:
     yield from ((item, new_items[identity]) for identity, item in old_items.items() if identity in new_items)
     removed = [item for identity, item in old_items.items() if identity not in new_items]
     added = [item for identity, item in new_items.items() if identity not in old_items]
+    yield from _pair_unmatched_items(before, after, removed, added)
+
+
+def _pair_unmatched_items(
+    before: Part, after: Part, removed: list[Part], added: list[Part]
+) -> Iterator[tuple[Part, Part]]:
+    """Yield (old, new) for the items that are only in the list `before` or only in the list `after`.
+
+    Settings and added rules are paired with an absent value. Unnamed items are paired in order.
+    """
     if is_whole(before) and is_whole(after):
         yield from ((item, after.with_value(None)) for item in removed if _is_setting(item))
         yield from ((before.with_value(None), item) for item in added if _is_setting(item))

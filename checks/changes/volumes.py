@@ -63,7 +63,7 @@ def _is_kept(item: Object) -> bool:
 
 def _stateful_set_findings(old: Object, new: Object | None, revisions: Revisions) -> Iterator[FileFinding]:
     """Yield a finding if a StatefulSet is renamed and starts with empty claims, or is removed with its claims."""
-    # Its claims are named after it, and outlive it unless it states otherwise.
+    # Its claims are named after it, and outlive it unless its retention policy deletes them.
     deletes_claims = old.spec["persistentVolumeClaimRetentionPolicy"]["whenDeleted"].text() == "Delete"
     impact_note = stopped(old.address, revisions)
     if new is not None and new.kind == old.kind:

@@ -142,10 +142,10 @@ def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
         yield from _deleted_safeguard_findings(thing, revisions)
     all_weakenings = list(weakenings(revisions))
     yield from (_weakening_finding(weakening, revisions) for weakening in all_weakenings if weakening.is_certain)
-    # A deleted block has no default of its own, and is judged by the switch in it.
-    judged = {(weakening.address, weakening.safeguard) for weakening in all_weakenings if weakening.is_certain}
+    # A deleted block has no default of its own, so the switch inside it decides.
+    reported = {(weakening.address, weakening.safeguard) for weakening in all_weakenings if weakening.is_certain}
     undecided = (
-        weakening.value for weakening in all_weakenings if (weakening.address, weakening.safeguard) not in judged
+        weakening.value for weakening in all_weakenings if (weakening.address, weakening.safeguard) not in reported
     )
     unknown = {key_in_file(value.keys[-1], value.before.origin) for value in undecided}
     unknown.update(edited_unknown_safeguards(revisions))
@@ -160,7 +160,8 @@ def _weakening_finding(weakening: Weakening, revisions: Revisions) -> FileFindin
     edit = edit_in_words(address, value)
     message = f"`{name}` on {name_address(address)} {edit.text}, so {HARMS[weakening.safeguard]}"
     remedy = f"Revert `{name}`."
-    if former := next((old.address for old, new in traffic_of(revisions).takeovers if new.address == address), None):
+    former = next((old.address for old, new in traffic_of(revisions).takeovers if new.address == address), None)
+    if former:
         message += f". This is compared with {name_address(former)}, whose traffic it takes over"
         remedy = f"Set `{name}` as it was on {name_address(former)}."
     if weakening.is_by_name:
@@ -234,9 +235,11 @@ def _exposed_objects(guard: Object, revisions: Revisions) -> list[Object]:
     if guard.plain_kind.endswith(("Backup", "Snapshot")) and not guard.spec["schedule"]:  # one run, not a schedule
         return []
     after = revisions.after
-    covered = {item.address for other in after.objects.of(guard.kind) for item in guarded.guarded_objects(other, after)}
-    uncovered = (item for item in guarded.guarded_objects(guard, after) if item.address not in covered)
-    return [item for item in uncovered if not guarded.has_one_replica(item, after)]
+    still_protected = set()
+    for other_guard in after.objects.of(guard.kind):
+        still_protected |= {item.address for item in guarded.guarded_objects(other_guard, after)}
+    unprotected = (item for item in guarded.guarded_objects(guard, after) if item.address not in still_protected)
+    return [item for item in unprotected if not guarded.has_one_replica(item, after)]
 
 
 def _exposed_resources(guard: Resource, safeguard: str, revisions: Revisions) -> list[Resource]:
@@ -250,7 +253,11 @@ def _exposed_resources(guard: Resource, safeguard: str, revisions: Revisions) ->
     remaining = guarded.remaining_resources(guard, revisions) or []
     if safeguard == "alarm":
         notifies = guard.get("alarm_actions", "action", "notification_channels").part.value
-        return [resource for resource in remaining if notifies and not resource.type.endswith(_NOTIFICATION_TYPES)]
-    # A selection also names its plan and role. One that selects by tags names nothing else.
+        if not notifies:
+            return []
+        return [resource for resource in remaining if not resource.type.endswith(_NOTIFICATION_TYPES)]
+    # A backup selection refers to its plan and role as well as its stores, and only to those if it selects by tag.
     stores = [resource for resource in remaining if store_at(resource.address)]
-    return [store for store in stores if not gives(store.body.part, safeguard)] if stores else remaining
+    if not stores:
+        return remaining
+    return [store for store in stores if not gives(store.body.part, safeguard)]

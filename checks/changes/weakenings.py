@@ -41,8 +41,8 @@ _HIDDEN_BY_RENDERING = ("backups", "persistence")
 class Weakening:
     """A changed value that weakens a safeguard.
 
-    `is_by_name`: it is judged by its key alone, because its reader is unknown. `is_certain`: its old and new values are
-    both known.
+    `is_certain` means that the old and new values are both known. `is_by_name` means that the weakening is inferred
+    from the key alone, because the chart or module that reads it is unknown.
     """
 
     safeguard: str
@@ -83,6 +83,7 @@ def _object_weakenings(old: Object, new: Object, revisions: Revisions) -> Iterat
 def _all_unavailable_weakenings(item: Object, values: Iterable[ValuePair], revisions: Revisions) -> Iterator[Weakening]:
     """Yield a weakening if `maxUnavailable` now reaches the number of replicas, which is as weak as 100%."""
     for value in values:
+        # Find which safeguard this key would weaken at 100%, if any.
         safeguard = weakened_safeguard((type_of(item.address), *value.keys), "1", "100%")
         if safeguard is None:
             continue
@@ -97,6 +98,7 @@ def _changed_replica_count(old: Object, new: Object, revisions: Revisions) -> It
     """Yield the old and new fewest replicas of a workload, if they differ. An autoscaler's minimum counts."""
     before = guarded.least_replicas(old, revisions.before)
     after = guarded.least_replicas(new, revisions.after)
+    # If fewer files are read after the change, an autoscaler may be in one of the unread files.
     may_hide_autoscaler = revisions.reads_less and after.name == "replicas" and (before.name != "replicas" or not after)
     if before.value != after.value and not may_hide_autoscaler:
         yield ValuePair(_REPLICAS, before, after, (new.spec,))
@@ -109,7 +111,7 @@ def _guards_one_replica(item: Object, revisions: Revisions) -> bool:
 
 
 def _resource_weakenings(old: Resource, new: Resource, revisions: Revisions) -> Iterator[Weakening]:
-    values = (value for value in resource_values(old, new) if _is_judged_here(value, new))
+    values = (value for value in resource_values(old, new) if _is_checked_here(value, new))
     is_unread = any(resource.guess in (Guess.UNREAD, Guess.STAND_IN) for resource in (old, new))
     for weakening in _weakenings_among(new.address, values, knows_defaults=new.is_complete and not is_unread):
         if not _is_overruled(weakening, new, revisions) and not _names_retired_dead_letter_queue(
@@ -118,8 +120,8 @@ def _resource_weakenings(old: Resource, new: Resource, revisions: Revisions) -> 
             yield replace(weakening, is_by_name=new.guess is Guess.UNREAD)
 
 
-def _is_judged_here(value: ValuePair, resource: Resource) -> bool:
-    """Return whether this check judges the value, and does not leave it to another check or ignore it."""
+def _is_checked_here(value: ValuePair, resource: Resource) -> bool:
+    """Return whether the value is in scope for this check."""
     path = path_of(value.keys)
     store = store_at(resource.address)
     # CHG006 checks the protection of stores.
@@ -160,7 +162,7 @@ def _input_weakenings(old: Inputs, new: Inputs, revisions: Revisions) -> Iterato
     if new.is_of_service:
         yield from _weakenings_among(new.address, changed_values(old.values, new.values), knows_defaults=True)
         return
-    # Helm lays an empty mapping over the defaults of its chart, so they stay.
+    # Helm merges mappings with the chart's defaults, so an empty mapping doesn't remove them.
     values = (value for value in changed_values(old.values, new.values) if not value.after.is_mapping)
     for weakening in _weakenings_among(new.address, values, knows_defaults=False):
         if not new.is_rendered:
@@ -185,10 +187,10 @@ def _weakenings_among(address: Address, changed: Iterable[ValuePair], *, knows_d
         before = level_of(value.before) if value.before else default_level
         after = level_of(value.after) if value.after else default_level
         is_deleted = not value.after and after is not None
-        if before is None and not is_deleted:  # to state what was not known weakens nothing
+        if before is None and not is_deleted:  # setting a previously unknown value weakens nothing
             continue
         safeguard = weakened_safeguard((type_of(address), *value.keys), before, after)
-        if safeguard is None or (after in (NONE, None) and safeguard in added):  # another key gives it now
+        if safeguard is None or (after in (NONE, None) and safeguard in added):  # another key provides it now
             continue
         if safeguard != "copies" or not guarded.has_autoscaling(value.section):
             yield Weakening(safeguard, address, value, is_certain=None not in (before, after))

@@ -14,7 +14,7 @@ from archlint.production.objects import Object
 from archlint.production.parts import Part
 from archlint.production.quantities import is_no_quantity, quantity
 
-_FIGURE_WITH_UNIT = re.compile(r"(\d[\d.,]{0,20}) ?([A-Za-z]{0,12})")
+_NUMBER_WITH_UNIT = re.compile(r"(\d[\d.,]{0,20}) ?([A-Za-z]{0,12})")
 
 
 @check("KUB005", "invalid-quantity", severity=ERROR, harm=3, when=3)
@@ -55,12 +55,12 @@ def invalid_quantity(item: Object, production: Production) -> Iterator[FileFindi
         spec: {containers: [{name: web, image: "shop/web:1", resources: {limits: {memory: 1Gi}}}]}
     """
     quantities = list(_quantities(item, production))
-    refused: dict[tuple[str, str], list[Part]] = {}
+    invalid: dict[tuple[str, str], list[Part]] = {}
     for amount in quantities:
-        # A word without a figure is a placeholder that a script fills in.
-        if is_no_quantity(amount) and _FIGURE_WITH_UNIT.fullmatch(amount.text() or ""):
-            refused.setdefault((str(amount.name), amount.text() or ""), []).append(amount)
-    for (key, text), (first, *others) in refused.items():
+        # A word without a number is a placeholder that a script fills in.
+        if is_no_quantity(amount) and _NUMBER_WITH_UNIT.fullmatch(amount.text() or ""):
+            invalid.setdefault((str(amount.name), amount.text() or ""), []).append(amount)
+    for (key, text), (first, *others) in invalid.items():
         yield FileFinding(
             at=first.origin,
             key=key,
@@ -88,9 +88,10 @@ def _quantities(item: Object, production: Production) -> Iterator[Part]:
 
 def _valid_form(key: str, text: str) -> str:
     """Return how to write the quantity: `1Gi` for `1GB`, or an example if its unit gives no hint."""
-    figure = _FIGURE_WITH_UNIT.fullmatch(text)
-    assert figure is not None
+    match = _NUMBER_WITH_UNIT.fullmatch(text)
+    assert match is not None
     if key == "cpu":
         return "a number of cores, such as `2` or `500m`"
-    binary = f"{figure[1]}{figure[2][:1].upper()}i"
+    number, unit = match.groups()
+    binary = f"{number}{unit[:1].upper()}i"
     return f"`{binary}`" if quantity(binary) is not None else "a size such as `512Mi` or `1Gi`"

@@ -69,7 +69,7 @@ def node_port_taken(service: Object, production: Production) -> Iterator[FileFin
     if service.kind != "Service":
         raise NotApplicable
     ports = _node_ports(service)
-    # A finding is about either Service, so an unknown port of one leaves the other open too.
+    # A conflict involves two Services, so an unknown port on either leaves both undecided.
     neighbours = [service]
     if ports:
         neighbours = [other for other in production.in_all_clusters() if not other.target.is_apart_from(service.target)]
@@ -95,7 +95,7 @@ def node_port_taken(service: Object, production: Production) -> Iterator[FileFin
         addresses = [other.address for other, _ in claims]
         yield FileFinding(
             at=origin,
-            # The order of the files decides where it stands, but not what it is known by.
+            # Sort the addresses, so that the finding's identity doesn't depend on file order.
             about=sorted(addresses, key=lambda address: address.identity)[addresses.index(service.address)],
             key=str(number),
             summary=f"node port {number} is used twice",
@@ -119,13 +119,16 @@ def _has_unknown_node_port(service: Object) -> bool:
 
 
 def _node_ports(service: Object) -> list[tuple[int, str | None, Origin]]:
-    """Return the number, protocol and origin of each node port that the Service states."""
+    """Return the number, protocol and origin of each node port that the Service sets."""
     if service.kind != "Service" or service.spec["type"].text() not in _WITH_NODE_PORTS:
         return []
     # The port of a balancer's health check comes from the same range.
-    stated = [*((port, "nodePort") for port in service.spec["ports"].each()), (service.spec, "healthCheckNodePort")]
+    port_fields = [
+        *((port, "nodePort") for port in service.spec["ports"].each()),
+        (service.spec, "healthCheckNodePort"),
+    ]
     return [
         (number, protocol_of(holder), holder.made_at(key))
-        for holder, key in stated
+        for holder, key in port_fields
         if (number := holder[key].integer())
     ]

@@ -1,4 +1,4 @@
-"""A hook whose `sleep` action the API server refuses."""
+"""A hook whose `sleep` action the API server rejects."""
 
 from __future__ import annotations
 

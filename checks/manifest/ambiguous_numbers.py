@@ -43,7 +43,7 @@ def ambiguous_number(system: System, analyses: Analyses) -> Iterator[Finding]:
         services:
           web: {load: {peak: 10k/s}}
     """
-    if not re.search(r"\.[0-9]{2}0", system.document.text):  # a pattern that starts with a sign is quick to find
+    if not re.search(r"\.[0-9]{2}0", system.document.text):  # the literal prefix makes this a fast pre-check
         return
     for path, text, match in _ambiguous_numbers(system, system.document.data, ()):
         whole, decimals, unit = match.groups()
@@ -65,7 +65,9 @@ _Number = tuple[tuple[str | int, ...], str, re.Match[str]]
 
 def _ambiguous_numbers(system: System, data: Any, path: tuple[str | int, ...]) -> Iterator[_Number]:
     """Yield the path, text and match of each value in `data` that is written like `12.500`."""
-    items = data.items() if isinstance(data, dict) else enumerate(data) if isinstance(data, list) else ()
+    if not isinstance(data, dict | list):
+        return
+    items = data.items() if isinstance(data, dict) else enumerate(data)
     for key, value in items:
         child_path = (*path, key)
         if isinstance(value, dict | list):

@@ -1,4 +1,4 @@
-"""Checks how much of a manifest the other checks can judge."""
+"""Checks whether a manifest has enough data for the other checks."""
 
 from __future__ import annotations
 

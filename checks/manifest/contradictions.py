@@ -1,4 +1,4 @@
-"""Figures of one manifest that cannot all be true."""
+"""Values in one manifest that can't all be true."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ from archlint.system.elements import key_route
 from archlint.system.naming import name_element
 
 TOLERANCE = 1.1
-"""Two measured figures may differ by this factor before one of them must be wrong."""
+"""Two measured values may differ by this factor before one of them must be wrong."""
 
 HEARTBEATS = 10
 """Heartbeats in one election timeout, as the defaults of etcd have it."""
@@ -61,7 +61,7 @@ MEASURE_AGAIN = "Measure both values again and update the manifest."
 
 @dataclass(frozen=True, slots=True)
 class Contradiction:
-    """The field to correct, the problem in words, its figures, and what to do."""
+    """The field to correct, the problem in words, the conflicting values, and the fix."""
 
     field: str
     problem: str
@@ -265,7 +265,7 @@ def _replica_contradictions(service: Service) -> Iterator[Contradiction]:
 
 
 def _throughput_contradictions(service: Service) -> Iterator[Contradiction]:
-    """Yield a contradiction if `per_replica` is more than the slots allow: concurrency / service_time."""
+    """Yield a contradiction if `per_replica` is more than its workers can serve: concurrency / service_time."""
     capacity = service.spec.capacity
     if capacity is None or capacity.per_replica is None or capacity.concurrency is None or not capacity.service_time:
         return
@@ -377,18 +377,14 @@ def _consistency_contradictions(store: Datastore) -> Iterator[Contradiction]:
 
 def _own_availability_contradictions(component: Component) -> Iterator[Contradiction]:
     """Yield a contradiction if `own.availability` does not fit failures x repair, or is below the measured one."""
-    own_figures = getattr(component.spec, "own", None)
-    if own_figures is None:
+    own_spec = getattr(component.spec, "own", None)
+    if own_spec is None:
         return
-    availability = own_figures.availability
+    availability = own_spec.availability
     downtime = None
-    if own_figures.failures is not None and own_figures.repair is not None:
-        downtime = float(own_figures.failures * own_figures.repair)
-    if (
-        availability is not None
-        and downtime is not None
-        and not 1 / TOLERANCE <= (downtime or 1e-12) / ((1 - availability) or 1e-12) <= TOLERANCE
-    ):
+    if own_spec.failures is not None and own_spec.repair is not None:
+        downtime = float(own_spec.failures * own_spec.repair)
+    if availability is not None and downtime is not None and not _roughly_equal(downtime, 1 - availability):
         yield Contradiction(
             "own.availability",
             f"its own availability is {show(availability, 'fraction')}, but its failure rate and recovery time imply "
@@ -399,7 +395,9 @@ def _own_availability_contradictions(component: Component) -> Iterator[Contradic
             ),
             "Set only two of `availability`, `failures` and `repair`. The third is derived from them.",
         )
-    availability_alone = availability if availability is not None else None if downtime is None else 1 - downtime
+    availability_alone = availability
+    if availability is None and downtime is not None:
+        availability_alone = 1 - downtime
     measured = measured_availability(component)
     # With its dependencies, a component is no more available than alone.
     if (
@@ -415,6 +413,11 @@ def _own_availability_contradictions(component: Component) -> Iterator[Contradic
             (Evidence("measured", measured, "fraction"), Evidence("own", availability_alone, "fraction")),
             "Correct `own` or `measured`. Dependencies can only lower availability.",
         )
+
+
+def _roughly_equal(first: float, second: float) -> bool:
+    ratio = (first or 1e-12) / (second or 1e-12)  # avoids dividing by zero, and makes two zeros equal
+    return 1 / TOLERANCE <= ratio <= TOLERANCE
 
 
 def _zone_count_contradictions(component: Component) -> Iterator[Contradiction]:
@@ -437,7 +440,7 @@ def _zone_count_contradictions(component: Component) -> Iterator[Contradiction]:
 
 def _mean_latency_contradictions(caller: Caller) -> Iterator[Contradiction]:
     """Yield a contradiction if the mean latency or service time is less than the time spent waiting for calls."""
-    # A request holds its slot while it waits for its calls, and its latency includes that time.
+    # A request occupies a worker while it waits for its calls, and its latency includes that time.
     waits = {call: seconds for call in caller.calls if (seconds := _mean_wait(call))}
     total = in_sequence(waits)
     for field, name in (("latency.mean", "mean latency"), ("capacity.service_time", "service time")):
@@ -458,7 +461,7 @@ def _mean_latency_contradictions(caller: Caller) -> Iterator[Contradiction]:
 def _mean_wait(call: Call) -> float:
     """Return a lower bound for the seconds that a request waits for this call, as a mean over all requests.
 
-    It is 0 if requests succeed without the slow answers, because those are part of a mean.
+    It is 0 if the caller doesn't wait for slow responses, because the target's mean includes those.
     """
     ends_early = hides_slow_answers(call) or (hides_failures(call) and call.has_timeout)
     if call.target is None or restriction_of(call) or not call.follows_request or ends_early:
@@ -487,20 +490,20 @@ def _call_contradictions(call: Call) -> Iterator[Contradiction]:
 
 
 def _lost_messages(publish: Publish, analyses: Analyses) -> Iterator[Contradiction]:
-    """Yield a contradiction if the publisher can lose a message unnoticed that its topic or broker must not lose."""
+    """Yield a contradiction if the publisher can silently lose messages, despite a topic or broker guarantee."""
     topic = publish.topic
     if topic is None or publish.spec.reconciliation not in (None, NONE):
         return
-    is_delivered = topic.spec.delivery in ("at-least-once", "exactly-once")
-    if not (is_delivered or _may_lose_nothing(topic)) or is_disposable(topic, publish.publisher):
+    guarantees_delivery = topic.spec.delivery in ("at-least-once", "exactly-once")
+    if not (guarantees_delivery or _must_not_lose_messages(topic)) or is_disposable(topic, publish.publisher):
         return
     name = publish.publisher.label
-    promise = f"but the topic declares `delivery: {topic.spec.delivery}`"
-    if not is_delivered:
-        promise = f"but '{topic.broker.label}' must not lose any (`rpo: 0s`)"
+    guarantee = f"but the topic declares `delivery: {topic.spec.delivery}`"
+    if not guarantees_delivery:
+        guarantee = f"but '{topic.broker.label}' must not lose any (`rpo: 0s`)"
     acknowledgement = acks(publish, analyses)
     if acknowledgement is not None and acknowledgement.value == NONE:
-        problem = f"'{name}' doesn't wait for acknowledgements and silently loses messages, {promise}"
+        problem = f"'{name}' doesn't wait for acknowledgements and silently loses messages, {guarantee}"
         yield Contradiction(
             "acks",
             problem,
@@ -509,8 +512,8 @@ def _lost_messages(publish: Publish, analyses: Analyses) -> Iterator[Contradicti
             loses_messages=True,
         )
     # An RPO is about what the broker has accepted.
-    if publish.spec.on_failure == "drop" and is_delivered:
-        problem = f"'{name}' drops messages while the broker is down, {promise}"
+    if publish.spec.on_failure == "drop" and guarantees_delivery:
+        problem = f"'{name}' drops messages while the broker is down, {guarantee}"
         remedy = "Buffer messages until the broker is back (" + quoted_edit("on_failure: buffer") + ")."
         yield Contradiction("on_failure", problem, remedy=remedy, severity=WARNING, loses_messages=True)
 
@@ -521,7 +524,7 @@ def _size_contradictions(publish: Publish) -> Iterator[Contradiction]:
     topic = publish.topic
     if size is None or topic is None or topic.spec.message_size is None:
         return
-    # A known technology compares the larger figure with its own limit.
+    # For a known technology, the larger size is checked against that technology's limit instead.
     if size > TOLERANCE * topic.spec.message_size and is_home_made(topic):
         yield Contradiction(
             "size",
@@ -533,8 +536,8 @@ def _size_contradictions(publish: Publish) -> Iterator[Contradiction]:
         )
 
 
-def _may_lose_nothing(topic: Topic) -> bool:
-    """Return whether the broker has an RPO of zero, and the topic states no weaker delivery."""
+def _must_not_lose_messages(topic: Topic) -> bool:
+    """Return whether the broker has an RPO of zero, and the topic doesn't declare a weaker `delivery`."""
     if topic.broker.spec.rpo is None or topic.spec.delivery is not None:
         return False
     from archlint.analysis.availability.lost_writes import rpo_of
@@ -543,7 +546,7 @@ def _may_lose_nothing(topic: Topic) -> bool:
 
 
 def _retry_contradictions(policy: Any, call_timeout: Any) -> Iterator[Contradiction]:
-    """Yield a contradiction if the first wait exceeds the longest one, or a try's timeout exceeds that of the call."""
+    """Yield a contradiction if the initial backoff exceeds the maximum, or an attempt's timeout exceeds the call's."""
     base = policy.base
     longest = policy.max
     if isinstance(base, float) and isinstance(longest, float) and base > longest:

@@ -62,6 +62,7 @@ def date_in_the_future(system: System, analyses: Analyses) -> Iterator[Finding]:
 
 def _has_later_date(text: str, latest: datetime.date) -> bool:
     """Return whether the text contains a date after `latest`."""
-    # This is a quick first look: most manifests have no later date, or only the ends of certificates.
+    # A fast pre-check: most manifests have no future dates other than certificate expiries.
+    # The pattern matches `-MM-DD`, so the year is the four characters before it.
     days = (text[match.start() - 4 : match.end()] for match in _MONTH_AND_DAY.finditer(text))
     return max(days, default="") > latest.isoformat()

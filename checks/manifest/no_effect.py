@@ -1,4 +1,4 @@
-"""The one finding for a stated fact without effect, and the checks of names that match nothing.
+"""The one finding for a declared fact without effect, and the checks of names that match nothing.
 
 `unused_facts.py` has the check of all other such facts, which a run imports only if it has one of them.
 """

@@ -1,4 +1,4 @@
-"""Stated sizes that are larger than the disk or memory that must hold them."""
+"""Declared sizes that are larger than the disk or memory that must hold them."""
 
 from __future__ import annotations
 
@@ -30,11 +30,11 @@ from archlint.records import NamedTuple
 from archlint.system.naming import name_element
 
 CACHED_PART = 0.01
-"""A cache may hold a small part of what is in use. Below this share, one of the two figures is probably wrong."""
+"""A cache may hold a small part of what is in use. Below this share, one of the two sizes is probably wrong."""
 
 
 class Content(NamedTuple):
-    """So many bytes, which `field` of the element `at` states. `noun` is what they are."""
+    """Data that needs `size` bytes, according to `field` of the element `at`. `noun` names it in messages."""
 
     at: Element
     field: str
@@ -45,7 +45,7 @@ class Content(NamedTuple):
 
 
 class Room(NamedTuple):
-    """The bytes that `field` of a component gives. `noun` is what they are."""
+    """Disk or memory of `size` bytes, according to a component's `field`. `noun` names it in messages."""
 
     field: str
     noun: str
@@ -104,7 +104,7 @@ def size_does_not_fit(component: Component, analyses: Analyses) -> Iterator[Find
         datastores:
           orders: {nodes: 2, size: 200GB, disk: {size: 500GB}}
     """
-    pairs = list(_contents_and_rooms(component, analyses))
+    pairs = list(_needed_and_available_space(component, analyses))
     if not pairs:
         raise NotApplicable
     for content, room in pairs:
@@ -128,7 +128,7 @@ def size_does_not_fit(component: Component, analyses: Analyses) -> Iterator[Find
         )
 
 
-def _contents_and_rooms(component: Component, analyses: Analyses) -> Iterator[tuple[Content, Room]]:
+def _needed_and_available_space(component: Component, analyses: Analyses) -> Iterator[tuple[Content, Room]]:
     if isinstance(component, Datastore | Cache | Broker) and (data := _data_of(component)):
         yield from ((data, room) for room in _rooms_for_data(component))
     if isinstance(component, Cache):
@@ -140,7 +140,7 @@ def _contents_and_rooms(component: Component, analyses: Analyses) -> Iterator[tu
 
 
 def _data_of(store: Datastore | Cache | Broker) -> Content | None:
-    """Return one copy of the store's data: its `size`, or its `records` x `entry_size`; None if that is not stated."""
+    """Return one copy of the store's data: its `size`, or its `records` x `entry_size`; None if these aren't set."""
     if store.spec.size is not None:
         return Content(store, "size", f"The data in '{store.label}'", store.spec.size)
     records = stated(store.spec, "records")
@@ -152,7 +152,7 @@ def _data_of(store: Datastore | Cache | Broker) -> Content | None:
 
 
 def _rooms_for_data(store: Datastore | Cache | Broker) -> Iterator[Room]:
-    """Yield the disk and the memory that one copy of the store's data has at most."""
+    """Yield the most disk space and memory available to one copy of the store's data."""
     from archlint.analysis.limits.disks import disk_of, is_enlarged
 
     nodes = replication_of(store).most_nodes_per_copy
@@ -161,8 +161,8 @@ def _rooms_for_data(store: Datastore | Cache | Broker) -> Iterator[Room]:
     disk = stated(store.spec, "disk.size")
     if isinstance(store, Datastore):
         # With a growth, OPS041 says when the disk is full.
-        is_followed = store.spec.growth is not None and store.spec.size is not None
-        disk = None if is_followed or is_enlarged(store) else disk_of(store)
+        has_forecast = store.spec.growth is not None and store.spec.size is not None
+        disk = None if has_forecast or is_enlarged(store) else disk_of(store)
     if disk:
         yield Room("disk.size", f"disk{where}", disk * (nodes or 1), assumes)
     memory = stated(store.spec, "memory.limit")
@@ -171,14 +171,14 @@ def _rooms_for_data(store: Datastore | Cache | Broker) -> Iterator[Room]:
 
 
 def _entries_and_memory(cache: Cache, analyses: Analyses) -> Iterator[tuple[Content, Room]]:
-    """Yield the entries in use of a cache with its memory, if that holds almost none of them."""
+    """Yield a cache's working set and its memory, if the memory holds only a tiny part of the working set."""
     from archlint.analysis.primitives.cache_entries import memory_of, working_set_of
 
     used = working_set_of(cache)
     memory = memory_of(cache, analyses.measures)
     # With a distribution, LAW081 computes the hit ratio. PRM115 reports a cache with the only copy.
-    is_judged = cache.spec.zipf is not None or cache.spec.backed_by == "none"
-    if used is None or memory is None or is_judged or memory >= CACHED_PART * used:
+    is_checked_elsewhere = cache.spec.zipf is not None or cache.spec.backed_by == "none"
+    if used is None or memory is None or is_checked_elsewhere or memory >= CACHED_PART * used:
         return
     field = next(name for name in ("memory.working_set", "keys", "size") if stated(cache.spec, name) is not None)
     yield (
@@ -191,7 +191,7 @@ def _contents_of_instance(caller: Caller) -> Iterator[Content]:
     """Yield each thing that one instance must hold in its memory."""
     working_set = stated(caller.spec, "memory.working_set")
     per_request = stated(caller.spec, "memory.per_request")
-    # With both figures, LAW025 adds them up.
+    # If both are set, LAW025 adds them up.
     if working_set is not None and per_request is None:
         yield Content(caller, "memory.working_set", f"The working set of '{caller.label}'", working_set)
     if per_request is not None and working_set is None:
@@ -206,7 +206,9 @@ def _contents_of_instance(caller: Caller) -> Iterator[Content]:
                 publish, "buffer", f"The buffer for '{publish.name}'", buffer, severity, "the buffer is kept in memory"
             )
     for call in dict.fromkeys((*caller.calls, *caller.incoming_calls)):
-        for field in () if any(map(keeps_objects, call.targets)) else ("payload", "response"):
+        if any(map(keeps_objects, call.targets)):
+            continue
+        for field in ("payload", "response"):
             if size := stated(call.spec, field):
                 yield Content(
                     call, field, f"One {field} on {name_element(call)}", size, INFO, f"the {field} isn't streamed"

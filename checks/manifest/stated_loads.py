@@ -1,4 +1,4 @@
-"""Stated loads that the callers do not send."""
+"""Declared loads that don't match what the callers send."""
 
 from __future__ import annotations
 
@@ -25,9 +25,9 @@ from archlint.plugin import (
 )
 
 MORE = 1.2
-"""Callers may send up to this multiple of the stated load without a finding."""
+"""Callers may send up to this multiple of the declared load without a finding."""
 LESS = 0.8
-"""Callers may send as little as this multiple of the stated load without a finding."""
+"""Callers may send as little as this multiple of the declared load without a finding."""
 
 
 @check("MAN030", "derived-and-stated-load-differ", severity=WARNING, harm=0, when=1)
@@ -162,14 +162,21 @@ def _rate_below_requests(publish: Publish, analyses: Analyses) -> Iterator[Findi
 
 
 def _is_contradicted(component: Component, measured: float, part: str) -> bool:
-    """Return whether hand-written figures contradict the measured load.
+    """Return whether the load that contradicts a measurement comes from hand-written values.
 
-    These are a higher peak of an entering flow, or a `share` or `per_request` on each incoming call.
+    `part` is the kind of load: "total", "reads" or "writes".
     """
-    if any(is_typed(flow, "peak") and need(flow, "peak") > measured for flow in component.entered_by):
-        return True
-    calls = [call for call in component.incoming_calls if part == "total" or call.may_write == (part == "writes")]
-    return bool(calls) and all(is_typed(call, "share") or is_typed(call, "per_request") for call in calls)
+    for flow in component.entered_by:
+        if is_typed(flow, "peak") and need(flow, "peak") > measured:
+            return True
+    calls = list(component.incoming_calls)
+    if part == "writes":
+        calls = [call for call in calls if call.may_write]
+    elif part == "reads":
+        calls = [call for call in calls if not call.may_write]
+    if not calls:
+        return False
+    return all(is_typed(call, "share") or is_typed(call, "per_request") for call in calls)
 
 
 def _remedy_for_measured_load(component: Component, field: str, ratio: float) -> Remedy:
@@ -185,7 +192,7 @@ def _remedy_for_measured_load(component: Component, field: str, ratio: float) ->
 
 
 def _loads_from_callers(component: Component, analyses: Analyses) -> Iterator[tuple[str, float]]:
-    """Yield each load field that the component states, with the rate that its callers send for it."""
+    """Yield each load field that the component sets, with the rate that its callers send for it."""
     load = getattr(component.spec, "load", None)
     if load is None or isinstance(component, Topic | Client):
         return
@@ -201,10 +208,11 @@ def _loads_from_callers(component: Component, analyses: Analyses) -> Iterator[tu
 
 
 def _catches_up(component: Component, analyses: Analyses) -> bool:
-    """Return whether the service only consumes messages, and its stated peak covers their mean rate.
+    """Return whether the service only consumes messages, and its declared peak covers their mean rate.
 
     The messages of a higher peak wait in the queue.
     """
     if not isinstance(component, Service) or not analyses.load.only_consumes(component):
         return False
-    return bool(0 < analyses.load.to_keep_up_with(component)[0] <= need(component, "load.peak"))
+    mean_rate = analyses.load.to_keep_up_with(component)[0]
+    return bool(0 < mean_rate <= need(component, "load.peak"))

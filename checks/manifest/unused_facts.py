@@ -1,4 +1,4 @@
-"""Stated facts that nothing uses. `analysis/no_effect/` finds them."""
+"""Declared facts that nothing uses. `analysis/no_effect/` finds them."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def fact_without_effect(system: System, analyses: Analyses) -> Iterator[Finding]
 
 
 def _facts_of_technologies(system: System) -> Iterator[NoEffect]:
-    """Yield the `limits` and `settings` without effect. Their modules are imported only if these are stated."""
+    """Yield the `limits` and `settings` without effect. Their modules are imported only if these are set."""
     for component in system.components.values():
         if getattr(component.as_written, "limits", None):
             from archlint.analysis.no_effect.limit_keys import unused_limits

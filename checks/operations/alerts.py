@@ -91,20 +91,18 @@ def golden_signals_missing(system: System, analyses: Analyses) -> Iterator[Findi
         raise NotApplicable
     if shows(signals, "saturation"):
         return
-    uses = {
-        component: [
-            use
-            for use in (
-                throughput_used(component, analyses.load),
-                _unwatched_disk_share(component),
-                _connection_share(component),
-            )
-            if use is not None
-        ]
-        for component in system.components.values()
-        if analyses.promises.concern(component) or analyses.objectives.completion(component)
-    }
-    highest_use = {component: max(shares) for component, shares in uses.items() if shares}
+    highest_use: dict[Component, float] = {}
+    for component in system.components.values():
+        if not (analyses.promises.concern(component) or analyses.objectives.completion(component)):
+            continue
+        shares = (
+            throughput_used(component, analyses.load),
+            _unwatched_disk_share(component),
+            _connection_share(component),
+        )
+        known_shares = [share for share in shares if share is not None]
+        if known_shares:
+            highest_use[component] = max(known_shares)
     if not highest_use:
         raise Unknown("services.*.capacity.per_replica")
     fullest = max(highest_use, key=lambda component: highest_use[component])
@@ -143,7 +141,9 @@ def _connection_share(store: Component) -> float | None:
     if limit is None or not limit.usable:
         return None
     pooled = sum(pool.deploying for pool in pools_at(store))
-    return max(pooled, (stated(store.spec, "connections.peak") or 0) * limit.parts) / limit.usable or None
+    measured = (stated(store.spec, "connections.peak") or 0) * limit.parts
+    share = max(pooled, measured) / limit.usable
+    return share or None
 
 
 @check(

@@ -103,19 +103,20 @@ def no_backup(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
         return
     has_replicas = (replication_of(store).most_copies or 1) > 1
     replica_note = ". Replicas don't help, because mistakes are replicated too" if has_replicas else ""
-    lack = (
+    problem = (
         "declares no backup. Without one, deleted or corrupted data can't be restored"
         if backup is None
         else "has no backup, so deleted or corrupted data can't be restored"
     )
-    keeps_deleted = stated(store.spec, "delete.mode") == "soft" and not must_be_kept(store)  # but not what is damaged
+    # Soft deletion recovers deleted records, though not corrupted ones.
+    keeps_deleted = stated(store.spec, "delete.mode") == "soft" and not must_be_kept(store)
     is_ordinary_bucket = keeps_objects(store) and is_managed(store) and not is_critical(store)
-    is_eased = fills_again(store) or coordinates(store) or keeps_deleted or is_ordinary_bucket
+    is_lower_risk = fills_again(store) or coordinates(store) or keeps_deleted or is_ordinary_bucket
     yield Finding(
         at=store,
         field="backup",
-        severity=ERROR if backup == NONE and not is_eased else WARNING,
-        message=f"'{store.label}' {lack}{replica_note}",
+        severity=ERROR if backup == NONE and not is_lower_risk else WARNING,
+        message=f"'{store.label}' {problem}{replica_note}",
         summary=f"'{store.label}' has no {'known ' if backup is None else ''}backup",
         evidence=_size_evidence(store),
         remedy=_backup_remedy(store),
@@ -143,7 +144,7 @@ def _backup_remedy(store: Datastore) -> Remedy:
 
 def _no_point_in_time_findings(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if a DynamoDB, RDS or Cloud SQL store has no point-in-time recovery."""
-    # With a stated interval or `rpo`, a team has chosen what it may lose.
+    # A team that sets a backup interval or an `rpo` has decided how much data it can lose.
     is_chosen = stated(store.spec, "backup.every") or stated(store.spec, "rpo") or store.spec.tier == "best-effort"
     if is_chosen or stated(store.spec, "backup.point_in_time") != NONE:
         return

@@ -69,7 +69,7 @@ def _affected_flows_and_budget(
 
 
 def _recovery_time_over_budget(system: System, allowed: float) -> float | None:
-    """Return the seconds of a manual recovery if its stated parts alone exceed `allowed`, or else None."""
+    """Return a manual recovery's duration in seconds if its declared steps alone exceed `allowed`, or None."""
     return next((outage.seconds for outage in manual_recovery(system) if exceeds(outage.seconds, allowed)), None)
 
 
@@ -141,11 +141,11 @@ def all_at_once_deploy(system: System, analyses: Analyses) -> Iterator[Finding]:
         for name, spec in classes
         if re.search(CODE_CHANGE_NAMES, name.lower()) and not isinstance(spec.steps, list)
     ]
-    budgets = {
-        name: budget
-        for name in names
-        if (budget := _affected_flows_and_budget(system, system.manifest.changes[name], analyses)[1])
-    }
+    budgets: dict[str, Allowance] = {}
+    for name in names:
+        _, budget = _affected_flows_and_budget(system, system.manifest.changes[name], analyses)
+        if budget:
+            budgets[name] = budget
     if not budgets:
         raise NotApplicable
     missing: list[str] = []
@@ -476,9 +476,9 @@ def first_step_too_large(system: System, analyses: Analyses) -> Iterator[Finding
         _, strictest = _affected_flows_and_budget(system, spec, analyses)
         if strictest is None or strictest.flow.entry is None:
             continue
-        taker = (*behind_entries(spec, system, [strictest.flow]), *around_entry(spec, strictest.flow))[0]
+        first_target = (*behind_entries(spec, system, [strictest.flow]), *around_entry(spec, strictest.flow))[0]
         restore = time_to_restore(system, spec)
-        share = exposed_share(system, spec, taker).least
+        share = exposed_share(system, spec, first_target).least
         if restore is None and spec.rollback != "automatic":
             restore = _recovery_time_over_budget(system, strictest.allowed / share) if share else None
         if restore is None:

@@ -121,18 +121,17 @@ def one_message_repeats_its_batch(consume: Consume, analyses: Analyses) -> Itera
 
 
 def _repeat_may_be_harmless(consume: Consume) -> bool:
-    """Return whether a repeated batch may do no harm.
-
-    That is so if the consumer waits long for whole batches, or has no effects and may have limited deliveries.
-    """
+    """Return whether redelivering a whole batch may be harmless."""
     batch = consume.spec.batch
+    # A consumer that waits this long for a batch to fill processes it as one unit.
     if not isinstance(batch, int) and (stated(batch, "delay") or 0) >= LONG_WAIT:
         return True
     has_effect = bool(publishes_of_message(consume)) or any(map(_may_have_effect, calls_of_message(consume)))
-    return (deliveries_of(consume) not in (None, inf) or hides_deliveries(consume)) and not has_effect
+    may_limit_deliveries = deliveries_of(consume) not in (None, inf) or hides_deliveries(consume)
+    return may_limit_deliveries and not has_effect
 
 
 def _may_have_effect(call: Call) -> bool:
-    """Return whether the call writes, or states no access and does not go to a store or cache."""
-    # Most calls to a store are reads, so there only a stated write counts.
+    """Return whether the call writes, or has no `access` set and targets neither a datastore nor a cache."""
+    # Most calls to a datastore are reads, so they only count if they're declared as writes.
     return call.access == "write" or (call.access is None and not isinstance(call.target, Datastore | Cache))

@@ -78,14 +78,11 @@ def certificate_expiry(system: System, analyses: Analyses) -> Iterator[Finding]:
         alert_before = NONE if certificate.alert_before == 0 else certificate.alert_before
         notice_days = max(RENEWAL_DAYS, float(alert_before) / DAY) if alert_before not in (None, NONE) else RENEWAL_DAYS
         if certificate.renewal == "automatic":
-            if alert_before == NONE and days_left is not None and 0 <= days_left < URGENT_DAYS:
-                yield _unwatched_renewal_finding(place, certificate.expires)
-            elif (
-                isinstance(alert_before, float)
-                and days_left is not None
-                and 0 <= days_left < min(URGENT_DAYS, alert_before // DAY)
-            ):
-                yield _stalled_renewal_finding(place, certificate.expires)
+            if days_left is not None and 0 <= days_left < URGENT_DAYS:
+                if alert_before == NONE:
+                    yield _unwatched_renewal_finding(place, certificate.expires)
+                elif isinstance(alert_before, float) and days_left < alert_before // DAY:
+                    yield _stalled_renewal_finding(place, certificate.expires)
             continue
         if days_left is not None and days_left <= notice_days:
             yield _expiry_finding(place, certificate.expires, days_left)

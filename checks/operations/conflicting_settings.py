@@ -66,16 +66,22 @@ def conflicting_settings(deployed: Object | Resource, production: Production) ->
     """
     settings = settings_of(deployed)
     applicable = [row for row in settings.constraints if row.is_reported and settings.applies(row)]
-    verdicts = {row: settings.holds(row.required) for row in applicable}
-    broken = {row.required.key: row for row in applicable if verdicts[row] is False}
-    for constraint in broken.values():
+    broken_by_key: dict[str, Constraint] = {}
+    unknown_keys = []
+    for constraint in applicable:
+        holds = settings.holds(constraint.required)
+        if holds is False:
+            broken_by_key[constraint.required.key] = constraint
+        elif holds is None:
+            unknown_keys.append(constraint.required.key)
+    for constraint in broken_by_key.values():
         yield _conflict_finding(deployed, settings, constraint)
-    unknown = [row.required.key for row in applicable if verdicts[row] is None]
-    if unknown and not broken and settings.is_complete:
-        raise Unknown(settings.spelling(unknown[0]))
+    if unknown_keys and not broken_by_key and settings.is_complete:
+        raise Unknown(settings.spelling(unknown_keys[0]))
 
 
 def _conflict_finding(deployed: Object | Resource, settings: Settings, constraint: Constraint) -> FileFinding:
+    """Return the finding for a setting that is missing or has the wrong value, given another setting."""
     name = deployed.name if isinstance(deployed, Object) else deployed.label
     key = constraint.required.key
     other_key = next(other for other in constraint.keys if other != key)

@@ -1,4 +1,4 @@
-"""Checks for contradictions in the settings of a deployment, whether imported or stated in a manifest."""
+"""Checks for contradictions in the settings of a deployment, whether imported or declared in a manifest."""
 
 from __future__ import annotations
 
@@ -164,21 +164,23 @@ def recreate_behind_service(service: Service | Datastore | Cache | Broker, analy
     selected = stated(service.spec, "scheduling.selected") is True
     is_workload = is_called(service) and is_scheduled(service, analyses.knowledge)
     is_used = is_called(service) or (isinstance(service, Broker) and analyses.uses.of(service))
-    if (not selected and (is_workload or not is_used)) or stated(service.spec, "nodes") == 1:
+    # Callers only reach a Kubernetes workload if a Service selects its pods.
+    gets_traffic = selected or (is_used and not is_workload)
+    if not gets_traffic or stated(service.spec, "nodes") == 1:
         raise NotApplicable
     if stated(service.spec, "deploy.strategy") == "blue-green" or _is_dispensable(service):
         return
     max_replicas = greatest(service)
     max_unavailable = stated(service.spec, "deploy.max_unavailable")
-    stops_all = (
-        max_unavailable == 1.0
-        if isinstance(max_unavailable, float)
-        else isinstance(max_replicas, Known) and (max_unavailable or 0) >= max_replicas.value
-    )
+    if max_unavailable is None:
+        stops_all = False
+    elif isinstance(max_unavailable, float):  # a fraction of the replicas, not a count
+        stops_all = max_unavailable == 1.0
+    else:
+        stops_all = isinstance(max_replicas, Known) and max_unavailable >= max_replicas.value
     recreates = stated(service.spec, "deploy.strategy") == "recreate"
-    if (not recreates and not (max_unavailable is not None and stops_all)) or (
-        isinstance(max_replicas, Known) and not max_replicas.value
-    ):
+    is_scaled_to_zero = isinstance(max_replicas, Known) and not max_replicas.value
+    if is_scaled_to_zero or not (recreates or stops_all):
         return
     is_single = isinstance(max_replicas, Known) and max_replicas.value == 1
     noun = "replicas" if isinstance(service, Service) else "nodes"
@@ -369,11 +371,11 @@ def deploy_resets_autoscaling(service: Service, analyses: Analyses) -> Iterator[
         else f"it may be running up to {show(before_deploy.value)}"
     )
     min_replicas = fewest(service)
-    spare = reset_replicas - min_replicas.value if isinstance(min_replicas, Known) else -1
-    is_slight = before_deploy is max_replicas and (
-        (spare > 0 and 2 * reset_replicas >= before_deploy.value)
-        or (spare >= 0 and before_deploy.value - reset_replicas == 1)
-    )
+    is_slight = False
+    if before_deploy is max_replicas and isinstance(min_replicas, Known):
+        keeps_half = reset_replicas > min_replicas.value and 2 * reset_replicas >= before_deploy.value
+        loses_only_one = reset_replicas >= min_replicas.value and before_deploy.value - reset_replicas == 1
+        is_slight = keeps_half or loses_only_one
     evidence = [Evidence("replicas after a deploy", reset_replicas), Evidence("replicas before", before_deploy.value)]
     traits: tuple[Trait, ...] = ()
     if isinstance(max_replicas, Known) and before_deploy.value == max_replicas.value:
@@ -501,7 +503,7 @@ def priority_inverted(component: Service | Datastore | Cache | Broker | Job, ana
 
 
 def _tier(component: Component, analyses: Analyses) -> str:
-    """Return the stated tier of the component, or else the tier that its users imply; "" if nothing shows one."""
+    """Return the component's declared tier, or the tier implied by its dependants, or "" if there is neither."""
     if stated_tier := stated(component.spec, "tier"):
         return str(stated_tier)
     if analyses.tiers.critical(component) is not None:
@@ -511,7 +513,7 @@ def _tier(component: Component, analyses: Analyses) -> str:
 
 def _can_evict_others(component: Component) -> bool:
     """Return whether a high priority of the component can wrongly evict other pods."""
-    # An agent on each node must have its place, and a class that never preempts waits for a place.
+    # A per-node agent needs its high priority, and a class that never preempts waits instead of evicting.
     return not switch_for("never-preempts", component) and stated(component.spec, "scheduling.spread") != EVERY_HOST
 
 
@@ -522,11 +524,13 @@ def _outranks(first: Component, second: Component) -> bool:
     if first_priority is None or second_priority is None:
         return False
     # A name says only on which side of the default a priority is: `high` may be more than 1000.
-    is_named = {
+    first_is_named, second_is_named = (
         bool(re.search("[a-z]{2}", str(stated(component.spec, "scheduling.priority") or 0).lower()))
         for component in (first, second)
-    }
-    return first_priority > second_priority and (len(is_named) == 1 or first_priority * second_priority <= 0)
+    )
+    straddle_default = first_priority * second_priority <= 0
+    are_comparable = first_is_named == second_is_named or straddle_default
+    return are_comparable and first_priority > second_priority
 
 
 def _priority(component: Component) -> float | None:
@@ -540,6 +544,6 @@ def _priority(component: Component) -> float | None:
 
 
 def _shares_a_cluster(first: Component, second: Component) -> bool:
-    """Return whether both components run on a common cluster, or one of them states none."""
+    """Return whether the components share a cluster, or may do so because one doesn't set `runs_on`."""
     clusters = [set(stated(component.spec, "runs_on") or ()) for component in (first, second)]
     return not all(clusters) or not clusters[0].isdisjoint(clusters[1])

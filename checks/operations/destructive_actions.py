@@ -184,7 +184,7 @@ def _unguarded_command_findings(system: System) -> Iterator[Finding]:
 
 def _is_guarded(guard: Any) -> bool:
     """Return whether the command has a limit, a minimum, a retention, a dry run or soft deletion."""
-    is_all = isinstance(guard.limit, float) and guard.limit >= 1  # a share; a count is a whole number
+    is_all = isinstance(guard.limit, float) and guard.limit >= 1  # a float is a fraction, and an int a count
     is_bounded = (guard.limit not in (None, NONE) and not is_all) or guard.minimum not in (None, NONE, 0)
     is_kept = bool(guard.retention) and guard.soft is not False
     return is_bounded or is_kept or any(stated(guard, name) is True for name in SAFETY_FIELDS)

@@ -48,7 +48,7 @@ ROOMY_USE = 0.7
 """The use of an enlarged disk, which is well below its alert."""
 
 NEARLY_FULL = 0.9
-"""The use of a disk that is reported even if the growth is not stated."""
+"""The disk utilisation that is reported even if `growth` isn't set."""
 FLOOD_STAGE = 0.95
 """The use of a disk at which Elasticsearch and OpenSearch make indexes read-only."""
 
@@ -130,11 +130,11 @@ def disk_full_within_horizon(store: Datastore, analyses: Analyses, options: Hori
         raise NotApplicable
     disk = disk_of(store)
     data = float(store.spec.size or 0) * share_of_a_node(store)
-    # More data than fits a disk is spread in a way that the manifest does not state.
+    # If the data exceeds the disk, it must be distributed in a way that the manifest doesn't declare.
     if store.spec.growth is None and disk and NEARLY_FULL * disk <= data <= disk:
         yield _nearly_full_finding(store, data, disk)
         return
-    # A disk that the growth alone fills is full whatever it holds today.
+    # Assume an empty disk if the data size is unknown, because growth alone may be enough to fill it.
     use = need(store, disk_use(store, size_if_unknown=0.0 if store.spec.growth and disk is not None else None))
     forecast = forecast_for(store, use.months, analyses.today)
     months_past = forecast.months_passed
@@ -180,13 +180,13 @@ def disk_full_within_horizon(store: Datastore, analyses: Analyses, options: Hori
 
 
 def _advise_alert(highest: float = NEAR) -> Remedy:
-    """Return the advice to alert at the usual use of a disk, or at `highest` if the usual one comes too late."""
+    """Return the advice to alert at the typical disk utilisation, or at `highest` if that is lower."""
     share = round_down(min(NEAR, highest), "fraction").text
     return f"Alert when the disk is {share} full (" + quoted_edit(f"disk.alert_at: {share}") + ")."
 
 
 def _advise_missing_alert(store: Datastore) -> Remedy:
-    """Return a further sentence, after a space, if the disk has no alert: OPS040 would ask for it next."""
+    """Return a sentence to append if the disk has no alert, because OPS040 would ask for one next."""
     return " " + _advise_alert() if stated(store.spec, "disk.alert_at") == NONE else ""
 
 

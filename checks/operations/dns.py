@@ -65,20 +65,20 @@ def single_dns_provider(system: System, analyses: Analyses) -> Iterator[Finding]
     """
     dns = stated(system.manifest.operations, "dns")
     flows = analyses.promises.made_by(system)
-    promised = [goal for flow in flows if (goal := given(analyses.promises.objective(flow)).availability)]
-    if dns in (None, NONE) or not promised:
+    availability_slos = [goal for flow in flows if (goal := given(analyses.promises.objective(flow)).availability)]
+    if dns in (None, NONE) or not availability_slos:
         raise NotApplicable
     if dns.providers is None:
         raise Unknown("operations.dns.providers")
-    if dns.providers > 1 or exceeds(MIN_AVAILABILITY, max(promised)):
+    if dns.providers > 1 or exceeds(MIN_AVAILABILITY, max(availability_slos)):
         return
     yield Finding(
         at=Element(system, "dns", ("operations", "dns"), dns),
         field="providers",
-        severity=INFO if exceeds(STRICT_AVAILABILITY, max(promised)) else WARNING,
+        severity=INFO if exceeds(STRICT_AVAILABILITY, max(availability_slos)) else WARNING,
         message="There is only one DNS provider. If it fails, users can't reach the system even though it is healthy",
         summary="only one DNS provider",
-        evidence=(Evidence("strictest objective", max(promised), "fraction"),),
+        evidence=(Evidence("strictest objective", max(availability_slos), "fraction"),),
         remedy=(
             "Add a second DNS provider for the same zone, and list both providers' name servers ("
             + quoted_edit("providers: 2")

@@ -145,7 +145,7 @@ def _deep_probe_finding(service: Service, probe: object, dependency: Component, 
 
 
 def _on_probes(statement: str, probes: Sequence[object], service: Service) -> Remedy:
-    """Return a field in backticks, with the edits that state it on the probes: the service's, or a balancer's."""
+    """Return `statement` in backticks, with edits that set it on `probes` of the service or its load balancers."""
     owners = [
         (owner, probe)
         for owner in (service, *balancers_of(service))
@@ -162,4 +162,8 @@ def _shared_dependency(service: Service) -> Component | None:
     """Return the dependency that a deep probe most likely asks, or None if the service has none."""
     # A deep probe fails even for a dependency that requests could do without.
     edges = [edge for edge in service.outgoing if edge.targets and (edge.fails_requests or edge.kind == "call")]
-    return min(edges, key=lambda edge: (edge.kind == "runs_on", not edge.fails_requests)).targets[0] if edges else None
+    if not edges:
+        return None
+    # Hosts rank last, and required dependencies rank before optional ones.
+    likeliest = min(edges, key=lambda edge: (edge.kind == "runs_on", not edge.fails_requests))
+    return likeliest.targets[0]

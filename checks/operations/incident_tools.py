@@ -104,11 +104,13 @@ def incident_tools_depend_on_the_incident(system: System, analyses: Analyses) ->
         raise NotApplicable
     needed = needed_by_users(system)
     tools_lost_with: dict[Component, list[str]] = {}
-    has_foreign = False
+    has_unresolved_reference = False
     for tool in TOOLS:
         references = _tool_dependencies(system, tool)
         tool_components = [resolved for name in references if (resolved := _find_component(system, name)) is not None]
-        has_foreign = has_foreign or any("/" in name and _find_component(system, name) is None for name in references)
+        has_unresolved_reference = has_unresolved_reference or any(
+            "/" in name and _find_component(system, name) is None for name in references
+        )
         for component in _shared_dependencies(tool_components, lambda component: component in needed):
             tools_lost_with.setdefault(component, []).append(tool)
     place = Element(system, "independence", ("operations", "independence"), independence)
@@ -116,7 +118,7 @@ def incident_tools_depend_on_the_incident(system: System, analyses: Analyses) ->
         yield from (_shared_component_finding(place, component, tool) for tool in tools)
     reported = {tool for tools in tools_lost_with.values() for tool in tools}
     yield from _shared_domain_findings(system, independence, [tool for tool in TOOLS if tool not in reported], analyses)
-    if has_foreign and not tools_lost_with:
+    if has_unresolved_reference and not tools_lost_with:
         raise Unknown("operations.independence")
 
 
@@ -137,7 +139,8 @@ def _shared_domain_findings(
             primaries(needed) if tool == "failover_controller" else lost_with(needed, analyses.single_failures)
         )
         places = [*tool_domains, *(place for place in user_domains if references == [place.name])]
-        if (domain := next((place for place in places if place in user_domains), None)) is not None:
+        domain = next((place for place in places if place in user_domains), None)
+        if domain is not None:
             where = domain.quoted_label
             tool_name = _TOOL_NAMES[tool]
             moved = f"'{tool_domains[domain].label}'" if domain in tool_domains else tool_name
@@ -286,7 +289,9 @@ def break_glass_depends_on_the_system(system: System, analyses: Analyses) -> Ite
     )
 
     def is_shared(component: Component) -> bool:
-        return independence is None if component in needed else component in usual_access_needs
+        if component in needed:
+            return independence is None  # otherwise OPS024 reports it
+        return component in usual_access_needs
 
     for component in _shared_dependencies(_find_components(system, access.depends_on), is_shared):
         other_users = "normal admin access" if component in usual_access_needs else "user traffic"

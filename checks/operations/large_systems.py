@@ -67,7 +67,7 @@ CONTINENTS = (
 """For each continent, a pattern for the names that AWS, Google Cloud and Azure give to its regions."""
 
 BUSY_AT_MOST = 60.0
-"""Seconds for which one request may take all free capacity, where nothing else is promised."""
+"""Seconds for which one request may take all free capacity, if no SLO or lag limit applies."""
 
 
 @check("OPS070", "schema-change-at-scale", severity=WARNING, mentions=("changes", "schema_changes"), harm=3, when=2)
@@ -131,23 +131,25 @@ def _offline_change_findings(store: Datastore, element: Element, analyses: Analy
     """Yield a finding if the datastore is too large for the offline schema changes that `element` declares."""
     from archlint.analysis.operations.allowances import allowance_of
 
-    promise = analyses.objectives.availability(store)
-    budget = None if promise is None else allowance_of(promise.flow)
-    time = restore_time(store)
+    slo = analyses.objectives.availability(store)
+    budget = None if slo is None else allowance_of(slo.flow)
+    restore_seconds = restore_time(store)
     records = store.spec.records
     allowed = None if budget is None else budget.allowed
-    is_long = time is not None and allowed is not None and exceeds(float(time), allowed)
+    exceeds_budget = restore_seconds is not None and allowed is not None and exceeds(float(restore_seconds), allowed)
     size_limit = min(HEAVY_BYTES, allowed * REWRITE_RATE) if allowed else HEAVY_BYTES
-    is_heavy = time is None and (store.spec.size or 0) / (store.spec.shards or 1) >= size_limit
-    if not is_long and not is_heavy and (records is None or records < HUGE_RECORDS):
-        if records is None and (time is None or allowed is None):
+    has_large_shards = restore_seconds is None and (store.spec.size or 0) / (store.spec.shards or 1) >= size_limit
+    if not exceeds_budget and not has_large_shards and (records is None or records < HUGE_RECORDS):
+        if records is None and (restore_seconds is None or allowed is None):
             raise Unknown("records")
         return
-    users = f"the '{promise.flow.name}' flow" if promise is not None else "its clients"
-    duration_text = "" if time is None else f" for about {show(time, 's')} (estimated from the restore time)"
-    limit = f". The error budget is {show(budget.allowed, 's')} {budget.period}" if is_long and budget else ""
+    users = f"the '{slo.flow.name}' flow" if slo is not None else "its clients"
+    duration_text = (
+        "" if restore_seconds is None else f" for about {show(restore_seconds, 's')} (estimated from the restore time)"
+    )
+    limit = f". The error budget is {show(budget.allowed, 's')} {budget.period}" if exceeds_budget and budget else ""
     size = "all records" if records is None else f"{_record_count_text(records)} records"
-    size += f" ({show(given(store.spec.size), 'B')})" if is_heavy else ""
+    size += f" ({show(given(store.spec.size), 'B')})" if has_large_shards else ""
     field = "schema_changes" if element is store else "strategy"
     yield Finding(
         at=element,
@@ -155,10 +157,10 @@ def _offline_change_findings(store: Datastore, element: Element, analyses: Analy
         severity=WARNING if analyses.promises.concern(store) else INFO,
         message=f"An offline schema change on '{store.label}' rewrites {size}, blocking {users}{duration_text}{limit}",
         summary=f"schema changes block '{store.label}'",
-        exposure=float(time) / allowed if is_long and time and allowed else None,
+        exposure=float(restore_seconds) / allowed if exceeds_budget and restore_seconds and allowed else None,
         evidence=(
             *(() if records is None else (Evidence("records", records),)),
-            *(() if time is None else (Evidence("time to write all data", float(time), "s"),)),
+            *(() if restore_seconds is None else (Evidence("time to write all data", float(restore_seconds), "s"),)),
         ),
         remedy=(
             "Add the new schema alongside the old one, backfill in small batches, then drop the old one ("
@@ -372,7 +374,7 @@ def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Find
     free = _free_capacity(edge, target, analyses)
     allowed = _allowed_busy_time(edge, target, analyses)
     if isinstance(free, Unknown) or isinstance(allowed, Unknown):
-        raise Unknown(*(field for figure in (free, allowed) if isinstance(figure, Unknown) for field in figure.fields))
+        raise Unknown(*(field for value in (free, allowed) if isinstance(value, Unknown) for field in value.fields))
     time = float(fan_out) / free.value if free.value > 0 else float("inf")
     if not exceeds(time, allowed.value) and isinstance(load := _target_load(edge, target, analyses), Unknown):
         raise Unknown(*load.fields)

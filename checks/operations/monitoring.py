@@ -79,7 +79,7 @@ def monitoring_depends_on_what_it_watches(system: System, analyses: Analyses) ->
     """
     operations = system.manifest.operations
     monitoring = operations.monitoring if operations is not None else None
-    if monitoring is None or isinstance(monitoring, str):  # stated to be absent
+    if monitoring is None or isinstance(monitoring, str):  # unset, or declared absent
         raise NotApplicable
     place = Element(system, "monitoring", ("operations", "monitoring"), monitoring)
     hosts, has_foreign = _resolve_references(system, monitoring.runs_on or ())
@@ -94,9 +94,11 @@ def monitoring_depends_on_what_it_watches(system: System, analyses: Analyses) ->
     if hosts_lost_with:
         for component in sorted(hosts_lost_with, key=lambda component: component not in shared_by_host):
             yield _shared_component_finding(place, component, hosts_lost_with[component], monitoring)
-    elif (shared := _shared_zone(system, monitoring.runs_on or (), hosts, has_foreign)) or (
-        shared := _shared_domain(system, monitoring, hosts, analyses)
-    ):
+        return
+    shared = _shared_zone(system, monitoring.runs_on or (), hosts, has_foreign)
+    if not shared:
+        shared = _shared_domain(system, monitoring, hosts, analyses)
+    if shared:
         yield _shared_zone_finding(place, *shared)
     elif monitoring.out_of_band is False:
         yield _in_band_finding(place)
@@ -107,7 +109,7 @@ def monitoring_depends_on_what_it_watches(system: System, analyses: Analyses) ->
 def _resolve_references(system: System, references: Iterable[str]) -> tuple[list[Component], bool]:
     """Return the components that the references name, and whether any names a system outside this run.
 
-    The name of a zone, a region or a domain is no component.
+    References to zones, regions and domains are skipped.
     """
     components: list[Component] = []
     has_foreign = False
@@ -199,7 +201,7 @@ def _is_watched(system: System, component: Component, hosts: list[Component]) ->
 def _serves_only_monitoring(component: Component, hosts: list[Component]) -> bool:
     """Return whether nothing but the monitoring uses the component, directly or through others.
 
-    Without flows, users may enter at whatever nothing uses, unless its technology is one of monitoring.
+    If the system has no flows, any component without callers may be an entry point, unless it's a monitoring tool.
     """
     monitoring_needs = shared_graph().needed_by(hosts, with_timers=True)
     users = [component]

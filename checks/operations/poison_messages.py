@@ -52,7 +52,7 @@ SHORT_RETENTION = 900.0
 
 _LIMIT_DELIVERIES = "Set " + quoted_edit("max_deliveries: 5") + ", so poison messages move to the dead-letter queue."
 
-_REFUSALS = {
+_REJECTION_TEXTS = {
     "policy": (
         "has no policy that allows the topic to send messages",
         "Add a queue policy that allows the topic to call `sqs:SendMessage`.",
@@ -69,7 +69,7 @@ def _has_delivery_limit(consume: Consume) -> bool:
 
 
 def _may_give_up(consume: Consume) -> bool:
-    """Return whether the consumer has a delivery limit or `max_lag`; with unlimited deliveries, a dead letter topic."""
+    """Return whether the consumer is expected to stop retrying a failed message at some point."""
     # OPS080 accepts a dead letter topic, although a message that crashes the consumer never gets there.
     if deliveries_of(consume) == inf:
         return _has_dead_letters(consume) and stated(consume.consumer.spec, "on_bad_input") != "crash"
@@ -258,7 +258,7 @@ def _is_short_lived(topic: Topic | None) -> bool:
 
 
 def _is_low_stakes_draft(topic: Topic, analyses: Analyses) -> bool:
-    """Return whether the topic and its consumers are only drafted, nothing is promised, and no order is kept."""
+    """Return whether the topic is unordered, it and its consumers are only imported, and the system has no SLO."""
     is_drafted = all(element.system.is_only_drafted(element.path) for element in (topic, *topic.consumers))
     return is_drafted and not analyses.promises.concern(topic.system) and not keeps_order(topic)
 
@@ -278,7 +278,10 @@ def _only_relays(consume: Consume) -> bool:
 
 
 def _may_have_no_consumer(topic: Topic) -> bool:
-    """Return whether the system may fill the topic and states consumers of other topics, so this one may have none."""
+    """Return whether a topic without declared consumers may really have none.
+
+    That is plausible if the system may publish to it, and does declare consumers for other topics.
+    """
     broker_edges = topic.broker.incoming if len(topic.broker.topics) == 1 else ()
     is_filled = any(edge.kind == "publish" for edge in topic.incoming)
     is_filled |= any(edge.kind == "depends_on" and isinstance(edge.source, Service) for edge in broker_edges)
@@ -327,8 +330,8 @@ def _polls_a_stream(consume: Consume) -> bool:
 def _skipped_records_finding(consume: Consume) -> Finding:
     """Return the finding for a stream consumer that skips a failed batch and has no destination for failures."""
     name = consume.consumer.label
-    tries = deliveries_of(consume) or inf
-    when = "once it is too old" if tries == inf else f"after {counted(round(tries), 'failed attempt')}"
+    attempts = deliveries_of(consume) or inf
+    when = "once it is too old" if attempts == inf else f"after {counted(round(attempts), 'failed attempt')}"
     return Finding(
         at=consume,
         field="dead_letter",
@@ -348,22 +351,22 @@ def _skipped_records_finding(consume: Consume) -> Finding:
 def _consumer_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if a message that the consumer cannot handle returns forever, is skipped, or is never retried."""
     topic = consume.topic
-    has_nowhere = consume.spec.dead_letter == NONE and not _has_dead_letters(consume)
-    if has_nowhere and _polls_a_stream(consume) and (_has_delivery_limit(consume) or has_a_policy(consume)):
+    has_no_dead_letters = consume.spec.dead_letter == NONE and not _has_dead_letters(consume)
+    if has_no_dead_letters and _polls_a_stream(consume) and (_has_delivery_limit(consume) or has_a_policy(consume)):
         yield _skipped_records_finding(consume)
         return
     if _has_delivery_limit(consume):
         if deliveries_of(consume) == 1 and topic is not None and runs(topic, "sqs"):
             yield _single_delivery_finding(consume, topic, "max_deliveries")
         return
-    places = [consume.spec.dead_letter, None if topic is None else topic.spec.dead_letter]
+    dead_letter_settings = [consume.spec.dead_letter, None if topic is None else topic.spec.dead_letter]
     crashes = stated(consume.consumer.spec, "on_bad_input") == "crash"
     never_ends = crashes and deliveries_of(consume) == inf  # neither the consumer nor the broker puts it aside
     if (_has_dead_letters(consume) and not never_ends) or has_a_policy(consume):
         return
     if topic is not None and topic.spec.delivery == "at-most-once":
         raise NotApplicable
-    if NONE not in places and deliveries_of(consume) is None:
+    if NONE not in dead_letter_settings and deliveries_of(consume) is None:
         if not crashes:
             raise Unknown("services.*.consumes.*.dead_letter")
         if usual_deliveries(consume, analyses.measures):
@@ -400,18 +403,23 @@ def _poison_message_finding(consume: Consume, analyses: Analyses, *, crashes: bo
     users_text = f". '{consumer.label}' also serves requests, so any crash affects users" if crash_hits_users else ""
     is_important = analyses.promises.concern(consumer)
     is_routine = topic is not None and not crashes and _is_low_stakes_draft(topic, analyses)
-    is_mild = (_is_short_lived(topic) or is_routine) and not (crash_hits_users or is_important)
-    is_mild = is_mild or (_only_relays(consume) and not (crashes or crash_hits_users))
-    others_pass = not (crashes or crash_hits_users) and _lets_others_pass(consume)
-    is_mild = is_mild or (others_pass and topic is not None and present(topic.spec.alert) not in (None, False))
-    is_isolated = is_isolated or others_pass
+    is_low_stakes = (_is_short_lived(topic) or is_routine) and not (crash_hits_users or is_important)
+    has_crash_risk = crashes or crash_hits_users
+    is_mild = is_low_stakes or (_only_relays(consume) and not has_crash_risk)
+    others_pass = not has_crash_risk and _lets_others_pass(consume)
+    if crash_hits_users and is_important and crashes:
+        severity = ERROR
+    elif is_mild or (others_pass and topic is not None and present(topic.spec.alert) not in (None, False)):
+        severity = INFO
+    else:
+        severity = WARNING
     message = (
         f"If '{consumer.label}' can't process a message from '{consume.name}', that message keeps being "
         f"redelivered{users_text}"
     )
     summary = (
         f"'{consumer.label}' has no dead-letter queue"
-        if is_isolated
+        if is_isolated or others_pass
         else f"a poison message can stall '{consumer.label}'"
     )
     remedy = _LIMIT_DELIVERIES if _has_dead_letters(consume) else dead_letter_queues.for_consumer(consume)
@@ -429,7 +437,7 @@ def _poison_message_finding(consume: Consume, analyses: Analyses, *, crashes: bo
     return Finding(
         at=consume,
         field="dead_letter",
-        severity=ERROR if crash_hits_users and is_important and crashes else INFO if is_mild else WARNING,
+        severity=severity,
         message=message,
         summary=summary,
         remedy=remedy,
@@ -523,8 +531,11 @@ def poison_message_blocks(consume: Consume, analyses: Analyses) -> Iterator[Find
     )
     delays = blocked - deliveries * lease
     shorter = at_most(max(0.0, allowed - delays) / deliveries, "s")
-    parts_of_time = [f"{deliveries} deliveries x {show(lease, 's')}"] * bool(lease)
-    parts_of_time += [f"{deliveries - 1} delays x {show(spec.retry_delay or 0.0, 's')}"] * bool(delays)
+    parts_of_time = []
+    if lease:
+        parts_of_time.append(f"{deliveries} deliveries x {show(lease, 's')}")
+    if delays:
+        parts_of_time.append(f"{deliveries - 1} delays x {show(spec.retry_delay or 0.0, 's')}")
     yield Finding(
         at=consume,
         field="max_deliveries",
@@ -550,10 +561,10 @@ def _shorter_block_remedy(consume: Consume, deliveries: int, lease: float, allow
                 + edit("max_deliveries", fewer)
                 + ", so poison messages are set aside sooner."
             )
-    tries = min(deliveries, 3)
+    attempts = min(deliveries, 3)
     # Half of the time is for the leases, and half for the delays between them.
-    longest = round_down(allowed / tries / 2, "s")
-    changes = ["`max_deliveries` to " + edit("max_deliveries", tries)] if tries < deliveries else []
+    longest = round_down(allowed / attempts / 2, "s")
+    changes = ["`max_deliveries` to " + edit("max_deliveries", attempts)] if attempts < deliveries else []
     if (consume.spec.retry_delay or 0.0) > longest.value:
         changes.append("`retry_delay` to " + edit("retry_delay", longest.text))
     if lease <= longest.value:
@@ -613,7 +624,7 @@ def delivery_refused(queue: Broker, analyses: Analyses) -> Iterator[Finding]:
         raise NotApplicable
     for source in queue.depends_on:
         if source.spec.refused_by is not None:
-            lack, remedy = _REFUSALS[source.spec.refused_by]
+            lack, remedy = _REJECTION_TEXTS[source.spec.refused_by]
             yield Finding(
                 at=source,
                 field="refused_by",

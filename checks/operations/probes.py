@@ -58,12 +58,17 @@ MONTHLY_REMOVALS = 30.0
 """The same number for instances that are only taken out of service: they return within seconds."""
 
 
-FEW_SLOTS, SHORT_TIMEOUT, SHORT_STALL = 16, 3.0, 60.0
-"""A rule of thumb: slots that a few slow requests fill, and seconds that a queue and a slow dependency easily last."""
-
-
-HASTY_TIMEOUT, SHORT_START = 1.0, 30.0
-"""Rules of thumb: seconds that one pause of a busy process lasts, and that Spring Boot or Rails need on a busy node."""
+# These thresholds are rules of thumb.
+FEW_WORKERS = 16
+"""The number of workers that a few slow requests can occupy."""
+SHORT_TIMEOUT = 3.0
+"""Seconds that a request can easily spend in a queue."""
+SHORT_STALL = 60.0
+"""Seconds that a dependency can easily stay slow."""
+HASTY_TIMEOUT = 1.0
+"""Seconds that one pause of a busy process lasts."""
+SHORT_START = 30.0
+"""Seconds that Spring Boot or Rails need to start on a busy node."""
 
 
 def _slow_balancer_probes(service: Service) -> list[Slow]:
@@ -195,7 +200,7 @@ def _timeout_findings(service: Service, *, scheduled: bool) -> Iterator[Finding]
             yield _slow_request_restart_finding(service, slow, count)
     for probe in other_probes:
         starved = starved_probe(service, probe, scheduled=scheduled)
-        if starved is not None and (dependency := _slot_filling_dependency(service, starved)) is not None:
+        if starved is not None and (dependency := _worker_blocking_dependency(service, starved)) is not None:
             yield _busy_restart_finding(service, field_of_probe(service, probe), starved, dependency)
         elif (finding := _hasty_probe_finding(service, probe, scheduled=scheduled)) is not None:
             yield finding
@@ -212,9 +217,9 @@ def _probes_a_dependency(service: Service, slow: Slow) -> bool:
     return slow.probe.deep is True and any(edge.fails_requests for edge in service.outgoing)
 
 
-def _slot_filling_dependency(service: Service, starved: Starved) -> Component | None:
-    """Return a dependency that can hold all slots for longer than the probe waits, or None. Caches come last."""
-    if starved.slots > FEW_SLOTS or starved.timeout > SHORT_TIMEOUT or starved.restarts_after > SHORT_STALL:
+def _worker_blocking_dependency(service: Service, starved: Starved) -> Component | None:
+    """Return a dependency that can block all workers for longer than the probe waits, or None. Caches come last."""
+    if starved.slots > FEW_WORKERS or starved.timeout > SHORT_TIMEOUT or starved.restarts_after > SHORT_STALL:
         return None
     calls = (call for call in service.calls if not _ends_within(call, starved.timeout))
     return min(
@@ -230,7 +235,7 @@ def _ends_within(call: Call, seconds: float) -> bool:
 
 
 def _busy_restart_finding(service: Service, probe_field: str, starved: Starved, dependency: Component) -> Finding:
-    """Return the finding for a liveness probe that shares the slots of requests, and so restarts busy instances."""
+    """Return the finding for a liveness probe that shares workers with requests, and so restarts busy instances."""
     name = service.label
     timeout = show(starved.timeout, "s")
     return Finding(
@@ -323,9 +328,9 @@ def _little_start_time_finding(service: Service, start: Start) -> Finding:
 
 
 def _advise_startup_probe(service: Service, start: Start, seconds: float, duration: str) -> Remedy:
-    """Return the instruction to let a startup probe wait these seconds, which are `duration` in words."""
+    """Return the advice to add or extend a startup probe to allow `seconds`. `duration` is that time as text."""
     failures = failures_for(start, seconds)
-    # Next to a second startup probe, the first would still restart it.
+    # Adding a second startup probe wouldn't stop the existing one from restarting the instance.
     if start.probe.kind == "startup" and failures and not service.has_imported("health_check"):
         statement = quoted_edit(f"failures: {failures}", under=field_of_probe(service, start.probe))
         return f"Extend the startup probe to allow {duration} (" + statement + ")"
@@ -333,7 +338,7 @@ def _advise_startup_probe(service: Service, start: Start, seconds: float, durati
 
 
 def _quote_startup_probe(service: Service, start: Start, seconds: float) -> Remedy:
-    """Return the words that state a startup probe for these seconds, in brackets and after a space."""
+    """Return a bracketed suffix with the settings of a startup probe that allows `seconds` for startup."""
     if service.has_imported("health_check"):
         failures = failures_for(start, seconds)
         return f" (`failures: {failures}`)" if failures else ""

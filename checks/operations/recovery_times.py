@@ -1,4 +1,4 @@
-"""Recoveries that take longer than they are promised to."""
+"""Recoveries that take longer than their RTO."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ class Repair(NamedTuple):
     """The `seconds` that a store without a failover is down after it has `lost` an instance or a domain."""
 
     lost: str
-    promised: float
+    rto: float
     seconds: float
     is_stated: bool
 
@@ -150,7 +150,7 @@ def rto_not_achievable(store: Component, analyses: Analyses) -> Iterator[Finding
     repairs = list(_repairs_without_failover(store, restored, analyses))
     if not all_recoveries and not repairs:
         raise NotApplicable
-    no_failover = next((repair for repair in repairs if exceeds(repair.seconds, repair.promised)), None)
+    no_failover = next((repair for repair in repairs if exceeds(repair.seconds, repair.rto)), None)
     if no_failover:
         yield _no_failover_finding(store, no_failover)
     late: dict[tuple[str, bool], Recovery] = {}
@@ -162,6 +162,7 @@ def rto_not_achievable(store: Component, analyses: Analyses) -> Iterator[Finding
         if exceeds(recovery.total, recovery.promised):
             method = (recovery.by, recovery.by == "failover" and fails_over_within_region(store, recovery.kind))
             worst = late.get(method)
+            # For each method, keep the highest ratio of recovery time to RTO. Cross-multiplying allows an RTO of 0.
             if worst is None or recovery.total * worst.promised > worst.total * recovery.promised:
                 late[method] = recovery
         else:
@@ -173,31 +174,35 @@ def rto_not_achievable(store: Component, analyses: Analyses) -> Iterator[Finding
 
 
 def _repairs_without_failover(store: Component, restored: set[str], analyses: Analyses) -> Iterator[Repair]:
-    """Yield each loss with an RTO after which nothing replaces the leader. `restored` are those with a restore."""
+    """Yield the recovery time for each kind of failure that has an RTO, if the store has no failover.
+
+    Kinds in `restored` are skipped, because a restore from backup covers them.
+    """
     size = redundancy(store)
     failures = analyses.single_failures.failures
     has_leader = (size.value.leader or size.value.copies == 1) if isinstance(size, Known) else lacks_failover(store)
     if stated(store.spec, "failover") != NONE or not has_leader:
         return
-    for kind, route, promised in promised_times(store):
+    for kind, route, rto in promised_times(store):
         lost = "zone" if route == "rto" else kind
         failure = failures.of_instance(store) if lost == "instance" else failures.of_domain(Domain(lost, ""))
         if failure is None or lost in restored:
             continue
         if lost in ("instance", "host"):
             seconds = time_without_failover(store)
-            yield Repair(lost, promised, seconds.value, is_stated=seconds.basis != "default")
+            yield Repair(lost, rto, seconds.value, is_stated=seconds.basis != "default")
         else:
-            yield Repair(lost, promised, failure.recovery, is_stated=False)
+            yield Repair(lost, rto, failure.recovery, is_stated=False)
 
 
 def _field_that_proves(repair: Repair) -> str:
+    """Return the field that would replace the default estimate of this recovery time."""
     return "own.repair" if repair.lost in ("instance", "host") else "backup.restore_time"
 
 
 def _no_failover_finding(store: Component, repair: Repair) -> Finding:
     time = show(repair.seconds, "s")
-    promised = show(repair.promised, "s")
+    rto = show(repair.rto, "s")
     is_of_node = repair.lost in ("instance", "host")
     assumes = f"manual recovery takes {time}. If not, set `own.repair`" if is_of_node else ""
     duration = f"takes {time}" if repair.is_stated else f"typically takes {time} (a default estimate)"
@@ -207,10 +212,10 @@ def _no_failover_finding(store: Component, repair: Repair) -> Finding:
         severity=WARNING,
         message=(
             f"'{store.label}' has no failover, so it is down whenever its leader's {repair.lost} is down. "
-            f"Recovery {duration}, but the RTO is {promised}"
+            f"Recovery {duration}, but the RTO is {rto}"
         ),
-        summary=f"'{store.label}' has no failover (RTO {promised})",
-        exposure=repair.seconds / repair.promised if repair.promised else None,
+        summary=f"'{store.label}' has no failover (RTO {rto})",
+        exposure=repair.seconds / repair.rto if repair.rto else None,
         assumes="" if repair.is_stated else assumes,
         remedy=advise_failover(store),
         key="failover",
@@ -236,7 +241,7 @@ def _advise_shorter_step(step: str, field: str, time_left: float, *, is_manual: 
     time = round_down(time_left, "s").text
     if field.startswith("snapshots."):  # that field is a rate
         return manual_step(f"{change} (`{field}`) until it takes {time} or less in a test")
-    # The steps that all stores share are no fields of this one.
+    # Fields under `operations` are at the top of the manifest, not on the store.
     target = time + implied_edit(field, time, from_top=True) if field.startswith("operations.") else edit(field, time)
     return f"{change} to bring `{field}` to " + target + " or less, and confirm it with a test"
 
@@ -247,7 +252,7 @@ def _late_recovery_finding(store: Component, recovery: Recovery) -> Finding:
     only_dns = not exceeds(recovery.without("DNS"), recovery.promised)
     severity = WARNING if only_dns or stated(store.spec, "tier") == "best-effort" else ERROR
     total = show(recovery.total, "s")
-    promised = show(recovery.promised, "s")
+    rto = show(recovery.promised, "s")
     steps_text = " + ".join(f"{STEP_NAMES[step.name]} {show(step.seconds or 0.0, 's')}" for step in steps)
     is_switch = recovery.by == "failover" and not fails_over_within_region(store, recovery.kind)
     manual = is_switch and stated(store.spec, "failover.automatic") is False
@@ -264,9 +269,9 @@ def _late_recovery_finding(store: Component, recovery: Recovery) -> Finding:
         severity=severity,
         message=(
             f"After {loss_text}, '{store.label}' takes {prefix}{total} to recover{method}{breakdown}, "
-            f"but its RTO is {promised}"
+            f"but its RTO is {rto}"
         ),
-        summary=f"'{store.label}' recovery takes {total} (RTO {promised})",
+        summary=f"'{store.label}' recovery takes {total} (RTO {rto})",
         exposure=recovery.total / recovery.promised if recovery.promised else None,
         evidence=(
             *(Evidence(STEP_NAMES[step.name], step.seconds or 0.0, "s") for step in steps),
@@ -329,36 +334,36 @@ def dns_ttl_longer_than_rto(system: System, analyses: Analyses) -> Iterator[Find
         operations: {dns: {providers: 2, ttl: 60s}}
     """
     dns: Any = stated(system.manifest.operations, "dns")
-    promises = [
-        (promised, route, kind, store)
+    rtos = [
+        (rto, route, kind, store)
         for store in system.components.values()
         if _is_store_with_rto(store)
-        for kind, route, promised in promised_elsewhere(store, analyses.geography)
+        for kind, route, rto in promised_elsewhere(store, analyses.geography)
     ]
-    if dns in (None, NONE) or not promises:
+    if dns in (None, NONE) or not rtos:
         raise NotApplicable
     if dns.ttl is None:
         raise Unknown("operations.dns.ttl")
-    promised, route, kind, store = min(promises, key=lambda promise: promise[0])
+    rto, route, kind, store = min(rtos, key=lambda entry: entry[0])
     ttl = float(dns.ttl)
-    if not exceeds(ttl, promised) or keeps_its_address(system, analyses.geography):
+    if not exceeds(ttl, rto) or keeps_its_address(system, analyses.geography):
         return
     regions = {region for component in system.components.values() for region in analyses.geography.regions(component)}
     severity = ERROR if len(regions) > 1 else WARNING
-    shorter = at_most(promised, "s")
+    shorter = at_most(rto, "s")
     yield Finding(
         at=Element(system, "dns", ("operations", "dns"), dns),
         field="ttl",
         severity=severity,
         message=(
             f"After a {kind} outage, DNS resolvers cache the old address for {show(ttl, 's')}, but '{store.label}' "
-            f"has an RTO of {show(promised, 's')}"
+            f"has an RTO of {show(rto, 's')}"
         ),
-        summary=f"DNS TTL of {show(ttl, 's')} exceeds the {show(promised, 's')} RTO",
-        exposure=ttl / promised if promised else None,
-        evidence=(Evidence("DNS TTL", ttl, "s"), Evidence("RTO", promised, "s")),
+        summary=f"DNS TTL of {show(ttl, 's')} exceeds the {show(rto, 's')} RTO",
+        exposure=ttl / rto if rto else None,
+        evidence=(Evidence("DNS TTL", ttl, "s"), Evidence("RTO", rto, "s")),
         formula="DNS TTL <= RTO",
-        clears=(Clear("ttl", shorter.value, shorter.text, severity),) if promised else (),
-        remedy="Set `ttl` to " + edit("ttl", at_most(min(promised / 2, 60), "s").text) + ".",
-        related=(Related(store, f"has an RTO of {show(promised, 's')}", route),),
+        clears=(Clear("ttl", shorter.value, shorter.text, severity),) if rto else (),
+        remedy="Set `ttl` to " + edit("ttl", at_most(min(rto / 2, 60), "s").text) + ".",
+        related=(Related(store, f"has an RTO of {show(rto, 's')}", route),),
     )

@@ -45,7 +45,7 @@ RESTORE_SHARE = 0.8
 """The share of the RTO that a restore should take. The rest is for noticing the damage and deciding."""
 
 SHARED_DOMAIN_KINDS = {"same-zone": "zone", "same-region": "region"}
-"""The kind of domain that a backup shares with its store, by its stated location."""
+"""The kind of domain that a backup shares with its store, for each `backup.location`."""
 
 
 def states_backup(store: Component) -> bool:
@@ -188,8 +188,8 @@ def backup_in_the_same_failure_domain(store: Datastore | Cache | Broker, analyse
     places = [domain for by_domain in shares for domain, share in by_domain.items() if share.whole]
     if stated(store.spec, "zones") is None and all(domain.kind != "zone" for domain in places):
         if store.spec.nodes == 1 and not does(store, "shares-its-storage"):
-            places.append(Domain("zone", ""))  # it is somewhere, although nobody names the place
-        if not places and location == "same-zone" and domains is None and not _promises_to_survive(store, "region"):
+            places.append(Domain("zone", ""))  # a single node is in one zone, even if that zone isn't named
+        if not places and location == "same-zone" and domains is None and not _has_rpo_or_rto_for(store, "region"):
             raise Unknown("zones")
     if not analyses.geography.regions(store):
         places.append(Domain("region", ""))
@@ -198,7 +198,7 @@ def backup_in_the_same_failure_domain(store: Datastore | Cache | Broker, analyse
 
     if has_copy_far_away(store, analyses.geography):
         shared = [place for place in shared if place.kind in ("account", "provider")]
-    certain = [place for place in shared if place.kind not in WIDE or _promises_to_survive(store, place.kind)]
+    certain = [place for place in shared if place.kind not in WIDE or _has_rpo_or_rto_for(store, place.kind)]
     # Moving a backup to another site leaves it in the same account, and vice versa.
     first_by_fix: dict[bool, Domain] = {}
     for place in (*certain, *(place for place in shared if place.kind == "account")):
@@ -239,16 +239,16 @@ def _shared_backup_finding(store: Datastore | Cache | Broker, place: Domain, *, 
 
 def _holds_backup(place: Domain, location: str | None, domains: Any) -> bool:
     """Return whether the backup is wholly inside the failure domain, by `backup.location` or `backup.domains`."""
-    if SHARED_DOMAIN_KINDS.get(location or "") == place.kind or (
-        location in SHARED_DOMAIN_KINDS and place.kind == "region"
-    ):
+    if location in SHARED_DOMAIN_KINDS and place.kind in (SHARED_DOMAIN_KINDS[location], "region"):
         return True
-    named = domains.get(place.kind) if isinstance(domains, dict) else None
-    names = named if isinstance(named, list) else [named]
-    return all(str(name) == place.name for name in names if name is not None) and named is not None
+    declared = domains.get(place.kind) if isinstance(domains, dict) else None
+    if declared is None:
+        return False
+    names = declared if isinstance(declared, list) else [declared]
+    return all(str(name) == place.name for name in names if name is not None)
 
 
-def _promises_to_survive(store: Datastore | Cache | Broker, kind: str) -> bool:
+def _has_rpo_or_rto_for(store: Datastore | Cache | Broker, kind: str) -> bool:
     """Return whether the store has an RPO or RTO for the loss of its region, account or provider (`kind`)."""
     return any(getattr(stated(store.spec, name), kind, None) is not None for name in ("rpo", "rto"))
 
@@ -299,45 +299,50 @@ def restore_slower_than_rto(store: Datastore | Cache | Broker, analyses: Analyse
         datastores:
           orders: {rto: {corruption: 4h}, backup: {every: 1d, location: other-region, restore_time: 3h}}
     """
-    rto = stated(store.spec, "rto")
-    is_general_rto = isinstance(rto, float | int)
-    promised = rto if is_general_rto else getattr(rto, "corruption", None)
-    if promised is None:
+    declared_rto = stated(store.spec, "rto")
+    is_general_rto = isinstance(declared_rto, float | int)
+    rto = declared_rto if is_general_rto else getattr(declared_rto, "corruption", None)
+    if rto is None:
         raise NotApplicable
-    if returns_without_restore(store, float(promised)):
+    if returns_without_restore(store, float(rto)):
         return
     time = restore_time(store)
     if time is None:
-        yield _too_large_to_restore_finding(store, None if is_general_rto else float(promised))
+        yield _too_large_to_restore_finding(store, None if is_general_rto else float(rto))
         return
     time = float(time)
-    promised = float(promised)
-    if not exceeds(time, promised):
+    rto = float(rto)
+    if not exceeds(time, rto):
         return
     is_stated = time == stated(store.spec, "backup.restore_time")
     has_spare = stated(store.spec, "nodes") != 1 or failover_targets(store)
-    takeover = stated(store.spec, "failover.time") if has_spare and works(stated(store.spec, "failover")) else None
-    is_kept = isinstance(takeover, float) and not exceeds(takeover, promised)
-    severity = ERROR if not is_general_rto else INFO if is_kept else WARNING
+    failover_time = stated(store.spec, "failover.time") if has_spare and works(stated(store.spec, "failover")) else None
+    failover_meets_rto = isinstance(failover_time, float) and not exceeds(failover_time, rto)
+    if not is_general_rto:
+        severity = ERROR
+    elif failover_meets_rto:
+        severity = INFO
+    else:
+        severity = WARNING
     yield Finding(
         at=store,
         field="backup.restore_time",
         severity=severity,
         message=(
-            f"Restoring '{store.label}' takes {show(time, 's')}, but its RTO is {show(promised, 's')}. Replicas don't "
+            f"Restoring '{store.label}' takes {show(time, 's')}, but its RTO is {show(rto, 's')}. Replicas don't "
             "help when data is deleted or corrupted"
         ),
-        summary=f"restoring '{store.label}' takes {show(time, 's')} (RTO {show(promised, 's')})",
-        exposure=time / promised if promised else None,
-        evidence=(Evidence("restore", time, "s"), Evidence("RTO", promised, "s"), *_size_evidence(store)),
+        summary=f"restoring '{store.label}' takes {show(time, 's')} (RTO {show(rto, 's')})",
+        exposure=time / rto if rto else None,
+        evidence=(Evidence("restore", time, "s"), Evidence("RTO", rto, "s"), *_size_evidence(store)),
         formula="restore <= RTO",
         clears=(
-            *([Clear("backup.restore_time", promised, show(promised, "s"), severity)] if is_stated else []),
+            *([Clear("backup.restore_time", rto, show(rto, "s"), severity)] if is_stated else []),
             # A longer `rto` for all losses would also admit a slow failover, which LAW120 then reports.
             *([] if is_general_rto else [Clear("rto.corruption", time, show(time, "s"), severity)]),
         ),
         remedy=either(
-            _advise_faster_restore(store, promised),
+            _advise_faster_restore(store, rto),
             ""
             if is_general_rto
             else "Accept the longer outage: set `rto.corruption` to "
@@ -346,8 +351,8 @@ def restore_slower_than_rto(store: Datastore | Cache | Broker, analyses: Analyse
     )
 
 
-def _advise_faster_restore(store: Datastore | Cache | Broker, promised: float) -> Remedy:
-    target = round_down(RESTORE_SHARE * promised, "s").text
+def _advise_faster_restore(store: Datastore | Cache | Broker, rto: float) -> Remedy:
+    target = round_down(RESTORE_SHARE * rto, "s").text
     advice = "Use disk snapshots or a parallel restore to bring the tested `backup.restore_time` to "
     advice_with_edit = advice + edit("backup.restore_time", target) + " or less"
     tested = stated(verification_of(store, "restore_test"), "duration")
@@ -357,11 +362,11 @@ def _advise_faster_restore(store: Datastore | Cache | Broker, promised: float) -
     return advice_with_edit + ". Update `duration` in `restore_test` to match" + duration
 
 
-def _too_large_to_restore_finding(store: Datastore | Cache | Broker, promised: float | None) -> Finding:
+def _too_large_to_restore_finding(store: Datastore | Cache | Broker, rto: float | None) -> Finding:
     """Return a finding if copying the data back takes longer than the RTO. Otherwise raise Unknown."""
     # Providers restore faster, from snapshots.
     copy_seconds = copy_time(store) if runs_itself(store) and not does(store, "spreads-over-zones") else None
-    if copy_seconds is None or promised is None or not exceeds(copy_seconds, promised):
+    if copy_seconds is None or rto is None or not exceeds(copy_seconds, rto):
         raise Unknown("backup.restore_time")
     return Finding(
         at=store,
@@ -369,11 +374,11 @@ def _too_large_to_restore_finding(store: Datastore | Cache | Broker, promised: f
         severity=WARNING,
         message=(
             f"Restoring {show(given(store.spec.size), 'B')} to '{store.label}' takes {show(copy_seconds, 's')} even "
-            f"at 10 Gbit/s per node, but its RTO is {show(promised, 's')}"
+            f"at 10 Gbit/s per node, but its RTO is {show(rto, 's')}"
         ),
-        summary=f"'{store.label}' is too large to restore in {show(promised, 's')}",
-        exposure=copy_seconds / promised if promised else None,
-        evidence=(Evidence("restore", copy_seconds, "s"), Evidence("RTO", promised, "s"), *_size_evidence(store)),
+        summary=f"'{store.label}' is too large to restore in {show(rto, 's')}",
+        exposure=copy_seconds / rto if rto else None,
+        evidence=(Evidence("restore", copy_seconds, "s"), Evidence("RTO", rto, "s"), *_size_evidence(store)),
         formula="data per node / rate <= RTO",
-        remedy=either(_advise_faster_restore(store, promised)),
+        remedy=either(_advise_faster_restore(store, rto)),
     )

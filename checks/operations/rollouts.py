@@ -49,7 +49,7 @@ MAX_NAMED = 3
 
 
 @dataclass(frozen=True, slots=True)
-class _Hit:
+class _AffectedFlow:
     """A flow that a change can stop, and the first component of the flow that takes the change."""
 
     flow: Flow
@@ -213,7 +213,7 @@ def _unstaged_change_findings(system: System, changes: dict[str, Any], analyses:
         outcomes = [(hit, reaches_all_at_once(system, name, hit.taker)) for hit in _flows_hit(system, spec, flows)]
         hits = [hit for hit, is_at_once in outcomes if isinstance(is_at_once, Known) and is_at_once.value]
         if hits:
-            yield _unstaged_change_finding(system, name, spec, hits, analyses, promised=bool(important))
+            yield _unstaged_change_finding(system, name, spec, hits, analyses, is_important=bool(important))
         else:
             missing += [
                 field for _, is_at_once in outcomes if isinstance(is_at_once, Unknown) for field in is_at_once.fields
@@ -222,24 +222,29 @@ def _unstaged_change_findings(system: System, changes: dict[str, Any], analyses:
         raise Unknown(*dict.fromkeys(missing))
 
 
-def _flows_hit(system: System, spec: ChangeSpec, flows: list[Flow]) -> Iterator[_Hit]:
-    """Yield the flows whose components take the change, unless one instance serves or each keeps the last good one."""
+def _flows_hit(system: System, spec: ChangeSpec, flows: list[Flow]) -> Iterator[_AffectedFlow]:
+    """Yield the flows that a bad change can take down, and that a staged rollout would protect."""
     # Search from the components that take the change to their users. This looks at each component once, however many
     # flows there are.
     graph = shared_graph()
     targets = behind_entries(spec, system, flows)
     at_entries = {flow.entry for flow in flows}.issubset(targets)
-    nearest = (
+    nearest_target = (
         {target: target for target in targets} if at_entries else graph.dependants(targets, with_alternatives=True)
     )
-    staged = flows_failing_with(tuple(flows), tuple(target for target in targets if not _has_single_instance(target)))
-    exposed = flows_failing_with(tuple(flows), tuple(target for target in targets if not _is_contained(spec, target)))
+    replicated_flows = flows_failing_with(
+        tuple(flows), tuple(target for target in targets if not _has_single_instance(target))
+    )
+    exposed_flows = flows_failing_with(
+        tuple(flows), tuple(target for target in targets if not _is_contained(spec, target))
+    )
     for flow in flows:
         near_entry = around_entry(spec, flow)
-        if (not all(map(_has_single_instance, near_entry)) or flow in staged) and (
-            flow in exposed or not all(_is_contained(spec, target) for target in near_entry)
-        ):
-            yield _Hit(flow, nearest.get(given(flow.entry)) or near_entry[0])
+        can_be_staged = not all(map(_has_single_instance, near_entry)) or flow in replicated_flows
+        if not can_be_staged:
+            continue
+        if flow in exposed_flows or not all(_is_contained(spec, target) for target in near_entry):
+            yield _AffectedFlow(flow, nearest_target.get(given(flow.entry)) or near_entry[0])
 
 
 def _has_single_instance(component: Component) -> bool:
@@ -259,7 +264,7 @@ def _is_contained(spec: ChangeSpec, taker: Component) -> bool:
 
 
 def _unstaged_change_finding(
-    system: System, name: str, spec: ChangeSpec, hits: list[_Hit], analyses: Analyses, *, promised: bool
+    system: System, name: str, spec: ChangeSpec, hits: list[_AffectedFlow], analyses: Analyses, *, is_important: bool
 ) -> Finding:
     flows = [hit.flow for hit in hits]
     crashing = [component.label for component in crashed_by(spec, system, flows)]
@@ -267,6 +272,12 @@ def _unstaged_change_finding(
     allowed = min((budget.in_window for budget in budgets if budget.in_window is not None), default=None)
     restore = time_to_restore(system, spec)
     is_over_budget = allowed is not None and restore is not None and exceeds(restore, allowed)
+    if not is_important:
+        severity = INFO
+    elif crashing or (is_over_budget and spec.restore is not None):
+        severity = ERROR
+    else:
+        severity = WARNING
     flow_names = name_flows([flow.name for flow in flows], most=MAX_NAMED)
     harm = f"crashes {listed_names(crashing, most=MAX_NAMED)} and takes down" if crashing else "can take down"
     duration_text = "" if restore is None else f" for {show(restore, 's')}"
@@ -276,9 +287,7 @@ def _unstaged_change_finding(
     return Finding(
         at=Element(system, name, ("changes", name), spec),
         field="bake" if isinstance(spec.steps, list) else "steps",
-        severity=(ERROR if crashing or (is_over_budget and spec.restore is not None) else WARNING)
-        if promised
-        else INFO,
+        severity=severity,
         message=(
             f"Each '{name}' change reaches all users {_reach_phrase(spec)}, so a bad one {harm} {flow_names} "
             f"everywhere{duration_text}{budget_text}"

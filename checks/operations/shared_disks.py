@@ -99,7 +99,7 @@ def unbounded_neighbour(store: Component, analyses: Analyses) -> Iterator[Findin
     # Any other neighbour is only reported if the alert is known to be missing.
     others = [neighbour for neighbour in neighbours if not neighbour.forever and isinstance(alert, Known)]
     for neighbour in (*growing, *others):
-        yield _shared_disk_finding(store, neighbour, alerted=isinstance(alert, Unknown))
+        yield _shared_disk_finding(store, neighbour, may_have_alert=isinstance(alert, Unknown))
 
 
 def _crowded_store_findings(component: Component, analyses: Analyses) -> Iterator[Finding]:
@@ -107,16 +107,16 @@ def _crowded_store_findings(component: Component, analyses: Analyses) -> Iterato
     for store, neighbour in crowded_by(component, analyses.measures):
         alerts = [outcome.value for outcome in map(alert_of, (component, store)) if isinstance(outcome, Known)]
         if not any(alerts) and (alerts or neighbour.forever):
-            finding = _shared_disk_finding(store, neighbour, alerted=not alerts)
+            finding = _shared_disk_finding(store, neighbour, may_have_alert=not alerts)
             yield replace(finding, at=component, concerns=(component, *finding.concerns))
 
 
-def _shared_disk_finding(store: Component, neighbour: Neighbour, *, alerted: bool) -> Finding:
-    """Return the finding for a store whose disk a neighbour can fill. `alerted`: an alert may exist."""
+def _shared_disk_finding(store: Component, neighbour: Neighbour, *, may_have_alert: bool) -> Finding:
+    """Return the finding for a store whose disk a neighbour can fill."""
     topics = neighbour.forever
     name = neighbour.component.label
     reason = f"retains '{topics[0].name}' messages forever" if topics else "declares no limit on its disk usage"
-    alert_text = "" if alerted else ", with no alert beforehand"
+    alert_text = "" if may_have_alert else ", with no alert beforehand"
     size = stated(store.spec, "disk.size")
     return Finding(
         at=store,

@@ -92,7 +92,7 @@ def synchronised_work(call: Call, analyses: Analyses) -> Iterator[Finding]:
         raise herd
     period = _period(call)
     if period is not None and herd.value.spread >= period:
-        return  # as even as the mean load, which has these calls
+        return  # the calls are spread evenly, and the mean load already includes them
     limit = try_limit(call)
     deadline = limit.value if isinstance(limit, Known) and limit.value < math.inf else DEFAULT_DEADLINE
     reached = list(reached_by({call: herd.value}, analyses.load))
@@ -106,7 +106,7 @@ def synchronised_work(call: Call, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _period(call: Call) -> float | None:
-    """Return the seconds between two starts of the call, or None if that is not stated."""
+    """Return the seconds between two starts of the call, or None if `every` isn't set."""
     period = stated(call.caller.spec, "every") if isinstance(call.caller, Job) else call.spec.every
     return None if period is None else float(period)
 
@@ -152,13 +152,13 @@ def _herd_overload_finding(call: Call, herd: Herd, worst: Reached, deadline: flo
     target = worst.component
     served = worst.most if exceeds_maximum else worst.now
     # The herd then takes half of the capacity, and leaves the rest to the other load.
-    enough = round_up(min(2 * herd.members * herd.requests / worst.now, _period(call) or math.inf), "s")
+    advised_jitter = round_up(min(2 * herd.members * herd.requests / worst.now, _period(call) or math.inf), "s")
     element = call.caller if isinstance(call.caller, Job) else call
-    is_passing = served and thins_out(call, herd.members * herd.requests / served)
+    is_transient = served and thins_out(call, herd.members * herd.requests / served)
     return Finding(
         at=element,
         field="jitter",
-        severity=ERROR if exceeds_maximum and not is_passing else WARNING,
+        severity=ERROR if exceeds_maximum and not is_transient else WARNING,
         message=(
             f"{show(herd.members)} instances of '{call.caller.label}' start within {show(herd.spread, 's')}, so "
             f"the request rate to '{target.label}' reaches {show(worst.rate, '/s')}. It can only serve "
@@ -175,8 +175,8 @@ def _herd_overload_finding(call: Call, herd: Herd, worst: Reached, deadline: flo
         ),
         formula="load = instances x calls at once / spread + mean load",
         remedy=(
-            f"Delay each instance by a random time of up to {enough.text} ("
-            + quoted_edit(f"jitter: {enough.text}")
+            f"Delay each instance by a random time of up to {advised_jitter.text} ("
+            + quoted_edit(f"jitter: {advised_jitter.text}")
             + ")."
         ),
         related=(Related(target, f"can serve {show(served, '/s')}", "capacity"),),

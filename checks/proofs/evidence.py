@@ -225,8 +225,10 @@ def evidence_stale(system: System, analyses: Analyses, options: Age) -> Iterator
 
 def _is_stale_proof(system: System, path: Path, day: datetime.date, analyses: Analyses, days: int) -> bool:
     """Return whether the proof of a control is older than `days`, and matters enough to be reported here."""
-    if (analyses.today - day).days <= days or path[-1] in ("backup", "restore_test", "game_day"):
+    if (analyses.today - day).days <= days:
         return False
+    if path[-1] in ("backup", "restore_test", "game_day"):
+        return False  # PRF030 and PRF031 report these
     element: Element = holder_of(system, path)
     if day == stated(system.manifest.verification, "game_day.proven"):
         return False  # the game day is what has to be repeated, and PRF030 reports it
@@ -263,6 +265,7 @@ def _dates_by_control(system: System) -> dict[Path, dict[str, datetime.date]]:
     """Return the dates (`proven`, `failed`) of each control, by its path in the manifest."""
     by_path: dict[Path, dict[str, datetime.date]] = {}
     for path, day in dated_fields(system):
+        # Skip extension keys (`x-`). The second step is exempt, because it can be a component's name.
         if path[-1] != "as_of" and not any(str(step).startswith("x-") for step in path[:1] + path[2:]):
             by_path.setdefault(path[:-1], {})[str(path[-1])] = day
     for path, dates in by_path.items():
@@ -270,7 +273,8 @@ def _dates_by_control(system: System) -> dict[Path, dict[str, datetime.date]]:
         proof_by_exercise = shown_at(system, path)
         if proof_by_exercise.holds and proof_by_exercise.proven is not None:
             dates["proven"] = proof_by_exercise.proven
-    if "failed" in (test := by_path.get(("verification", "restore_test"), {})):
+    test = by_path.get(("verification", "restore_test"), {})
+    if "failed" in test:
         stores = [store for store in system.datastores.values() if verification_of(store, "restore_test") is not None]
         proofs = [of_protection(store, "backup") for store in stores]
         if proofs and all(proof.holds for proof in proofs):  # each of its stores was restored later

@@ -1,4 +1,4 @@
-"""Load tests that are missing, or that prove less than the system promises."""
+"""Load tests that are missing, or that prove less than the system's SLOs require."""
 
 from __future__ import annotations
 
@@ -71,13 +71,13 @@ def no_load_test(system: System, analyses: Analyses) -> Iterator[Finding]:
         flows: {buy: {entry: web, peak: 900/s, slo: 99.9%}}
         verification: {load_test: {proven: 2026-10-20, peak: 1000/s}}
     """
-    promised = _promised_rates(system, analyses)
+    required_rates = _required_rates(system, analyses)
     test = stated(system.manifest.verification, "load_test")
     if test is None:
         raise Unknown("verification.load_test")
     if test != NONE:
         return
-    flow, rate = max(promised.items(), key=lambda pair: pair[1])
+    flow, rate = max(required_rates.items(), key=lambda pair: pair[1])
     peak = round_up(rate, "/s").text
     yield Finding(
         at=Element(system, "verification", ("verification",), system.manifest.verification),
@@ -100,8 +100,8 @@ def _is_load_test_subject(subject: Flow | Service) -> bool:
     """
     if isinstance(subject, Flow):
         return True
-    is_promised = not subject.system.flows and subject.spec.slo not in (None, NONE)
-    return is_promised and not any(isinstance(edge.source, Service) for edge in subject.incoming)
+    has_slo_without_flows = not subject.system.flows and subject.spec.slo not in (None, NONE)
+    return has_slo_without_flows and not any(isinstance(edge.source, Service) for edge in subject.incoming)
 
 
 @check(
@@ -267,7 +267,7 @@ def _keyed_components(system: System) -> Iterator[Element]:
     )
 
 
-def _promised_rates(system: System, analyses: Analyses) -> dict[Element, float]:
+def _required_rates(system: System, analyses: Analyses) -> dict[Element, float]:
     """Return the rate at which each important flow must meet its objective; without such flows, each service.
 
     Raises NotApplicable if there is none.
@@ -276,8 +276,10 @@ def _promised_rates(system: System, analyses: Analyses) -> dict[Element, float]:
     for flow in analyses.promises.important_in(system):
         if flow.spec.peak or flow.spec.mean:
             rates[flow] = analyses.surges.rate_of(flow)
+    if rates:
+        return rates
     entries = {flow.entry for flow in analyses.promises.important_in(system)}
-    for service in () if rates else system.services.values():
+    for service in system.services.values():
         if service.spec.slo not in (None, NONE) or service in entries:
             rate = analyses.load.requests(service)
             if isinstance(rate, Known) and rate.value:
@@ -288,10 +290,10 @@ def _promised_rates(system: System, analyses: Analyses) -> dict[Element, float]:
 
 
 def _flows_tested_together(flow: Flow, test: Any, analyses: Analyses) -> list[Flow]:
-    """Return the flows whose load the test must hold together with this flow.
+    """Return the flows whose combined load is compared with the test when checking this flow.
 
-    A test of all flows must hold those of one entry together. Only the largest flow gets the whole list, unless it
-    fails the test alone.
+    Flows that share an entry must be sustained together. Only the busiest one gets the whole group, so the group is
+    reported once. A flow that exceeds the test by itself is reported alone.
     """
     if exceeds(analyses.surges.rate_of(flow), float(test.peak)):
         return [flow]
@@ -317,6 +319,6 @@ def _test_of(flow: Flow) -> Any:
 def _is_limited(flow: Flow, tested: float, peak: float) -> bool:
     """Return whether a rate limit or load shedding lets no more than the tested rate enter the flow."""
     components = [component for component in (*flow.through, flow.entry) if component is not None]
-    # Shedding may refuse a surge, but not the peak of each day.
+    # Load shedding may reject a surge, but the daily peak must still be served.
     sheds = tested >= peak and any(sheds_load(component) for component in components)
     return sheds or any((rate := rate_limit(component)) is not None and rate <= tested for component in components)

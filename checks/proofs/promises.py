@@ -1,4 +1,4 @@
-"""Promises that nobody watches, and rules of the data that nobody checks."""
+"""SLOs that aren't monitored, and data invariants that aren't checked."""
 
 from __future__ import annotations
 
@@ -103,7 +103,7 @@ def slo_not_monitored(system: System, analyses: Analyses) -> Iterator[Finding]:
             watched = implied_edit("signals", f"[{', '.join([*signals, missing])}]")
             remedy = f"Monitor {missing} for '{flow.name}', and add `{missing}` to `signals`." + watched
             yield _unwatched_objective_finding(
-                element, "signals", flow, WARNING, text, remedy, of_time=missing != "errors"
+                element, "signals", flow, WARNING, text, remedy, is_latency_or_lag=missing != "errors"
             )
         if first_flows:
             return
@@ -121,19 +121,26 @@ def _unwatched_signals(objective: Any, signals: list[str]) -> Iterator[str]:
     if objective.completion is not None and not shows(signals, "lag") and not shows(signals, "latency"):
         yield "lag"
     times = ("latency_p50", "latency_p90", "latency_p95", "latency_p99", "latency_p999")
-    promised = any(getattr(objective, name) is not None for name in times)
-    if promised and not shows(signals, "latency"):
+    has_latency_slo = any(getattr(objective, name) is not None for name in times)
+    if has_latency_slo and not shows(signals, "latency"):
         yield "latency"
 
 
 def _unwatched_objective_finding(
-    element: Element, field: str, flow: Flow, severity: Any, text: str, remedy: Remedy, *, of_time: bool = False
+    element: Element,
+    field: str,
+    flow: Flow,
+    severity: Any,
+    problem: str,
+    remedy: Remedy,
+    *,
+    is_latency_or_lag: bool = False,
 ) -> Finding:
-    """Return the finding for an objective that nothing watches. `of_time`: it is about latency or lag."""
+    """Return the finding for an SLO that isn't monitored."""
     objective = flow.spec.slo if flow.spec.slo is not None else flow.system.spec.slo
-    budget = None if of_time else Budget.of(objective)
+    budget = None if is_latency_or_lag else Budget.of(objective)
     allowed = budget.in_window if budget is not None else None
-    promise = "an SLO" if budget is None else f"an SLO of {show(budget.availability, 'fraction')}"
+    slo_text = "an SLO" if budget is None else f"an SLO of {show(budget.availability, 'fraction')}"
     window = "" if allowed is None else f" ({show(allowed, 's')} of error budget per SLO window)"
     summaries = {
         "signals": f"'{flow.name}' SLO isn't fully monitored",
@@ -143,7 +150,7 @@ def _unwatched_objective_finding(
         at=element,
         field=field,
         severity=severity,
-        message=f"'{flow.name}' has {promise}{window}, but {text}",
+        message=f"'{flow.name}' has {slo_text}{window}, but {problem}",
         summary=summaries.get(field, f"no alert when '{flow.name}' misses its SLO"),
         evidence=() if allowed is None else (Evidence("error budget per window", allowed, "s"),),
         remedy=remedy,
@@ -240,7 +247,7 @@ def invariant_missing_for_the_domain(system: System, analyses: Analyses) -> Iter
 def _unreconciled_stores(system: System) -> list[Datastore]:
     """Return the datastores that no reconciliation compares with anything."""
     stores = system.datastores.values()
-    # A comparison checks both of its sides, whichever states it.
+    # A reconciliation covers both of its sides, whichever one declares it.
     compared = {stated(element.spec, "reconciliation.against") for element in (*stores, *system.publishes)}
     return [store for store in stores if store.spec.reconciliation in (None, NONE) and store.name not in compared]
 

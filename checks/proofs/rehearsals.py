@@ -224,7 +224,7 @@ def _flow_surviving_zone_loss(system: System, analyses: Analyses) -> tuple[Flow,
     """
     for flow in analyses.promises.important_in(system):
         zones = survived_zones(flow, analyses.single_failures)
-        if len(zones) > 1:  # with one, the others hold something that stops the flow, which LAW121 reports
+        if len(zones) > 1:  # with only one, losing any other zone takes the flow down, which LAW121 reports
             return flow, zones
         if spreads_over_unnamed_zones(flow, analyses.single_failures):
             return flow, []
@@ -241,12 +241,15 @@ def _first_zone_text(zones: list[str]) -> str:
 
 def _zone_loss_was_rehearsed(system: System) -> bool:
     """Return whether a chaos test, an experiment or a game day has taken a zone away."""
-    parts = (stated(system.manifest.verification, kind) for kind in ("chaos", "game_day"))
-    played = [name for part in parts if part not in (None, NONE) for name in part.scenarios or ()]
-    results = stated(system.manifest.verification, "experiments") or {}
-    return any(plays(name, lost) for name in played for lost in ("zone-loss", "region-loss")) or any(
-        name.startswith("zone-loss-") and of_experiment(system, name).last for name in results
-    )
+    for kind in ("chaos", "game_day"):
+        exercise = stated(system.manifest.verification, kind)
+        if exercise in (None, NONE):
+            continue
+        for scenario in exercise.scenarios or ():
+            if plays(scenario, "zone-loss") or plays(scenario, "region-loss"):
+                return True
+    experiments = stated(system.manifest.verification, "experiments") or {}
+    return any(name.startswith("zone-loss-") and of_experiment(system, name).last for name in experiments)
 
 
 @check("PRF021", "failure-mode-never-exercised", severity=INFO, mentions=("verification",), harm=2, when=1)

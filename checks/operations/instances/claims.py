@@ -83,22 +83,22 @@ def volume_against_placement(system: System, analyses: Analyses) -> Iterator[Fin
           web: {replicas: 1, scheduling: {claims: [uploads], same_node: true}}
           worker: {replicas: 1, scheduling: {claims: [uploads], same_node: true}}
     """
-    users: dict[str, list[Component]] = {}
+    users_by_claim: dict[str, list[Component]] = {}
     for component in system.components.values():
         mounted = stated(component.spec, "scheduling.claims")
         if not isinstance(mounted, list) or stated(component.spec, instances_field(component)) == 0:
             continue
         for claim in dict.fromkeys(mounted):
-            users.setdefault(claim, []).append(component)
-    if not users:
+            users_by_claim.setdefault(claim, []).append(component)
+    if not users_by_claim:
         raise NotApplicable
-    claims: dict[tuple[Component, ...], list[str]] = {}
-    for claim, components in users.items():
-        claims.setdefault(tuple(components), []).append(claim)
+    claims_by_group: dict[tuple[Component, ...], list[str]] = {}
+    for claim, components in users_by_claim.items():
+        claims_by_group.setdefault(tuple(components), []).append(claim)
     reported: set[Component] = set()
-    for group in sorted(claims, key=len, reverse=True):
-        volume = f"the volume{'s' if len(claims[group]) > 1 else ''} {listed_names(claims[group])}"
-        # One of them may be free: the others follow it.
+    for group in sorted(claims_by_group, key=len, reverse=True):
+        volume = f"the volume{'s' if len(claims_by_group[group]) > 1 else ''} {listed_names(claims_by_group[group])}"
+        # One component may be unpinned, because the pinned ones are scheduled on its node.
         unpinned = [component for component in group if not _is_pinned_to_same_node(component)]
         if len(unpinned) > 1:
             if not reported.issuperset(unpinned):
@@ -107,10 +107,13 @@ def volume_against_placement(system: System, analyses: Analyses) -> Iterator[Fin
                 for sharing in (group, *pairwise(unpinned[1:])):
                     yield _shared_volume_finding(sharing, volume, remedy)
             reported.update(group)
-        for component in (component for component in group if component not in reported):
-            if finding := _replicas_volume_finding(component, volume, analyses) or _rolling_volume_finding(
+        for component in group:
+            if component in reported:
+                continue
+            finding = _replicas_volume_finding(component, volume, analyses) or _rolling_volume_finding(
                 component, volume
-            ):
+            )
+            if finding:
                 reported.add(component)
                 yield finding
 

@@ -37,8 +37,10 @@ from archlint.plugin import (
 
 _NUMERIC_OPTION = re.compile(r"""(-Xm[sx]|[\w-]{1,80}[= ]{1,9}["']?)(\d[\w.]*)""")
 
-FULL_SHARE, ENOUGH_FREE_BYTES = 0.9, 256 * 2**20
-"""A rule of thumb: from this share of the limit on, too little is left, unless it is more than these bytes."""
+FULL_SHARE = 0.9
+"""A rule of thumb: a setting at or above this share of the memory limit leaves too little for overhead."""
+ENOUGH_FREE_BYTES = 256 * 2**20
+"""More free memory than this is enough at any share of the limit."""
 
 
 @check(
@@ -104,20 +106,22 @@ def memory_setting_above_limit(
         for candidate in settings_for("memory-ceiling", component)
         if (amount := bytes_in(candidate) or 0) > 0
     ]
-    shares = (
+    percentages = (
         [] if sizes else [candidate for candidate in settings_for("memory-share", component) if bytes_in(candidate)]
     )
-    if not sizes and not shares:
+    if not sizes and not percentages:
         raise NotApplicable
     limit_field, limit = memory_limit(component)
     if limit is None:
         raise Unknown("memory.limit")
-    sizes += [(limit * (bytes_in(candidate) or 0) / 100, candidate) for candidate in shares]
+    sizes += [(limit * (bytes_in(candidate) or 0) / 100, candidate) for candidate in percentages]
     seen: set[tuple[str, float]] = set()
     for per_process, setting in sorted(sizes, key=lambda pair: pair[0], reverse=True):
         if (setting.field, per_process) not in seen:
             seen.add((setting.field, per_process))
-            yield from _setting_findings(component, setting, per_process, limit_field, limit, is_share=bool(shares))
+            yield from _setting_findings(
+                component, setting, per_process, limit_field, limit, is_share=bool(percentages)
+            )
 
 
 def _setting_findings(
@@ -187,6 +191,7 @@ def _remedy(component: Component, setting: Setting, processes: int, limit_field:
 def _lower_setting(component: Component, setting: Setting, value: str) -> Remedy:
     """Return the instruction to lower a setting. A JVM doesn't start with an initial heap above the maximum."""
     written = str(stated(component.spec, "settings")[setting.key])
+    # The setting is one of several options in a single string, so the whole string has to be rewritten.
     if written != str(setting.value):
         options = _with_lower_option(written, setting, value)
         return f"Set `{setting.key}` to `" + edit(setting.field, json.dumps(options)) + "`"

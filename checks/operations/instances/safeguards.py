@@ -60,7 +60,7 @@ _EFFECT_AND_REMEDY = {
         "If you need a standby, configure replication, or use an operator or a managed service.",
     ),
 }
-"""By reason: what happens, and the remedy where no replacement is stated."""
+"""The effect of each reason, and the fix to suggest if the entry doesn't name a replacement."""
 _MISSED_AS = {
     "PodDisruptionBudget": "disruption budget",
     "podAntiAffinity": "anti-affinity or spread",

@@ -69,14 +69,19 @@ def standby_missing_on_the_database(store: Datastore, analyses: Analyses) -> Ite
     nodes = least_instances(store) if caches and _is_managed_primary(store) else None
     if not isinstance(nodes, Known):
         raise NotApplicable
-    is_copied = any(edge.kind == "replica_of" for edge in store.incoming) or stated(store.spec, "failover.to")
-    if nodes.value > 1 or is_copied or store.spec.tier == "best-effort":
+    has_replica = any(edge.kind == "replica_of" for edge in store.incoming) or stated(store.spec, "failover.to")
+    if nodes.value > 1 or has_replica or store.spec.tier == "best-effort":
         return
     stores = (other for other in store.system.datastores.values() if other.spec.replica_of is None)
-    others = [other for other in stores if other is not store and _is_like_a_database(other)]
-    distinct_words = _words_of_name(store).difference(*map(_words_of_name, others))
+    other_databases = [other for other in stores if other is not store and _is_like_a_database(other)]
+    distinct_words = _words_of_name(store).difference(*map(_words_of_name, other_databases))
     for cache in caches:
-        if not others or distinct_words & _words_of_name(cache) or _dependent_names(store) & _dependent_names(cache):
+        # With several databases, pair this one with the cache by a distinctive word in its name or a shared client.
+        if (
+            not other_databases
+            or distinct_words & _words_of_name(cache)
+            or _dependent_names(store) & _dependent_names(cache)
+        ):
             yield Finding(
                 at=store,
                 field="nodes",

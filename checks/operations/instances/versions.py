@@ -126,7 +126,12 @@ def version_out_of_support(component: Service | Datastore | Cache | Broker, anal
     for field, version, support in _versions_with_known_support(component):
         if today <= support.end:
             continue
-        kind = "runtime" if field != "technology" else "platform" if isinstance(component, Service) else "store"
+        if field != "technology":
+            kind = "runtime"
+        elif isinstance(component, Service):
+            kind = "platform"
+        else:
+            kind = "store"
         extended_end = support.last if support.follows == "fees" and support.last and today > support.last else None
         is_spare_cache = isinstance(component, Cache) and not analyses.promises.concern(component)
         is_mild = not support.follows and (is_spare_cache or today <= support.end + GRACE)
@@ -165,7 +170,7 @@ def version_out_of_support(component: Service | Datastore | Cache | Broker, anal
             shares=(f"value.{version}",) if kind == "runtime" or is_runtime(slug_of(component)) else (),
         )
         if extended_end:
-            return  # what else the file says of it is as old
+            return  # the file's other versions for this component are just as outdated
 
 
 def _upgrade_path(component: Versioned, kind: str) -> str:
@@ -177,11 +182,11 @@ def _upgrade_path(component: Versioned, kind: str) -> str:
 
 
 def _versions_with_known_support(component: Versioned) -> Iterator[tuple[str, str, Support]]:
-    """Yield each field that states a version with a known end of support, the version in words, and its support."""
+    """Yield (field, version label, support dates) for each declared version with a known end of support."""
     run = running(component)
     technology = known_technology(component)
     if run is not None and technology is not None:
-        engine = "".join(run.lineage[1:2])
+        engine = run.lineage[1] if len(run.lineage) > 1 else ""
         service = None if engine else named_setting(component, "managed_by")
         product = (str(service.value), run.slug) if service else (run.slug, engine)
         if support := support_of(run.slug):
