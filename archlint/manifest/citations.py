@@ -76,21 +76,26 @@ class CitedValue:
 def cited_values(document: Document) -> list[CitedValue]:
     """Return each citation of a manifest as it is written. An entry under `origins` overrides a `# from` comment."""
     data = merge_defaults(document.data or {})
-    values = [value for holder, fields in holders(data) for value in _in_origins(holder, fields[ORIGINS], data)]
-    if "# from " in document.text and document.data is not None:
-        overridden = {(holder, route) for holder, fields in holders(data) for route in fields[ORIGINS]}
-        values += (value for value in _in_comments(document) if (value.holder, value.route) not in overridden)
-    return values
+    values: list[CitedValue] = []
+    for holder, fields in holders(data):
+        values += _citations_in_origins(holder, fields[ORIGINS], data)
+    if "# from " not in document.text or document.data is None:
+        return values
+    overridden = {(holder, route) for holder, fields in holders(data) for route in fields[ORIGINS]}
+    from_comments = [
+        value for value in _citations_in_comments(document) if (value.holder, value.route) not in overridden
+    ]
+    return values + from_comments
 
 
 def citation_of(match: re.Match[str]) -> CodeCitation:
-    """Return the citation that a match of `PLACE` is."""
+    """Build a citation from a match of `PLACE`."""
     first = int(match["first"])
     last = max(first, int(match["last"] or first))
     return CodeCitation(match["file"], first, last, match["fingerprint"] or "")
 
 
-def _in_origins(holder: Path, origins: dict[object, object], data: dict[str, object]) -> Iterator[CitedValue]:
+def _citations_in_origins(holder: Path, origins: dict[object, object], data: dict[str, object]) -> Iterator[CitedValue]:
     for route, text in origins.items():
         if not isinstance(route, str) or not isinstance(text, str) or not text.startswith(("read", "default")):
             continue
@@ -100,7 +105,8 @@ def _in_origins(holder: Path, origins: dict[object, object], data: dict[str, obj
                 yield CitedValue(citation_of(match), text, match.start("file"), match.end(), holder, route, paths)
 
 
-def _in_comments(document: Document) -> Iterator[CitedValue]:
+def _citations_in_comments(document: Document) -> Iterator[CitedValue]:
+    """Yield the citations in `# from FILE:LINE` comments that follow a field of a component or flow."""
     assert document.data is not None
     for comment in all_comments(document):
         if comment.alone or not comment.text.startswith(" from "):
@@ -116,9 +122,11 @@ def _in_comments(document: Document) -> Iterator[CitedValue]:
 
 
 def _places_in(text: str, *, is_explicit: bool) -> Iterator[re.Match[str]]:
-    """Yield the places in an origin's text. Only the first place of an explicit `read` may be in any kind of file.
+    """Yield each `FILE:LINE` in an origin's text that cites code.
 
-    `archlint import` writes comments and defaults that cite deployment files, and a remark may name a host and port.
+    `is_explicit` means that the text is a `read` entry under `origins`, whose first place may be in any kind of file.
+    Other places are filtered by file type, because `archlint import` cites deployment files in comments and defaults,
+    and a remark may contain a `HOST:PORT`.
     """
     first = _FIRST_PLACE.search(text)
     if first and (is_explicit or is_source_code(first["file"])):

@@ -58,16 +58,16 @@ def supplied_by(data: dict[str, object], path: Path) -> Path | None:
     return None
 
 
-def _with_defaults(stated: object, default: dict[str, object]) -> object:
-    """Return `stated` with missing keys filled in from `default`, at every depth. A stated `none` stays."""
-    if not isinstance(stated, dict):
-        return stated
-    merged = dict(stated)
+def _with_defaults(declared: object, default: dict[str, object]) -> object:
+    """Return `declared` with missing keys filled in from `default`, at every depth. An explicit `none` stays."""
+    if not isinstance(declared, dict):
+        return declared
+    merged = dict(declared)
     for key, value in default.items():
-        if key not in stated:
+        if key not in declared:
             merged[key] = value
         elif isinstance(value, dict):
-            merged[key] = _with_defaults(stated[key], value)
+            merged[key] = _with_defaults(declared[key], value)
     return merged
 
 
@@ -102,7 +102,7 @@ def _call_filler(section: str, default: dict[str, object]) -> Callable[[object],
 def _takes_defaults(section: str, call: object) -> bool:
     """Return whether `defaults.call` applies: to calls that a request waits for.
 
-    It applies to the synchronous calls of a client even if they state a rate.
+    It applies to the synchronous calls of a client even if they set a rate.
     """
     if not isinstance(call, dict) or call.get("async") is True:
         return False
@@ -132,14 +132,14 @@ def _call_start(path: Path) -> int:
     return 6 if path[2:3] == ("operations",) and path[4:5] == ("calls",) else 0
 
 
-def _supplied_prefix(stated: object, default: object, rest: Path) -> Path:
-    """Return the longest prefix of `rest` that `default` supplies; empty if `stated` has it, or neither does."""
+def _supplied_prefix(declared: object, default: object, rest: Path) -> Path:
+    """Return the longest prefix of `rest` that `default` supplies; empty if `declared` has it, or neither does."""
     for depth, part in enumerate(rest):
-        if not isinstance(stated, dict) or not isinstance(default, dict):
+        if not isinstance(declared, dict) or not isinstance(default, dict):
             return ()
-        if part not in stated:
+        if part not in declared:
             return rest[: depth + _existing_depth(default, rest[depth:])] if part in default else ()
-        stated = stated[part]
+        declared = declared[part]
         default = default.get(str(part))
     return ()
 

@@ -72,13 +72,10 @@ def _warn_of_emptied_mapping(problem: Problem, tree: CorrectedTree) -> Problem:
     meant = tree.meant_path(holder)
     correction = problem.correction
     removes_holder = correction is not None and holder in (correction.path, *correction.removed)
-    if (
-        not holder
-        or isinstance(meant[-1], int)
-        or tree.at(meant) != {}
-        or removes_holder
-        or not problem.advises_removal
-    ):
+    if not holder or removes_holder or not problem.advises_removal:
+        return problem
+    is_list_item = isinstance(meant[-1], int)
+    if is_list_item or tree.at(meant) != {}:
         return problem
     return replace(problem, hint=f"{problem.hint} If no fields remain, write `{meant[-1]}: {{}}`.")
 
@@ -86,7 +83,9 @@ def _warn_of_emptied_mapping(problem: Problem, tree: CorrectedTree) -> Problem:
 def _prefix_topics_with_broker(tree: CorrectedTree, targets: list[Path]) -> None:
     """Write each topic in a suggested line as `broker/topic`."""
     brokers = {name: list(broker.get("topics", ())) for name, broker in tree.data.get("brokers", {}).items()}
-    for target in dict.fromkeys(targets) if brokers else ():
+    if not brokers:
+        return
+    for target in dict.fromkeys(targets):
         for path, name in _topics_below(tree, target):
             source = tree.at((*path[:-1], "from"))
             nearest_broker = path[1] if path[0] == "brokers" else str(source).partition("/")[0]
@@ -108,7 +107,10 @@ def _topics_below(tree: CorrectedTree, path: Path) -> list[tuple[Path, str]]:
         steps = value if isinstance(value, dict) else range(len(value))
         return [topic for step in steps for topic in _topics_below(tree, (*path, step))]
     slot = MANIFEST.below(path)
-    field = slot and (slot.main_field or slot)
-    if field is None or field.holder is None or not field.is_reference or value == "none":
+    if slot is None or value == "none":
         return []
-    return [(path, value)] if field.kind == "dead_letter" or field.holder.kind in ("publishes", "consumes") else []
+    field = slot.main_field or slot
+    if field.holder is None or not field.is_reference:
+        return []
+    refers_to_topic = field.kind == "dead_letter" or field.holder.kind in ("publishes", "consumes")
+    return [(path, value)] if refers_to_topic else []

@@ -1,7 +1,7 @@
 """Field types of the manifest's models: quantities, names, dates, and unions by the kind of a YAML node.
 
 A range (`800..1500/s`) counts as its worst end. Plain names (`Rate`) are demands, of which the
-high end is worst. Names that end in `Floor` are supplies and promises, of which the low end is.
+high end is worst. Names that end in `Floor` are capacities and SLOs, of which the low end is.
 """
 
 from __future__ import annotations
@@ -29,14 +29,14 @@ ErrorType = Literal["archlint_unit", "archlint_value"]
 UNIT_ERROR: ErrorType = "archlint_unit"
 """The error type of a missing or wrong unit (MAN005)."""
 VALUE_ERROR: ErrorType = "archlint_value"
-"""The error type of every other value that our own types refuse (MAN002)."""
+"""The error type of every other value that our own types reject (MAN002)."""
 
 JsonSchema = dict[str, Any]
 
 
 def refusal(message: str, kind: ErrorType = VALUE_ERROR) -> PydanticCustomError:
     """Return the error that a validator raises for an invalid value."""
-    # Through the context, so that braces in the message stand for themselves.
+    # Pass the message as context, so that pydantic doesn't treat its braces as placeholders.
     return PydanticCustomError(kind, "{problem}", {"problem": message})
 
 

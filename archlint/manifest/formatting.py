@@ -31,7 +31,7 @@ LONGEST_IN_MINUTES = 120
 """From this many minutes on, hours are easier to read: 8.77h, not 526m."""
 
 
-@lru_cache(maxsize=4096)  # findings by the thousand repeat their figures
+@lru_cache(maxsize=4096)  # thousands of findings repeat the same values
 def format_quantity(value: float, dimension: Dimension) -> str:
     """Return the shortest readable text within 0.5% of the value: `1.2k/s`, `90s`, `4KiB`, `99.95%`."""
     if not math.isfinite(value):
@@ -41,9 +41,9 @@ def format_quantity(value: float, dimension: Dimension) -> str:
     if dimension in ("fraction", "percentage"):
         return f"{_percent(value)}%"
     if value == 0:
-        return "0" + {"duration": "s", "rate": "/s", "bytes": "B", "throughput": "B/s"}.get(
-            dimension, _DISPLAY_UNITS[dimension][0][0]
-        )
+        base_units = {"duration": "s", "rate": "/s", "bytes": "B", "throughput": "B/s"}
+        first_unit, _ = _DISPLAY_UNITS[dimension][0]
+        return "0" + base_units.get(dimension, first_unit)
     if dimension in ("count", "amount") and value < 10_000 and value == int(value):
         return str(int(value))
     return min(_ranked_spellings(value, dimension))[-1]
@@ -64,7 +64,7 @@ def _ranked_spellings(value: float, dimension: Dimension) -> Iterator[tuple[bool
         is_out_of_range = not 1 <= number < (1000 if unit != "m" else LONGEST_IN_MINUTES)
         error = round(abs(number * factor - value) / value, 6)
         magnitude = abs(math.log10(number)) if is_out_of_range else 0.0
-        # 256KiB rather than 262kB: sizes are set in one system of units, and looked for in that.
+        # Prefer 256KiB to 262kB, because users look for a size in the units that they configured it in.
         inexact_penalty = 2 if error and dimension in ("bytes", "throughput") else 0
         yield (
             is_out_of_range,

@@ -39,7 +39,7 @@ class Values(Protocol):
         """Return whether the manifest's value is the more exact of two equal ones: a technology with its version."""
 
     def setting_for(self, written: Path, component: Path) -> tuple[str, bool] | None:
-        """Return the name of the drafted setting that states the field, and whether both agree; None if none does."""
+        """Return the name of the drafted setting that sets the field, and whether both agree; None if none does."""
 
 
 def merge_with_draft(stated: dict[str, Any], matching: Matching, values: Values) -> tuple[dict[str, Any], Layers]:
@@ -74,7 +74,7 @@ def _replaced(tree: Any, path: Path, value: Any) -> Any:
 
 
 def _shorten_topic_references(stated: dict[str, Any], draft: Node) -> None:
-    """Where a declared link names only the broker, do so in the drafted link to its only topic, so that both match."""
+    """Shorten a drafted `broker/topic` to `broker` where the manifest does, if it's the broker's only topic."""
     for section, name, fields in components_of(stated):
         for field, key in (("consumes", "from"), ("publishes", "to")):
             declared = {link[key] for link in fields.get(field, ())}
@@ -100,10 +100,14 @@ def _children(node: Node, path: Path) -> Any:
 
 def index_of_item(items: list[Any], index: int, joined: Any) -> int:
     """Return the index of a joined item in the manifest's list, found by name; append a placeholder if it is new."""
-    # An item that the manifest states has the same index on both sides.
     names = [item_name(item) for item in items]
-    if joined is not ABSENT and item_name(joined) in names:
-        return index if names[index : index + 1] == [item_name(joined)] else names.index(item_name(joined))
+    if joined is not ABSENT:
+        name = item_name(joined)
+        # Prefer the same index, because an item that the manifest declares keeps its index in the merged list.
+        if names[index : index + 1] == [name]:
+            return index
+        if name in names:
+            return names.index(name)
     items.append(None)
     return len(items) - 1
 
@@ -178,7 +182,7 @@ class _Merge:
         return self._without_configured(joined, path, drafted.source) if "settings" in drafted.value else joined
 
     def _without_configured(self, fields: dict[str, Any], path: Path, component: Path) -> dict[str, Any]:
-        """Return the fields without those that a setting of the files also states, and record these as copies."""
+        """Return the fields without those that a setting of the files also sets, and record these as copies."""
         # The setting fills these fields later.
         remaining = {}
         for key, value in fields.items():
@@ -186,23 +190,27 @@ class _Merge:
             if isinstance(value, dict) and value and key not in ("settings", "topics", ORIGINS):
                 if rest := self._without_configured(value, field_path, component):
                     remaining[key] = rest
-            elif field_path in self.drafted or (setting := self._values.setting_for(field_path, component)) is None:
+                continue
+            setting = None if field_path in self.drafted else self._values.setting_for(field_path, component)
+            if setting is None:
                 remaining[key] = value
-            else:
-                self.copies.append(
-                    Copy(
-                        field_path,
-                        field_path,
-                        (*field_path[:2], "settings", setting[0]),
-                        _as_yaml_text(value),
-                        "",
-                        setting[1],
-                    )
+                continue
+            setting_name, is_same = setting
+            setting_path = (*field_path[:2], "settings", setting_name)
+            self.copies.append(
+                Copy(
+                    path=field_path,
+                    written=field_path,
+                    by=setting_path,
+                    stated=_as_yaml_text(value),
+                    drafted="",
+                    is_same=is_same,
                 )
+            )
         return remaining
 
     def _merge_flows(self, stated: dict[str, Any], drafted: dict[str, Node]) -> dict[str, Any]:
-        """Return the merged flows. A stated flow replaces the drafted flow with the same entry."""
+        """Return the merged flows. A declared flow replaces the drafted flow with the same entry."""
         flows = {name: dict(flow) for name, flow in stated.items()}
         for name, node in drafted.items():
             replacing = [
@@ -221,12 +229,14 @@ class _Merge:
         return flows
 
     def _note_copied_flow(self, stated: dict[str, Any], drafted: dict[str, Any], path: Path) -> None:
-        """Record each field of a stated flow that repeats the drafted flow as a copy."""
+        """Record each field of a declared flow that repeats the drafted flow as a copy."""
         self.shared.add(path)
         for key in (key for key in stated if stated[key] == drafted.get(key)):
             field_path = (*path, key)
             value = _as_yaml_text(stated[key])
-            self.copies.append(Copy(field_path, field_path, field_path, value, value, True))
+            self.copies.append(
+                Copy(path=field_path, written=field_path, by=field_path, stated=value, drafted=value, is_same=True)
+            )
 
     def _take_from_draft(self, drafted: Node, path: Path) -> Any:
         """Return the drafted value as plain data, and record where each of its parts is in the draft."""
@@ -234,9 +244,10 @@ class _Merge:
         return drafted.plain()
 
     def _merge_value(self, stated: Any, drafted: Node, path: Path, written: Path) -> Any:
-        """Return the merge of a stated and a drafted value, by the rule for their kind of field."""
+        """Return the merge of a declared and a drafted value, by the rule for their kind of field."""
         is_collection = isinstance(stated, dict | list) and isinstance(drafted.value, dict | list)
-        self.shared.update([written] if is_collection and isinstance(stated, list) else [])
+        if is_collection and isinstance(stated, list):
+            self.shared.add(written)
         if is_collection and path[-1] == _PROBES_KEY:
             return self._merge_probes(stated, drafted, path, written)
         if path[-1] == "partition_key" and isinstance(stated, dict) and isinstance(drafted.value, str):
@@ -272,49 +283,41 @@ class _Merge:
         return self._merge_items([stated], probes, path, [written])
 
     def _merge_items(self, stated: list[Any], drafted: Node, path: Path, written: list[Path]) -> list[Any]:
-        """Return the stated items, each merged with its drafted twin, and then the other drafted items."""
+        """Return the declared items, each merged with its match in the draft, followed by the other drafted items."""
         self.drafted[path] = drafted.source
         joined = []
         unmatched = list(drafted.value)
-        # A drafted call counts for each stated call to its target: files do not tell reads from writes.
+        # A drafted call matches every declared call to its target, because files don't separate reads from writes.
         for index, item in enumerate(stated):
             twins = [node for node in drafted.value if _is_twin(item, node.plain())]
-            twin = next((node for node in twins if node in unmatched), twins[0] if twins else None)
-            joined.append(
-                item
-                if twin is None
-                else self._merge_mapping(item, _without_naming_fields(twin, item), (*path, index), written[index])
-            )
-            unmatched = [
-                node
-                for node in unmatched
-                if node is not twin and ("any_of" not in target_holder(item) or node not in twins)
-            ]
+            if not twins:
+                joined.append(item)
+                continue
+            twin = next((node for node in twins if node in unmatched), twins[0])
+            joined.append(self._merge_mapping(item, _without_naming_fields(twin, item), (*path, index), written[index]))
+            # A call with `any_of` replaces the drafted calls to all of its targets.
+            replaced = twins if "any_of" in target_holder(item) else [twin]
+            unmatched = [node for node in unmatched if node not in replaced]
         return joined + [
             self._take_from_draft(node, (*path, index)) for index, node in enumerate(unmatched, len(stated))
         ]
 
     def _choose_value(self, stated: Any, drafted: Node, path: Path, written: Path) -> Any:
-        """Return the stated or the drafted value, whichever decides, and record a value that both sides state.
+        """Return the declared or the drafted value, whichever takes precedence, and record a redundant copy.
 
-        The draft decides, unless it is weak, it is less exact, or the field is the team's decision.
+        The draft wins, unless its value is weak (such as a default or an estimate), it is less exact, or the field is
+        the team's decision.
         """
         drafted_value = drafted.plain()
         leaves = [node.source for _, node in drafted.walk() if not isinstance(node.value, dict | list)]
-        is_same = (stated == drafted_value and type(stated) is type(drafted_value)) or self._values.is_same(
-            written, drafted.source
-        )
+        is_identical = stated == drafted_value and type(stated) is type(drafted_value)
+        is_same = is_identical or self._values.is_same(written, drafted.source)
         if is_same and self._values.says_more(written, drafted.source):
             return stated
-        if _manifest_decides(path) or all(map(self._values.is_weak, leaves)):
-            self.copies += (
-                [Copy(path, written, path, _as_yaml_text(stated), _as_yaml_text(drafted_value), True)]
-                if is_same
-                else []
-            )
-            return stated
-        self.copies.append(Copy(path, written, path, _as_yaml_text(stated), _as_yaml_text(drafted_value), is_same))
-        return self._take_from_draft(drafted, path)
+        manifest_wins = _manifest_decides(path) or all(map(self._values.is_weak, leaves))
+        if is_same or not manifest_wins:
+            self.copies.append(Copy(path, written, path, _as_yaml_text(stated), _as_yaml_text(drafted_value), is_same))
+        return stated if manifest_wins else self._take_from_draft(drafted, path)
 
 
 def _manifest_decides(path: Path) -> bool:
@@ -339,26 +342,30 @@ def _is_twin(stated: dict[str, Any], drafted: dict[str, Any]) -> bool:
         return bool(targets & _targets(drafted))
     if "name" in stated:
         return bool(stated["name"] == drafted.get("name"))
+    # A probe without a `kind` matches any probe.
     return stated.get("kind", drafted.get("kind")) == drafted.get("kind", stated.get("kind"))
 
 
 def _without_naming_fields(drafted: Node, stated: dict[str, Any]) -> Node:
     """Return the drafted item without the fields that only identify it, such as `to` and `name`."""
-    naming = ("to", "from", "on", "name", "any_of", *(("kind",) if "kind" in stated and not _targets(stated) else ()))
+    naming = {"to", "from", "on", "name", "any_of"}
+    if "kind" in stated and not _targets(stated):  # probes are identified by their kind
+        naming.add("kind")
     return Node({key: node for key, node in drafted.value.items() if key not in naming}, drafted.source)
 
 
 def _align_drafted_edges(stated: dict[str, Any], drafted: Node) -> None:
-    """Change the drafted edges so that they do not duplicate edges that the manifest states more exactly.
+    """Change the drafted edges so that they do not duplicate edges that the manifest declares more exactly.
 
-    A drafted call moves to the operations that make it. A bare dependency is dropped if any stated edge has its target.
+    A drafted call moves to the operations that make it. A bare dependency is dropped if any declared edge has its target.
     """
     calls = drafted.value.get("calls", Node([], ()))
     moved: set[Node] = set()
     for name, operation in stated.get("operations", {}).items():
-        if operation_calls := [
+        operation_calls = [
             node for node in calls.value if any(_is_twin(call, node.plain()) for call in operation.get("calls", ()))
-        ]:
+        ]
+        if operation_calls:
             operations = drafted.value.setdefault("operations", Node({}, drafted.source))
             holder = operations.value.setdefault(name, Node({}, drafted.source))
             holder.value.setdefault("calls", Node(operation_calls, calls.source))

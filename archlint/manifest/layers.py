@@ -15,7 +15,7 @@ ELSEWHERE = "elsewhere"
 
 @dataclass(frozen=True, slots=True)
 class Copy:
-    """A value that both sides state. It differs only where the files decide. Values are shown as they are written.
+    """A value set by both the manifest and the files, as written. They only differ where the files take precedence.
 
     `path` is in the joined tree, `written` in the manifest. `by` leads to the files' value: to `path`, or to a setting.
     `field` and `misread` are the routes of `path` and of `by` below their component.
@@ -66,7 +66,7 @@ class Layers:
     """Where the values of a joined document came from.
 
     `drafted` maps each path of the joined tree that the files contribute to its path in the draft. `origins` has the
-    drafted figures that are defaults, estimates or measurements; `places` says where the others were read. `configured`
+    drafted values that are defaults, estimates or measurements; `places` says where the others were read. `configured`
     are the components from a source that can state their settings. `unread` are the parts of the repository that deploy
     something and were not read. `idle` are the entries of `misread` that drop nothing. `shared` are the manifest's
     paths of the mappings and lists that the files have too. `deployed_in` lists what contains each drafted component in

@@ -19,7 +19,7 @@ from archlint.records import replace
 
 
 class LoadMultiplier:
-    """The `multiple` by which each stated load is multiplied when it is read. It is 1 outside of `at`."""
+    """The `multiple` by which each declared load is multiplied when it is read. It is 1 outside of `at`."""
 
     def __init__(self) -> None:
         self.multiple = 1.0
@@ -52,7 +52,7 @@ class LoadMultiplier:
     def _with_scaled_loads(self, value: Any, halved: Any) -> Any:
         """Return a copy of the value whose loads follow the multiplier, or the value itself if it has no load.
 
-        A load is a figure that differs in `halved`.
+        `halved` is the same value with all loads halved, so any number that differs in it is a load.
         """
         if isinstance(value, str | int | float | None):
             return value
@@ -62,13 +62,13 @@ class LoadMultiplier:
         if isinstance(value, dict):
             changed = self._scaled_entries(value, halved.get)
             return value | changed if changed else value
-        stated = getattr(value, "__dict__", None)
-        if not stated:
+        attributes = getattr(value, "__dict__", None)
+        if not attributes:
             return value
         halved_value = partial(getattr, halved)
-        changed = self._scaled_entries(stated, halved_value)
+        changed = self._scaled_entries(attributes, halved_value)
         loads = tuple(
-            name for name, figure in stated.items() if isinstance(figure, float) and figure != halved_value(name)
+            name for name, number in attributes.items() if isinstance(number, float) and number != halved_value(name)
         )
         if not changed and not loads:
             return value
@@ -87,13 +87,14 @@ class LoadMultiplier:
         """Return a subclass of `base` that multiplies the fields `loads` when they are read."""
         if loads and (base, loads) not in self._subclasses:
             # The subclass keeps the name of its base, because readers are found by that name.
-            subclass = self._subclasses[base, loads] = type(base.__name__, (base,), {"__module__": __name__})
+            subclass = type(base.__name__, (base,), {"__module__": __name__})
+            self._subclasses[base, loads] = subclass
             for name in loads:
                 setattr(subclass, name, self._scaled_property(name))
         return self._subclasses.get((base, loads), base)
 
     def _scaled_property(self, name: str) -> property:
-        """Return a property that gives the stated value of the field times the current multiple."""
+        """Return a property that gives the declared value of the field times the current multiple."""
 
         def read(spec: Any) -> float:
             stated: float = spec.__dict__[name]

@@ -107,7 +107,9 @@ def _with_more_quotes(document: Document) -> list[Document]:
     versions = [document]
     while versions[-1].data is None and len(versions) <= _MAX_ADDED_QUOTES:
         places = [problem.place for problem in versions[-1].problems if problem.code == "MAN001"]
-        text = with_quotes(versions[-1].text, places[0].line) if places and places[0] else None
+        if not places or not places[0]:
+            break
+        text = with_quotes(versions[-1].text, places[0].line)
         if text is None:
             break
         versions.append(read(text.encode(), document.name))
@@ -182,7 +184,7 @@ def without_secrets(problem: Problem) -> Problem:
     hint = without_credentials(problem.hint) if problem.hint else problem.hint
     is_secret = any(names_a_secret(str(step)) for step in _without_names(problem.path))
     if is_secret and problem.correction and problem.correction.replaces != "key":
-        hint = None  # its line has the value
+        hint = None  # the suggested line would reveal the value
     if problem.on != "key" and is_secret:
         public_words = {"none", *map(str, problem.path)}
         message = re.sub(_QUOTED, lambda match: match[0] if match[0][1:-1] in public_words else f"`{HIDDEN}`", message)

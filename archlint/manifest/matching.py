@@ -68,6 +68,7 @@ class Node:
         for _, node in list(self.value.items() if isinstance(self.value, dict) else enumerate(self.value)):
             was_empty = not node.value
             node.drop(removed, depth + 1)
+            # Components, topics and operations still exist when they have no fields left.
             is_named = depth == 1 or self.source[-1:] in (("topics",), ("operations",))
             if not node.value and not was_empty and not is_named:
                 removed.add(node)
@@ -127,9 +128,9 @@ class Matching:
                     unmatched.append(((section, name), deployed_name))
         unmatched_drafted = [name for name in self._sections if name not in matches and name not in self._stand_ins]
         self.problems += self._clashes(unmatched_drafted)
-        self.orphans += filter(
-            None, (self._orphan(path, deployed_name, unmatched_drafted) for path, deployed_name in unmatched)
-        )
+        for path, deployed_name in unmatched:
+            if orphan := self._orphan(path, deployed_name, unmatched_drafted):
+                self.orphans.append(orphan)
         return matches
 
     def _clashes(self, unmatched_drafted: list[str]) -> Iterator[Problem]:
@@ -162,10 +163,9 @@ class Matching:
         """Give the drafted components the manifest's names and sections, and drop what is left out or misread."""
         left_out = {name for name, path in matches.items() if value_at(self._stated, (*path, DEPLOYED)) == "none"}
         self.names = {name: str(path[1]) for name, path in matches.items() if name not in left_out}
-        self._rename_references(
-            {name: stated_name for name, stated_name in self.names.items() if name != stated_name}
-            | dict.fromkeys(left_out, "")
-        )
+        renamed = {name: stated_name for name, stated_name in self.names.items() if name != stated_name}
+        dropped = dict.fromkeys(left_out, "")
+        self._rename_references(renamed | dropped)
         nodes = {name: self.tree.value[self._sections[name]].value.pop(name) for name in matches}
         for name in self.names:
             section, stated_name = matches[name]
@@ -204,12 +204,14 @@ class Matching:
             drafted = self.tree.at((section, name)) if name in self.names.values() else Node({}, ())
             for index, route in enumerate(fields.get(MISREAD, ())):
                 try:
-                    removed.update(map(drafted.at, resolve_all(parse_route(route), drafted.plain(), top=f"'{name}'")))
+                    paths = resolve_all(parse_route(route), drafted.plain(), top=f"'{name}'")
+                    removed.update(map(drafted.at, paths))
                 except FieldPathError as error:
                     self.idle.append(((section, name, MISREAD, index), error.message))
         if removed:
             self.tree.drop(removed)
-            self._rename_references(dict.fromkeys(topics - self._drafted_topics() - topics_in(self._stated), ""))
+            lost_topics = topics - self._drafted_topics() - topics_in(self._stated)
+            self._rename_references(dict.fromkeys(lost_topics, ""))  # an empty name drops the reference
 
     def _drafted_topics(self) -> set[str]:
         return topics_in({"brokers": self.tree.value["brokers"].plain()} if "brokers" in self.tree.value else {})
@@ -222,7 +224,8 @@ def topics_in(data: dict[str, Any]) -> set[str]:
 
 def _fit_to_section(component: Node, section: str) -> Node:
     """Return the component with only the fields that the section has, `replicas` and `nodes` swapped as needed."""
-    section_keys = {key for key, *_ in MODELS[SECTIONS[section].model][0]}
+    field_plans, _, _ = MODELS[SECTIONS[section].model]
+    section_keys = {key for key, *_ in field_plans}
     fields = {
         key if key in section_keys else _OTHER_NAME_OF_COUNT.get(key): node for key, node in component.value.items()
     }

@@ -17,14 +17,14 @@ from archlint.manifest.text.tree import ABSENT, value_at
 
 
 def validate_with_models(data: dict[str, Any]) -> tuple[Manifest | None, list[Problem]]:
-    """Return the manifest and no problems, or None and at least one. The tree has the required sections, no others."""
+    """Return (manifest, []) or (None, problems). `data` must have all required sections and no unknown ones."""
     sections = {}
     problems = []
     for key, value in merge_defaults(data).items():
         try:
             sections[key] = _adapter(key).validate_python(value)
-        except ValidationError as refusal:
-            problems += [_problem(_stated_path(data, (key, *error["loc"])), error["msg"]) for error in refusal.errors()]
+        except ValidationError as failure:
+            problems += [_problem(_stated_path(data, (key, *error["loc"])), error["msg"]) for error in failure.errors()]
     return None if problems else manifest_of(sections), list(dict.fromkeys(problems))
 
 

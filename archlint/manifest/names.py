@@ -25,9 +25,10 @@ def only_topic(name: str, brokers: Mapping[str, Sequence[str]]) -> str | None:
 
 
 def meant_topic(reference: str, brokers: Mapping[str, Sequence[str]], near: str = "") -> str:
-    """Return as `broker/topic` what a reference most likely means, declared or not.
+    """Return the `broker/topic` that a reference most likely means, whether or not that topic is declared.
 
-    `brokers` has the topics of each, and is not empty. A new topic goes to the broker `near`, else to the first.
+    `brokers` maps each broker to its topics, and must not be empty. A new topic is put on the broker `near` if it
+    exists, and otherwise on the first.
     """
     from archlint.manifest.spelling import only_spelling
 

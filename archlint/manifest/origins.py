@@ -1,4 +1,4 @@
-"""Where the figures of a manifest come from: the field `origins`, and the comments that `archlint import` writes."""
+"""Where the values of a manifest come from: the field `origins`, and the comments that `archlint import` writes."""
 
 from __future__ import annotations
 
@@ -26,12 +26,12 @@ _IMPORT_COMMENT = re.compile(r"\s# from ([^\s:][^\r\n]{0,300}?:[0-9]+(?:-[0-9]+)
 _FILE = re.compile(r"(?:^read|, by) (\S.{0,300}?):[0-9]+")
 _SOURCE_FILE = re.compile(r"read (?:from |in )?([\w./-]{1,300}\.[A-Za-z]\w{0,9})(?![\w/-])")
 _MAX_REMOVAL_ROUNDS = 4
-"""A mapping that is invalid without a removed figure is removed too, and so may its parent be."""
+"""A mapping that is invalid without a removed value is removed too, and so may its parent be."""
 
 
 @dataclass(frozen=True, slots=True)
 class FigureOrigin:
-    """Where the figure at `path` comes from. `text` begins with `read`, `default`, `measured` or `estimated`."""
+    """Where the value at `path` comes from. `text` begins with `read`, `default`, `measured` or `estimated`."""
 
     path: Path
     text: str
@@ -54,17 +54,18 @@ class FigureOrigin:
 
     @property
     def is_assumed(self) -> bool:
-        """Return whether the figure is a default or an estimate, other than a guessed target."""
+        """Return whether the value is a default or an estimate, other than a guessed target."""
         return (self.is_default or self.is_estimate) and not self.is_guess
 
     @property
     def is_guess(self) -> bool:
         """Return whether the target of a call, dependency or publish is estimated, so the edge may not exist."""
+        # The slice skips the list index: ("calls", 0, "to") gives ("calls", "to").
         return self.is_estimate and self.path[-3::2] in _EDGE_TARGETS
 
     @property
     def is_imported(self) -> bool:
-        """Return whether the figure was read or derived from a file, or is a default that anybody can look up."""
+        """Return whether the value was read or derived from a file, or is a default that anybody can look up."""
         return self.is_read or self.is_default or (not self.is_measured and bool(self.file))
 
     @property
@@ -81,7 +82,7 @@ class FigureOrigin:
 
     @property
     def is_common(self) -> bool:
-        """Return whether the figure is a default that nearly every system keeps."""
+        """Return whether the value is a default that nearly every system keeps."""
         return COMMON in self.text
 
     @property
@@ -97,7 +98,7 @@ class FigureOrigin:
 
 
 def origins_of(document: Document) -> dict[Path, FigureOrigin]:
-    """Return the origin of each figure that has one, by path. Of two routes to a figure, the more exact wins."""
+    """Return the origin of each value that has one, by path. If two routes match, the more specific one wins."""
     origins: dict[Path, FigureOrigin] = {}
     data = merge_defaults(document.data or {}) if ORIGINS in document.text else {}
     for holder, fields in holders(data):
@@ -107,21 +108,20 @@ def origins_of(document: Document) -> dict[Path, FigureOrigin]:
     if (layers := document.layers) is None:
         return origins
     drafted = {path: text for path, text in layers.origins.items() if value_at(document.data, path) is not ABSENT}
-    stated = {
-        path: origin for path, origin in origins.items() if path not in layers.drafted
-    }  # no origin overrides a file
-    return stated | {path: FigureOrigin(path, text) for path, text in drafted.items()}
+    # An `origins` entry never overrides a deployment file.
+    declared = {path: origin for path, origin in origins.items() if path not in layers.drafted}
+    return declared | {path: FigureOrigin(path, text) for path, text in drafted.items()}
 
 
 def unused_origin_routes(document: Document) -> Iterator[tuple[Path, str]]:
-    """Yield each route under `origins` that leads to no figure, after the path of the element that states it."""
+    """Yield (element path, route) for each `origins` entry that matches no value."""
     filled = merge_defaults(document.data or {})
     for path, fields in holders(document.data or {}):
         yield from ((path, route) for route in fields[ORIGINS] if not _paths_named(route, path, filled))
 
 
 def place_of_origin(path: Path, data: dict[str, Any]) -> tuple[Path, str]:
-    """Return the path of the element whose `origins` name the figure at `path`, and the route that names it there."""
+    """Return the path of the element whose `origins` name the value at `path`, and the route that names it there."""
     if path[0] in _WITH_OWN_ORIGINS:
         return path[:2], format_route(path[2:], value_at(data, path[:2]))
     return _SYSTEM, format_route(path, data).removeprefix("system.")
@@ -133,17 +133,18 @@ def values_named(route: str, holder: Path, data: dict[str, Any]) -> list[Path]:
 
 
 def _paths_named(route: str, holder: Path, data: dict[str, Any]) -> list[Path]:
-    """Return the paths of the figures that a route under the `origins` of the holder names."""
+    """Return the paths of the leaf values that a route under the `origins` of the holder names."""
     return _paths_found(figures_at, route, holder, data)
 
 
 def _paths_found(
     find: Callable[[str, dict[str, Any]], list[Path]], route: str, holder: Path, data: dict[str, Any]
 ) -> list[Path]:
+    """Return the full paths that `find` resolves an `origins` route to, starting from the element at `holder`."""
     paths = [(*holder, *path) for path in find(route, value_at(data, holder))]
     if paths or holder != _SYSTEM:
         return paths
-    # A section such as `changes` has no `origins`, so those of the system name its figures.
+    # A section such as `changes` has no `origins`, so those of the system name its values.
     return [path for path in find(route, data) if path[0] not in _WITH_OWN_ORIGINS]
 
 
@@ -174,7 +175,7 @@ def _import_place_on_line(document: Document, line: int) -> str | None:
 
 
 def holders(data: dict[str, Any]) -> Iterator[tuple[Path, dict[str, Any]]]:
-    """Yield the path and fields of the system, and of each component or flow, that states `origins`."""
+    """Yield the path and fields of the system, and of each component or flow, that sets `origins`."""
     for section, content in data.items():
         if not isinstance(content, dict) or section == "defaults":
             continue
@@ -187,16 +188,20 @@ def holders(data: dict[str, Any]) -> Iterator[tuple[Path, dict[str, Any]]]:
 
 
 def figures_at(route: str, fields: dict[str, Any]) -> list[Path]:
-    """Return the paths of the figures that a route names in these fields.
+    """Return the paths of the leaf values that a route names in these fields.
 
     For a mapping, or with `*`, these are the numbers and quantities below it, if there are any.
     """
     paths = _values_at(route, fields)
-    is_any = bool(paths) and parse_route(route)[-1].any
-    if len(paths) == 1 and not is_any and not isinstance(value_at(fields, paths[0]), dict | list):
+    if not paths:
+        return []
+    is_wildcard = parse_route(route)[-1].any
+    if len(paths) == 1 and not is_wildcard and not isinstance(value_at(fields, paths[0]), dict | list):
         return paths
-    figures = [figure_path for path in paths for figure_path in _figure_paths(value_at(fields, path), path)]
-    return figures or ([] if is_any else paths)
+    numbers: list[Path] = []
+    for path in paths:
+        numbers += _number_paths(value_at(fields, path), path)
+    return numbers if numbers or is_wildcard else paths
 
 
 def _values_at(route: str, fields: dict[str, Any]) -> list[Path]:
@@ -209,7 +214,7 @@ def _values_at(route: str, fields: dict[str, Any]) -> list[Path]:
 def _resolve_in_any_twin(parts: tuple[FieldPathStep, ...], fields: dict[str, Any]) -> list[Path]:
     """Return the paths that a route leads to. If there are none, also try later list items of the same name.
 
-    So `calls[db].share` leads to a later call to db if the first states no share.
+    So `calls[db].share` leads to a later call to db if the first doesn't set `share`.
     """
     with suppress(FieldPathError):
         return resolve_all(parts, fields)
@@ -222,7 +227,7 @@ def _resolve_in_any_twin(parts: tuple[FieldPathStep, ...], fields: dict[str, Any
 
 
 def without_figures(document: Document, paths: list[Path]) -> Document | None:
-    """Return the document as if it stated nothing at `paths`; None if that leaves no valid manifest."""
+    """Return the document without the values at `paths`, or None if that leaves no valid manifest."""
     from archlint.manifest.validation import validate  # the hook reads origins without validating
 
     data = {
@@ -238,6 +243,7 @@ def without_figures(document: Document, paths: list[Path]) -> Document | None:
         problems = validate(document)[1]
         if not problems:
             return document
+        # Next, remove whatever became invalid, but never a whole component or section.
         paths = [_path_or_parent(problem.path, data) for problem in problems]
         if any(len(path) < 3 for path in paths):
             break
@@ -249,13 +255,15 @@ def _exactness(route: str) -> tuple[bool, int]:
     return "*" not in route, len(route)
 
 
-def _figure_paths(value: object, path: Path) -> Iterator[Path]:
+def _number_paths(value: object, path: Path) -> Iterator[Path]:
     """Yield the path of each number or quantity at or below the value."""
     if isinstance(value, dict):
-        yield from (figure_path for name in value for figure_path in _figure_paths(value[name], (*path, name)))
+        for name, child in value.items():
+            yield from _number_paths(child, (*path, name))
     elif isinstance(value, list):
         for index, item in enumerate(value):
-            yield from _figure_paths(item, (*path, index)) if isinstance(item, dict) else ()
+            if isinstance(item, dict):
+                yield from _number_paths(item, (*path, index))
     elif str(value)[:1].isdigit():
         yield path
 

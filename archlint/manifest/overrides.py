@@ -171,10 +171,9 @@ def raise_unmatched(unmatched: Sequence[Sequence[OverrideError]]) -> None:
         return
     for error in unmatched[0]:
         if all(any(error.option == other.option for other in errors) for errors in unmatched[1:]):
-            raise max(
-                (other for errors in unmatched for other in errors if other.option == error.option),
-                key=lambda other: not isinstance(other, OtherSystemError),
-            )
+            same_option = [other for errors in unmatched for other in errors if other.option == error.option]
+            # Prefer the error from the system that the option names over "unknown system" from the others.
+            raise max(same_option, key=lambda other: not isinstance(other, OtherSystemError))
 
 
 def parse_value(field: str | int | None, value: str) -> Any:
@@ -209,15 +208,16 @@ def _assign(tree: TreeCopy, applied: Applied, assignment: Assignment) -> None:
             if isinstance(holder := value_at(tree.data, path[:-1]), str):
                 tree.put(path[:-1], extendable(path[:-1], holder))
             tree.put(path, long_form_at(path, assignment.value))
-        # The items after a removed one move up, so that no index of the list is what the text says.
+        # The items after a removed one move up, so the list's indexes no longer match the text.
         moved = removes and isinstance(path[-1], int)
         applied.changed[path[:-1] if moved else path] = assignment.option
 
 
 def _paths_to_set(data: dict[str, Any], assignment: Assignment) -> list[Path]:
-    """Return the paths that an assignment sets: stated fields, and allowed fields that are not stated yet."""
+    """Return the paths that an assignment sets, including valid fields that aren't in the manifest yet."""
     if (flow := _whole_flow(assignment.route)) and not data.get("flows"):
         return [flow]
+    # The route must exist up to its last `*`. The steps after that may be new.
     prefix_length = max((index for index, part in enumerate(assignment.route) if part.any), default=-1) + 1
     prefix = assignment.route[:prefix_length]
     rest = assignment.route[prefix_length:]
@@ -253,7 +253,7 @@ def _extend_path(path: Path, rest: Sequence[FieldPathStep], data: Any) -> Path:
 
 
 def _path_of_new_field(path: Path, missing: Sequence[FieldPathStep], data: Any) -> Path:
-    """Return `path` extended by keys that are not stated yet.
+    """Return `path` extended by keys that aren't in the manifest yet.
 
     Raises FieldPathError for a new component, and for a field that the language does not have.
     """
@@ -283,7 +283,7 @@ def _missing_part_message(path: Path, part: FieldPathStep, data: Any) -> str:
 
 
 def _paths_to_remove(data: dict[str, Any], assignment: Assignment) -> list[Path]:
-    """Return the paths that `PATH=` removes. Raises FieldPathError if nothing is stated there."""
+    """Return the paths that `PATH=` removes. Raises FieldPathError if nothing is set there."""
     try:
         return resolve_all(assignment.route, data)
     except FieldPathError:
@@ -307,6 +307,7 @@ def _describe_assignment(original: Any, paths: list[Path], assignment: Assignmen
     path = paths[0]
     old_value = value_at(original, path)
     default = supplied_by(original, path) if old_value is ABSENT else None
+    # `default` is ("defaults", kind, *fields). Use it only if it covers the whole field, not just a parent.
     if default and path[2 - len(default) :] == default[2:]:
         old_value = value_at(original, default)
     old_text = "was not set" if old_value is ABSENT else f"was {flow(old_value)}"
@@ -319,4 +320,6 @@ def flow(value: Any) -> str:
         return "{" + ", ".join(f"{key}: {flow(item)}" for key, item in value.items()) + "}"
     if isinstance(value, list):
         return "[" + ", ".join(map(flow, value)) + "]"
-    return ("true" if value else "false") if isinstance(value, bool) else str(value)
+    if isinstance(value, bool):
+        return "true" if value else "false"
+    return str(value)

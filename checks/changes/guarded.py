@@ -62,12 +62,9 @@ def has_autoscaling(section: Part) -> bool:
     if any(part["enabled"].flag() for part in scalers):
         return True
     # Without an explicit switch, a key for the minimum replica count implies autoscaling.
-    for mapping in (section, *scalers):
-        for key, _ in mapping.items():
-            # Only the key matters, so "2" stands in for its value.
-            if key.lower().startswith("min") and given_safeguard([key], "2") == "minimum":
-                return True
-    return False
+    keys = (key for mapping in (section, *scalers) for key, _ in mapping.items())
+    minimum_keys = (key for key in keys if key.lower().startswith("min"))
+    return any(given_safeguard([key], "2") == "minimum" for key in minimum_keys)  # "2" is only a sample value
 
 
 def attached_to(resource: Resource, production: Production) -> list[Resource]:

@@ -10,7 +10,7 @@ from archlint.manifest.text.problems import Path
 from archlint.records import dataclass, replace
 
 _KEYS_OF_WORD = ("name", "to", "topic", "queue", "target", "type", "mode", "field")
-_KEYS_OF_FIGURE = ("default", "value", "size", "count", "duration", "time", "total", "max", "limit")
+_KEYS_OF_NUMBER = ("default", "value", "size", "count", "duration", "time", "total", "max", "limit")
 """Keys under which a block has its main value."""
 _FIELDS_OF_ONE_BLOCK = (
     {"max_deliveries", "retry_delay", "dead_letter"},
@@ -31,7 +31,7 @@ class Block:
 
 
 def read_block(entry: Entry) -> Block | None:
-    """Return what the keys of a mapping mean in the mapping above it; None if none of them has a field there."""
+    """Map the keys of another tool's nested block to fields of its parent. Return None if no key has a field."""
     meanings: dict[Path, Meaning] = {}
     left_out = []
     notes = []
@@ -48,7 +48,7 @@ def read_block(entry: Entry) -> Block | None:
 
 
 def _rank(key: str) -> tuple[bool, bool, bool]:
-    """Return which key wins a field: the usual value, then a bound such as `max_backoff`, last a mere switch."""
+    """Return a sort key for keys that compete for a field: `default` first, then `max...`, and `enabled` last."""
     return key != "default", not key.startswith("max"), key == "enabled"
 
 
@@ -62,23 +62,32 @@ def _leaves(value: object, keys: tuple[str, ...] = ()) -> Iterator[tuple[tuple[s
 
 
 def _meaning_of_leaf(block: Entry, key: str, value: object) -> Meaning | None:
-    """Return the field that one key of the block states, with a valid value; None if it or its unit is not known."""
+    """Return the field and valid value for one key of the block, or None if the field or the unit is unclear."""
     for meaning in _candidates(block, key, value):
-        if meaning and meaning.route and (valid := guess(meaning.slot, meaning.value)) and valid.other is None:
-            return replace(meaning, value=valid.value)
+        if not meaning or not meaning.route:
+            continue
+        corrected = guess(meaning.slot, meaning.value)
+        if corrected and corrected.other is None:
+            return replace(meaning, value=corrected.value)
     return None
 
 
 def _candidates(block: Entry, key: str, value: object) -> Iterator[Meaning | None]:
-    """Yield what the key means with the block's name, as the block's main value, and alone."""
+    """Yield possible meanings of a key: joined to the block's name, as the block's main value, and on its own."""
     leaf = replace(block, value=value)
     yield named_meaning(replace(leaf, key=f"{block.key}_{key}"))
     yield named_meaning(replace(leaf, key=f"{key}_{block.key}"))
-    whole = meaning_of_key(replace(leaf, technology=None))  # a field, not a setting
-    if whole is None or not whole.route:
+    block_meaning = meaning_of_key(replace(leaf, technology=None))  # a field, not a setting
+    if block_meaning is None or not block_meaning.route:
         return
-    if key in (_KEYS_OF_FIGURE if (whole.slot.main_field or whole.slot).dimensions else _KEYS_OF_WORD):
-        yield meaning_of_value(leaf) or whole
-    alone = meaning_of_key(replace(leaf, key=key))
-    if alone and alone.route and any({whole.route[0], alone.route[0]} <= fields for fields in _FIELDS_OF_ONE_BLOCK):
-        yield alone
+    main_field = block_meaning.slot.main_field or block_meaning.slot
+    main_keys = _KEYS_OF_NUMBER if main_field.dimensions else _KEYS_OF_WORD
+    if key in main_keys:
+        yield meaning_of_value(leaf) or block_meaning
+    key_meaning = meaning_of_key(replace(leaf, key=key))
+    if (
+        key_meaning
+        and key_meaning.route
+        and any({block_meaning.route[0], key_meaning.route[0]} <= fields for fields in _FIELDS_OF_ONE_BLOCK)
+    ):
+        yield key_meaning

@@ -1,9 +1,8 @@
-"""Walks a manifest, and builds the one that was meant. So it also finds what is wrong inside a misnamed block."""
+"""Walks an invalid manifest and builds the intended one, which also reveals mistakes inside misnamed blocks."""
 
 from __future__ import annotations
 
 from collections import deque
-from itertools import takewhile
 from typing import Any
 
 from archlint.manifest import wording
@@ -39,7 +38,7 @@ MAX_SUGGESTIONS = 200
 
 @dataclass(frozen=True, slots=True)
 class Site:
-    """A value of the document: its place in the language, in the text, and in the corrected tree."""
+    """A value in the document, with its schema node, its path as `written`, and its corrected path (`meant`)."""
 
     slot: Slot
     value: Any
@@ -48,8 +47,8 @@ class Site:
 
 
 @dataclass(frozen=True, slots=True)
-class _RefusedEntry:
-    """An entry whose key or value its mapping refuses."""
+class _InvalidEntry:
+    """A mapping entry with an unknown key or an invalid value."""
 
     holder: Site
     key: str
@@ -71,22 +70,22 @@ class Corrector:
         self.problems: list[Problem] = []
         self.moves: list[Move] = []
         self.splits: list[Split] = []
-        self._strays: deque[_RefusedEntry] = deque()
+        self._invalid_entries: deque[_InvalidEntry] = deque()
         self._mappings: dict[Path, Slot] = {}
         self._with_two_targets: list[Path] = []
 
     def correct(self) -> None:
         """Walk the document, build the corrected tree, and collect the problems and moves."""
         self._visit(Site(MANIFEST, self.tree.document.data or {}, (), ()))
-        # A stray may need what another one says, such as the technology: those with a meaning of their own go first.
-        waiting: deque[_RefusedEntry] = deque()
-        while self._strays or waiting:
-            if not self._strays:
-                self._correct_refused_entry(waiting.popleft())
-            elif self._can_correct_now(self._strays[0]):
-                self._correct_refused_entry(self._strays.popleft())
+        # One correction may depend on another, such as the technology, so do the self-contained entries first.
+        waiting: deque[_InvalidEntry] = deque()
+        while self._invalid_entries or waiting:
+            if not self._invalid_entries:
+                self._correct_invalid_entry(waiting.popleft())
+            elif self._can_correct_now(self._invalid_entries[0]):
+                self._correct_invalid_entry(self._invalid_entries.popleft())
             else:
-                waiting.append(self._strays.popleft())
+                waiting.append(self._invalid_entries.popleft())
         self._add_missing_keys()
 
     def drop_second_targets(self) -> None:
@@ -120,7 +119,7 @@ class Corrector:
             self._visit_mapping_as_list(site)
 
     def _visit_fields(self, site: Site) -> None:
-        """Visit each field of a mapping, and queue the entries that the mapping refuses."""
+        """Visit each field of a mapping, and queue its invalid entries."""
         if site.meant:
             self.tree.add(site.slot, site.meant, {})
         self._mappings[site.meant] = site.slot
@@ -129,7 +128,7 @@ class Corrector:
             if field and (field.accepts(value) or can_look_into(field, value)):
                 self._visit(Site(field, value, (*site.written, key), (*site.meant, key)))
             else:
-                self._strays.append(_RefusedEntry(site, key))
+                self._invalid_entries.append(_InvalidEntry(site, key))
 
     def _visit_names(self, site: Site) -> None:
         """Visit each item of a mapping of names, and report fields that are written without an item's name."""
@@ -147,8 +146,8 @@ class Corrector:
 
     def _visit_item(self, site: Site) -> None:
         """Visit a named item. Move a service that is really another kind of component to its section."""
-        is_refused_service = site.meant[:-1] == ("services",) and not site.slot.accepts(site.value)
-        section = section_of(site.value) if is_refused_service and not self.is_exhausted else None
+        is_invalid_service = site.meant[:-1] == ("services",) and not site.slot.accepts(site.value)
+        section = section_of(site.value) if is_invalid_service and not self.is_exhausted else None
         if section is None:
             self._visit(site)
             return
@@ -216,80 +215,85 @@ class Corrector:
 
     # -- correcting entries
 
-    def _entry_with_context(self, stray: _RefusedEntry) -> Entry:
-        """Return the refused entry with what its mapping, its component and the topology state."""
-        technology = self.tree.at((*stray.holder.meant[:2], "technology"))
-        consumes = self.tree.at((*stray.holder.meant[:2], "consumes")) is not ABSENT
+    def _entry_with_context(self, invalid: _InvalidEntry) -> Entry:
+        """Return the invalid entry with the context needed to interpret it: sibling keys, technology and zones."""
+        technology = self.tree.at((*invalid.holder.meant[:2], "technology"))
+        consumes = self.tree.at((*invalid.holder.meant[:2], "consumes")) is not ABSENT
         return Entry(
-            stray.holder.slot,
-            stray.key,
-            stray.value,
+            invalid.holder.slot,
+            invalid.key,
+            invalid.value,
             technology=None if technology is ABSENT else technology,
             is_of_consumer=consumes,
-            stated=frozenset(stray.holder.value) - {stray.key},
-            zones=() if stray.holder.meant[:1] == ("topology",) else self._declared_zones(),
+            stated=frozenset(invalid.holder.value) - {invalid.key},
+            zones=() if invalid.holder.meant[:1] == ("topology",) else self._declared_zones(),
         )
 
     def _declared_zones(self) -> tuple[str, ...]:
         regions = self.tree.at(("topology", "regions"))
         if not isinstance(regions, dict):
             return ()
-        stated = (self.tree.at(("topology", "regions", name, "zones")) for name in regions)
-        return tuple(zone for zones in stated if isinstance(zones, list | dict) for zone in zones)
+        zones_by_region = (self.tree.at(("topology", "regions", name, "zones")) for name in regions)
+        return tuple(zone for zones in zones_by_region if isinstance(zones, list | dict) for zone in zones)
 
-    def _can_correct_now(self, stray: _RefusedEntry) -> bool:
-        """Return whether the entry can be corrected without a look at other elements."""
+    def _can_correct_now(self, invalid: _InvalidEntry) -> bool:
+        """Return whether the entry can be corrected independently of other elements."""
         return (
             self.is_exhausted
-            or stray.key in stray.holder.slot.fields
-            or bool(local_meaning(self._entry_with_context(stray)))
+            or invalid.key in invalid.holder.slot.fields
+            or bool(local_meaning(self._entry_with_context(invalid)))
         )
 
-    def _correct_refused_entry(self, stray: _RefusedEntry) -> None:
-        if stray.key in stray.holder.slot.fields:
-            self._correct_field(stray)
+    def _correct_invalid_entry(self, invalid: _InvalidEntry) -> None:
+        if invalid.key in invalid.holder.slot.fields:
+            self._correct_field(invalid)
         else:
-            self._correct_unknown_key(stray)
+            self._correct_unknown_key(invalid)
 
-    def _correct_field(self, stray: _RefusedEntry) -> None:
-        """Correct the refused value of a known field, or move it to the field that it means."""
-        site = Site(stray.holder.slot.fields[stray.key], stray.value, stray.written, (*stray.holder.meant, stray.key))
-        entry = self._entry_with_context(stray)
+    def _correct_field(self, invalid: _InvalidEntry) -> None:
+        """Correct the invalid value of a known field, or move it to the field that it means."""
+        site = Site(
+            invalid.holder.slot.fields[invalid.key],
+            invalid.value,
+            invalid.written,
+            (*invalid.holder.meant, invalid.key),
+        )
+        entry = self._entry_with_context(invalid)
         problem = messages.wrong_value(site.slot, site.value, site.written, site.meant)
         if self.is_exhausted:
             self._correct_value(site)
         elif meaning := meaning_of_value(entry):
-            self._move_to_meant_field(meaning, stray, problem)
+            self._move_to_meant_field(meaning, invalid, problem)
         elif block := read_block(entry):
-            self._split_block(block, stray, problem)
+            self._split_block(block, invalid, problem)
         else:
             self._correct_value(site)
 
-    def _correct_unknown_key(self, stray: _RefusedEntry) -> None:
+    def _correct_unknown_key(self, invalid: _InvalidEntry) -> None:
         """Move the entry to the fields that it means. If these are not known, say where to look."""
-        problem = Problem("MAN002", messages.unknown_key(stray.holder.meant, stray.key), stray.written, "key")
+        problem = Problem("MAN002", messages.unknown_key(invalid.holder.meant, invalid.key), invalid.written, "key")
         if self.is_exhausted:
             self.problems.append(problem)
             return
-        entry = self._entry_with_context(stray)
+        entry = self._entry_with_context(invalid)
         meaning = meaning_of_key(entry)
         if meaning and meaning.is_slip:
             problem = replace(problem, message=f"{problem.message}; did you mean `{meaning.route[0]}`?")
             entry = replace(entry, key=str(meaning.route[0]))
         if meaning and meaning.fits:
-            self._move_to_meant_field(meaning, stray, problem)
+            self._move_to_meant_field(meaning, invalid, problem)
         elif block := read_block(entry):
-            self._split_block(block, stray, problem)
+            self._split_block(block, invalid, problem)
         elif meaning and meaning.is_slip:
-            self._move_to_meant_field(meaning, stray, problem)
+            self._move_to_meant_field(meaning, invalid, problem)
         elif meaning and meaning.start is entry.holder:
             self.problems.append(replace(problem, hint=messages.nearest_field(meaning), advises_removal=True))
         else:
-            hint = messages.no_such_field(entry.holder, stray.key)
+            hint = messages.no_such_field(entry.holder, invalid.key)
             self.problems.append(replace(problem, hint=hint, advises_removal=True))
 
     def _correct_value(self, site: Site) -> None:
-        """Report a refused value, and put a corrected value or an example into the tree."""
+        """Report an invalid value, and put a corrected value or an example into the tree."""
         problem = messages.wrong_value(site.slot, site.value, site.written, site.meant)
         if self.is_exhausted:
             self.problems.append(problem)
@@ -301,17 +305,17 @@ class Corrector:
         else:
             self._place_value(site, Move(problem, site.meant, is_certain=True))
 
-    def _split_block(self, block: Block, stray: _RefusedEntry, problem: Problem) -> None:
+    def _split_block(self, block: Block, invalid: _InvalidEntry, problem: Problem) -> None:
         """Put each key of a block at the field that it means."""
         targets = []
         elsewhere = []
         notes = [messages.left_out(block.left_out), *(meaning.note for meaning in block.meanings), *block.notes]
         for meaning in block.meanings:
-            target = self._target_path(meaning, stray.holder)
+            target = self._target_path(meaning, invalid.holder)
             if target is None:
                 elsewhere.append(messages.line_elsewhere(meaning))
             else:
-                self.tree.connect(target, stray.written)
+                self.tree.connect(target, invalid.written)
                 self.tree.doubts.add(target)
                 if not self.tree.add(meaning.slot, target, meaning.value):
                     notes.append(messages.stated_twice(target))
@@ -319,23 +323,23 @@ class Corrector:
         note = " ".join(dict.fromkeys(filter(None, notes)))
         self.splits.append(Split(problem, tuple(targets), tuple(elsewhere), note))
 
-    def _move_to_meant_field(self, meaning: Meaning, stray: _RefusedEntry, problem: Problem) -> None:
+    def _move_to_meant_field(self, meaning: Meaning, invalid: _InvalidEntry, problem: Problem) -> None:
         """Put the entry at the field that it means. If there is no such single field, report it with advice."""
-        target = self._target_path(meaning, stray.holder) if meaning.route else None
+        target = self._target_path(meaning, invalid.holder) if meaning.route else None
         if target is None:
             hint = messages.advice(meaning)
             self.problems.append(replace(problem, hint=hint, advises_removal=not meaning.note_has_replacement))
             return
-        site = Site(meaning.slot, meaning.value, stray.written, target)
-        is_unchanged_value = meaning.value is stray.value
-        dropped = list(stray.value) if isinstance(stray.value, dict) and not is_unchanged_value else []
+        site = Site(meaning.slot, meaning.value, invalid.written, target)
+        is_unchanged_value = meaning.value is invalid.value
+        dropped = list(invalid.value) if isinstance(invalid.value, dict) and not is_unchanged_value else []
         note = f"{meaning.note} {messages.left_out(dropped)}".strip()
         move = Move(problem, target, note, meaning.is_certain and not dropped, condition=messages.condition(meaning))
         joins_list = isinstance(self.tree.written_value(target), list) and isinstance(self.tree.at(target), list)
         if joins_list and not isinstance(site.value, dict | list):
             self._join_list(site, move)
         elif is_unchanged_value and can_look_into(site.slot, site.value):
-            self._move_collection(site, move, is_in_place=target[:-1] == stray.holder.meant)
+            self._move_collection(site, move, is_in_place=target[:-1] == invalid.holder.meant)
         elif meaning.overwrites and site.slot.accepts(site.value):
             self.tree.put(target, site.value)
             self.moves.append(move)
@@ -345,19 +349,18 @@ class Corrector:
     def _target_path(self, meaning: Meaning, holder: Site) -> Path | None:
         """Return the path of the meant field in the corrected tree; None if it belongs to other elements."""
         route = meaning.start.route
-        shared_length = sum(
-            1 for _ in takewhile(lambda pair: pair[0] == pair[1], zip(route, holder.slot.route, strict=False))
-        )
+        shared_length = 0
+        for meant_step, written_step in zip(route, holder.slot.route, strict=False):
+            if meant_step != written_step:
+                break
+            shared_length += 1
         if ANY_NAME in route[shared_length:] and shared_length < len(holder.meant):
             return None
         path = holder.meant[:shared_length]
         for step in (*route[shared_length:], *meaning.route):
-            # A reference is shown on the first of several items, so that it is checked in this run too.
-            item = (
-                self._item_key(path, holder, meaning.slot.is_reference or not shared_length)
-                if step == ANY_NAME
-                else step
-            )
+            # Put a reference on the first of several items, so that this run can validate it too.
+            first_will_do = meaning.slot.is_reference or not shared_length
+            item = self._item_key(path, holder, first_will_do) if step == ANY_NAME else step
             if item is None:
                 return None
             path = (*path, item)
@@ -422,6 +425,7 @@ class Corrector:
         self.moves.append(
             replace(move, note=note, is_certain=is_certain, is_example=corrected is None, other=value.other)
         )
+        # The move may have created parent mappings, which must be checked for required keys too.
         for length in range(1, len(site.meant)):
             if (slot := MANIFEST.below(site.meant[:length])) and slot.fields:
                 self._mappings[site.meant[:length]] = slot
@@ -431,14 +435,14 @@ class Corrector:
         with_defaults = merge_defaults(self.tree.data)
         nulls = frozenset(self.tree.document.nulls)
         for path, slot in self._mappings.items():
-            stated = value_at(with_defaults, path)
-            if not isinstance(stated, dict):
+            mapping = value_at(with_defaults, path)
+            if not isinstance(mapping, dict):
                 continue
-            if "any_of" in stated and "to" in stated:
+            if "any_of" in mapping and "to" in mapping:
                 self._report_key(self.tree.written_path(path), messages.ONE_TARGET_MESSAGE, "Remove `to` or `any_of`.")
                 self._with_two_targets.append(path)
             for key in needed_keys(slot):
-                if key not in stated and "any_of" not in stated:
+                if key not in mapping and "any_of" not in mapping:
                     self._add_missing_key(slot.fields[key], (*path, key), nulls)
 
     def _add_missing_key(self, field: Slot, path: Path, nulls: frozenset[Path]) -> None:
@@ -447,7 +451,7 @@ class Corrector:
         is_entry = path[-1] == "entry" and isinstance(services, dict) and services
         self.tree.put(path, next(iter(services)) if is_entry else example(field))
         self.tree.examples.add(path)
-        # The reader has reported a null. And a mapping that a correction made shows the key in its line.
+        # Don't report it twice: the reader reports nulls, and a suggested mapping already includes the key.
         if self.tree.written_path(path) not in nulls and self.tree.is_written_mapping(path[:-1]):
             message = f"missing field `{path[-1]}` in {messages.thing(path[:-1])}"
             problem = Problem("MAN002", message, self.tree.written_path(path[:-1]), "key")
@@ -462,7 +466,7 @@ class Corrector:
 
 
 def _note_on_guess(site: Site, corrected: Guess | None) -> str:
-    """Return what the user must know to judge a suggested value: what it leaves out, or what its field means."""
+    """Return a note that helps the user assess a suggested value: what it drops, or what its field means."""
     if corrected is None:
         return messages.meaning_of_field(site.slot)
     if isinstance(site.value, list) and not isinstance(corrected.value, list | dict):
@@ -482,7 +486,7 @@ def _is_unnamed_item(item: Slot, mapping: dict[str, object]) -> bool:
 
 
 def _named_item(site: Site, item: Slot, index: int) -> Site:
-    """Return the site of a list's item as if it were written under its name in a mapping."""
+    """Return a list item as if it were written under its name in a mapping."""
     value = site.value[index]
     written = (*site.written, index)
     name = f"item-{index + 1}"

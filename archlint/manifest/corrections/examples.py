@@ -16,7 +16,7 @@ _FALLBACK_EXAMPLES = (True, 1, "2026-11-15")
 
 @cache
 def example(slot: Slot) -> object:
-    """Return the example that was written for the field, else one of its type."""
+    """Return a valid example for a field: the hand-written one from its question, or a generic one for its type."""
     written = _written_examples().get(_field_identity(slot), "failed" if slot.kind == "dead_letter" else None)
     return next(value for value in (written, *_examples_of_type(slot), *_FALLBACK_EXAMPLES) if slot.accepts(value))
 
@@ -49,13 +49,11 @@ def _examples_of_type(slot: Slot) -> list[object]:
 
 
 def _usual_keys(slot: Slot) -> list[str]:
-    """Return the keys for a mapping's example: its main field, else its first field that is not inherited.
-
-    A component needs none.
-    """
+    """Return the keys to show in a mapping's example: its main field, or its first non-inherited field."""
     assert slot.model is not None
     if slot.model.SHORT:
         return [slot.model.SHORT.key]
+    # A component is valid without any keys.
     if "description" in slot.fields:
         return []
     return [key for key in slot.fields if key in slot.model.__annotations__][:1]
@@ -74,9 +72,11 @@ def _written_examples() -> dict[tuple[object, str], object]:
         slot = _slot_at(route)
         if slot is None:
             continue
-        value = examples[_field_identity(slot)] = parse_value(question.example)
-        for key in slot.fields.keys() & value.keys() if isinstance(value, dict) else ():
-            examples.setdefault(_field_identity(slot.fields[key]), value[key])
+        value = parse_value(question.example)
+        examples[_field_identity(slot)] = value
+        if isinstance(value, dict):
+            for key in slot.fields.keys() & value.keys():
+                examples.setdefault(_field_identity(slot.fields[key]), value[key])
     return examples
 
 

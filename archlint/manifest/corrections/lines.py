@@ -19,7 +19,7 @@ _JSON = re.compile(r'\s*\{\s*"')
 
 @dataclass(frozen=True, slots=True)
 class Move:
-    """A problem whose value now stands at `target` of the corrected tree. `other` is a second reading of it.
+    """A problem whose value has moved to `target` in the corrected tree. `other` is a second reading of it.
 
     `condition` is the start of the Fix of a guess, such as "You may mean ... If so".
     """
@@ -35,7 +35,7 @@ class Move:
 
 @dataclass(frozen=True, slots=True)
 class Split:
-    """A refused block whose keys now stand at several `targets`. `elsewhere` are lines for other elements."""
+    """An invalid block whose keys have moved to several `targets`. `elsewhere` are lines for other elements."""
 
     problem: Problem
     targets: tuple[Path, ...]
@@ -44,21 +44,21 @@ class Split:
 
 
 def with_fix_of_split(split: Split, tree: CorrectedTree) -> Problem:
-    """Return the problem of a block, with each line that takes its place."""
+    """Return the block's problem, with a hint that lists the lines which replace the block."""
     block = split.problem.path
     lines = dict.fromkeys(_line_of(Move(split.problem, target), tree) for target in split.targets)
     replaced = [block]
-    shown = []
+    replacements = []
     for line in lines:
         text = f"`{_entry_text(line[-1], tree.at(line), tree)}`"
         is_beside_block = tree.written_path(line[:-1]) == block[:-1]
-        shown.append(text if is_beside_block else f"{text} {_place_in_words(line[:-1])}")
+        replacements.append(text if is_beside_block else f"{text} {_place_in_words(line[:-1])}")
         if is_beside_block and tree.written_value(line) is not ABSENT:
             replaced.append(tree.written_path(line))
     keys = _listed_keys(dict.fromkeys(replaced))
-    here = f"Replace all of {keys} with {listed(shown)}." if shown else f"Remove all of {keys}."
-    sentences = [here, *(f"Set {line}." for line in split.elsewhere), split.note]
-    return replace(split.problem, hint=" ".join(filter(None, sentences)), advises_removal=not shown)
+    instruction = f"Replace all of {keys} with {listed(replacements)}." if replacements else f"Remove all of {keys}."
+    sentences = [instruction, *(f"Set {line}." for line in split.elsewhere), split.note]
+    return replace(split.problem, hint=" ".join(filter(None, sentences)), advises_removal=not replacements)
 
 
 def with_fixes(moves: Iterable[Move], tree: CorrectedTree) -> Iterator[Problem]:
@@ -78,7 +78,7 @@ def with_fixes(moves: Iterable[Move], tree: CorrectedTree) -> Iterator[Problem]:
 
 
 def _message(move: Move, tree: CorrectedTree) -> str:
-    """Return the message without general advice that the Fix contradicts."""
+    """Return the problem's message, shortened if its advice on units contradicts the suggested value."""
     advice = move.problem.unit_advice
     if advice is not None and str(tree.at(move.target)) not in advice.values:
         return advice.short_message
@@ -86,7 +86,7 @@ def _message(move: Move, tree: CorrectedTree) -> str:
 
 
 def _line_of(move: Move, tree: CorrectedTree) -> Path:
-    """Return the entry or item that holds the target, in the innermost collection that the user wrote."""
+    """Return the path of the line to rewrite: the target's entry in the innermost collection that the user wrote."""
     target = move.target
     if isinstance(target[-1], int) and tree.written_path(target) == move.problem.path:
         return target
@@ -101,7 +101,7 @@ def _correction(line: Path, group: list[Move], tree: CorrectedTree) -> Correctio
     written = tree.written_path(line)
     existing = [written] if written[:-1] == holder and tree.written_value(line) is not ABSENT else []
     sources = [move.problem.path for move in group if value_at(tree.document.data, move.problem.path) is not ABSENT]
-    sources = [path for path in sources if path != holder]  # that of a missing key
+    sources = [path for path in sources if path != holder]  # a missing key is reported at its parent
     replaced = _collapse_emptied_mappings(list(dict.fromkeys([*existing, *sources])), holder, tree)
     value = _value_as_typed(line, replaced, tree)
     if isinstance(line[-1], int) or (replaced == [written] and written[-1] == line[-1] and existing):
@@ -145,18 +145,18 @@ def _instruction(move: Move, line: Path, correction: Correction, tree: Corrected
         text = f"{_value_text(line[-1], tree)}: {text}"
     if len(text) > _LONGEST_LINE:
         return f"Move it to `{'.'.join(map(str, move.target))}`."
-    shown = f"your own value, such as `{text}`" if move.is_example else f"`{text}`"
+    suggestion = f"your own value, such as `{text}`" if move.is_example else f"`{text}`"
     if move.other is not None and line == move.target and not is_item:
-        shown += f" or `{_entry_text(line[-1], move.other, tree)}`"
+        suggestion += f" or `{_entry_text(line[-1], move.other, tree)}`"
     if correction.replaces == "entry" and correction.path == move.problem.path[:-1] and not correction.removed:
-        return f"Replace all of `{correction.path[-1]}` with {shown}."
+        return f"Replace all of `{correction.path[-1]}` with {suggestion}."
     if not correction.removed:
-        return f"{'Add' if correction.replaces == 'addition' else 'Write'} {shown}."
+        return f"{'Add' if correction.replaces == 'addition' else 'Write'} {suggestion}."
     is_same_mapping = all(path[:-1] == correction.path[:-1] for path in correction.removed)
     if correction.replaces == "entry" and is_same_mapping:
-        return f"Replace {_listed_keys([correction.path, *correction.removed])} with {shown}."
+        return f"Replace {_listed_keys([correction.path, *correction.removed])} with {suggestion}."
     replaced = f", replacing `{correction.path[-1]}`" if correction.replaces == "entry" else ""
-    return f"Remove {_listed_keys(correction.removed)} and write {shown} {_place_in_words(line[:-1])}{replaced}."
+    return f"Remove {_listed_keys(correction.removed)} and write {suggestion} {_place_in_words(line[:-1])}{replaced}."
 
 
 def _listed_keys(paths: Iterable[Path]) -> str:

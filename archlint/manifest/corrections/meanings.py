@@ -22,7 +22,7 @@ _LONGEST_KEY = 60
 _STEM = 5
 _MOST_PLANS = 6
 _ANY_PLAN = ("settings", Plans().key)
-"""Where the table of trade words puts a plan. A technology may have a word of its own."""
+"""Where the synonym table puts a plan. A technology may have a word of its own."""
 _UNITS = {
     "ms": "ms",
     "millis": "ms",
@@ -110,7 +110,7 @@ class Entry:
 class Meaning:
     """The field at `route` below `start`, with the value that it gets. Without a route, only the note is known.
 
-    A guess rests on a like word alone: its Fix says what the field means, and holds only if that is meant.
+    `is_slip` marks a typo. `is_guess` marks a match on a similar word alone, whose fix is offered conditionally.
     """
 
     start: Slot
@@ -142,7 +142,7 @@ class Meaning:
 
 
 def _names_its_target(item: Slot, mapping: dict[str, object]) -> bool:
-    """Return whether a mapping can be a call or a like item, or several of them by name."""
+    """Return whether a mapping has the required key of a list item such as a call, or holds such items by name."""
     if all(isinstance(value, dict) for value in mapping.values()):
         return True
     meanings = (local_meaning(Entry(item, key, value)) for key, value in mapping.items())
@@ -150,21 +150,23 @@ def _names_its_target(item: Slot, mapping: dict[str, object]) -> bool:
 
 
 def can_look_into(slot: Slot, value: object) -> bool:
-    """Return whether the value is a collection, in a place that takes one."""
+    """Return whether the value is a mapping or list whose items can be corrected one by one for this field."""
+    takes_mapping = bool(slot.fields or slot.named_item)
     if isinstance(value, dict):
-        return bool(slot.fields or slot.named_item or (slot.list_item and slot.list_item.fields))
+        return takes_mapping or bool(slot.list_item and slot.list_item.fields)
     if not isinstance(value, list):
         return False
     if slot.list_item:
-        return slot.plan[0] != "list" or not slot.plan[2] or len(value) == slot.plan[2]
-    return bool(slot.fields or slot.named_item) and any(isinstance(item, dict) for item in value)
+        required_length = slot.plan[2] if slot.plan[0] == "list" else 0
+        return not required_length or len(value) == required_length
+    return takes_mapping and any(isinstance(item, dict) for item in value)
 
 
 def meaning_of_key(entry: Entry) -> Meaning | None:
     """Return the field that an unknown key most likely means, or None.
 
-    A field that can take the value is preferred, first one that is not stated yet. Otherwise it is the first local
-    field that the key names.
+    Fields that accept the value are preferred, starting with those that aren't set yet. If none accepts it, the result
+    is the first match in the same mapping.
     """
     if len(entry.key) > _LONGEST_KEY:
         return None
@@ -180,19 +182,19 @@ def meaning_of_key(entry: Entry) -> Meaning | None:
 
 
 def _is_taken(meaning: Meaning, entry: Entry) -> bool:
-    """Return whether the meant field holds one name, and the mapping already states it."""
+    """Return whether the intended field is a reference that the mapping already sets."""
     is_stated = meaning.start is entry.holder and len(meaning.route) == 1 and meaning.route[0] in entry.stated
     return is_stated and meaning.slot.is_reference
 
 
 def local_meaning(entry: Entry) -> Meaning | None:
-    """Return the field that the key names and that takes its value, without a look at other elements."""
+    """Return the field in or below the same mapping that matches the key and accepts its value, or None."""
     meanings = _local_meanings(entry) if len(entry.key) <= _LONGEST_KEY else ()
     return next((meaning for meaning in meanings if meaning.fits), None)
 
 
 def named_meaning(entry: Entry) -> Meaning | None:
-    """Return the local meaning of a key that needs no guess at its spelling."""
+    """Return the key's local meaning, or None if it only matches as a misspelling."""
     meaning = local_meaning(entry)
     is_misspelt = meaning is not None and meaning.is_slip and letters(str(meaning.route[0])) != letters(entry.key)
     return None if is_misspelt else meaning
@@ -206,14 +208,14 @@ def similar_fields(holder: Slot, key: str) -> list[str]:
 
 
 def meaning_of_value(entry: Entry) -> Meaning | None:
-    """Return what the table of trade words says a refused value means, as for `failover: automatic`."""
+    """Look up an invalid value, such as `failover: automatic`, in the synonym table."""
     meaning = next((meaning for meaning in _synonym_meanings(entry) if meaning.fits), None)
     is_unchanged = meaning is not None and meaning.route == (entry.key,) and meaning.value is entry.value
     return None if is_unchanged else meaning
 
 
 def note_on_several(slot: Slot, value: object) -> str:
-    """Return how to state several of a mapping that the language has once, such as two failovers; or ""."""
+    """Return advice for a list where only one mapping is allowed, such as two failovers, or ""."""
     if slot.holder is None or not _are_several_mappings(value):
         return ""
     meaning = meaning_of_value(Entry(slot.holder, slot.kind, value))
@@ -225,7 +227,7 @@ def _are_several_mappings(value: object) -> bool:
 
 
 def meant_item(slot: Slot, value: object) -> object:
-    """Return our word for an item of a list of fixed words, as `conflict` for `aborted`; None if there is none."""
+    """Return the valid choice that a list item is a synonym of, such as `conflict` for `aborted`, or None."""
     if not slot.is_item or not slot.choices or slot.holder is None:
         return None
     meaning = meaning_of_value(Entry(slot.holder, slot.kind, value))
@@ -253,6 +255,7 @@ def _local_meanings(entry: Entry) -> Iterator[Meaning]:
     """Yield the fields that the key may mean, in the same mapping or in a mapping inside it."""
     yield from _named_fields(entry)
     words = _words_of_key(entry.key)
+    # The key may end in a unit: `timeout_ms: 500` means `timeout: 500ms`.
     for split in range(1, len(words)):
         unit = _UNITS.get("_".join(words[split:]))
         if unit and type(entry.value) in (int, float):
@@ -264,7 +267,7 @@ def _local_meanings(entry: Entry) -> Iterator[Meaning]:
 
 
 def _named_fields(entry: Entry) -> Iterator[Meaning]:
-    """Yield the fields that the key names as a trade word, or with the same letters."""
+    """Yield the fields that the key names as a synonym, or with the same letters."""
     yield from _synonym_meanings(entry)
     for field in entry.holder.fields:
         if letters(field) == letters(entry.key):
@@ -274,7 +277,7 @@ def _named_fields(entry: Entry) -> Iterator[Meaning]:
 def _misspelt_field(entry: Entry) -> str | None:
     """Return the field of the same mapping that the key misspells, or None."""
     field = only_spelling(entry.key, entry.holder.fields)
-    # A field of something else stands in the wrong place, and is not misspelt: `rpo` is no `rto`.
+    # A key that is valid elsewhere is misplaced, not misspelt: `rpo` isn't a typo for `rto`.
     is_other_word = entry.key in _all_keys() or letters(entry.key) in synonyms()
     return field if field and (not is_other_word or is_plural_pair(entry.key, field)) else None
 
@@ -318,10 +321,12 @@ def _meanings_elsewhere(entry: Entry) -> Iterator[Meaning]:
     is_section = entry.key in MANIFEST.fields and isinstance(entry.value, dict) and not is_own_word
     if is_section and holder.is_item and len(holder.route) == 2:
         yield Meaning(MANIFEST, (entry.key,), entry.value)
-    for route in () if is_own_word else _RELATED_ELEMENTS.get(holder.kind, ()):
-        if holder.kind != "services" or route != "services.consumes" or entry.is_of_consumer:
-            meanings = _guesses_at(element(route), entry)
-            yield from (meaning for meaning in meanings if meaning.route[0] not in _EDGE_ONLY_FIELDS)
+    related_routes = () if is_own_word else _RELATED_ELEMENTS.get(holder.kind, ())
+    for route in related_routes:
+        if holder.kind == "services" and route == "services.consumes" and not entry.is_of_consumer:
+            continue
+        meanings = _guesses_at(element(route), entry)
+        yield from (meaning for meaning in meanings if meaning.route[0] not in _EDGE_ONLY_FIELDS)
     if "settings" in holder.fields and _is_setting(entry):
         yield Meaning(holder, ("settings", entry.key), entry.value, f"This setting is specific to {entry.technology}.")
 
@@ -335,7 +340,8 @@ def _guesses_at(holder: Slot, entry: Entry) -> Iterator[Meaning]:
 
 
 def _meanings_by_known_word(entry: Entry) -> Iterator[Meaning]:
-    """Yield the field that has the value or the key among its words or technologies, as `via` for `mode: cdc`."""
+    """Yield fields guessed from a value that is a known choice or technology, such as `via` for `mode: cdc`."""
+    # In `cdc: true`, the key is the word to look up.
     word = entry.key if entry.value is True else entry.value
     if not isinstance(word, str):
         return
@@ -358,7 +364,7 @@ def _as_guess(meaning: Meaning) -> Meaning:
 
 
 def _with_description(meaning: Meaning) -> Meaning:
-    """Return the meaning with its field's description as the note, so that the user can judge the guess."""
+    """Return the meaning with its field's description as the note, so that the user can assess the guess."""
     return replace(meaning, note=meaning.note or meaning.slot.summary)
 
 
@@ -378,7 +384,7 @@ def _is_setting(entry: Entry) -> bool:
 
 
 def _synonym_meanings(entry: Entry) -> Iterator[Meaning]:
-    """Yield the meanings that the table of trade words gives for the entry's key."""
+    """Yield the meanings that the synonym table gives for the entry's key."""
     if _names_a_plan(entry):
         yield _as_plan(entry)
     for row in synonyms().get(letters(entry.key), ()):
@@ -388,7 +394,7 @@ def _synonym_meanings(entry: Entry) -> Iterator[Meaning]:
 
 
 def _plans_of(entry: Entry) -> Plans:
-    """Return the plans of the component's technology, if the entry stands on the component itself."""
+    """Return the vendor plans of the component's technology, if the entry is directly on the component."""
     technology = _catalogue().technology(entry.technology) if entry.technology else None
     return technology.plans if technology and "technology" in entry.holder.fields else Plans()
 
@@ -399,12 +405,12 @@ def _names_a_plan(entry: Entry) -> bool:
         return False
     plans = _plans_of(entry)
     # `tier: 1` says how important a component is, unless the vendor has tiers too.
-    is_importance = entry.key == "tier" != plans.key and not isinstance(entry.value, str)
+    is_importance = entry.key == "tier" and plans.key != "tier" and not isinstance(entry.value, str)
     return not is_importance and plans.named(str(entry.value)[:_LONGEST_KEY]) is not None
 
 
 def _as_plan(entry: Entry) -> Meaning:
-    """Return the entry as the setting by which its technology names a plan, with the plans if it is none of them."""
+    """Map the entry to its technology's setting for the vendor plan, and list the plans if the value isn't one."""
     plans = _plans_of(entry)
     notes = [f"`settings.{plans.key}` sets the {entry.technology} plan."]
     if entry.key == "tier":
@@ -415,7 +421,7 @@ def _as_plan(entry: Entry) -> Meaning:
 
 
 def _row_applies(row: Synonym, entry: Entry) -> bool:
-    """Return whether the entry meets the condition of a row of the trade words."""
+    """Return whether the entry meets the condition of a row of the synonym table."""
     if "$technology" in row.value and entry.technology is None:
         return False
     if row.when == "technology":
@@ -429,13 +435,14 @@ def _row_applies(row: Synonym, entry: Entry) -> bool:
         return _are_several_mappings(entry.value)
     if row.when is None:
         return True
+    # Any other condition is a regular expression for the value.
     words = entry.value if isinstance(entry.value, list) else [entry.value]
     is_plain = not any(isinstance(word, dict | list) for word in words)
     return is_plain and bool(re.fullmatch(row.when, " ".join(map(str, words))[:_LONGEST_KEY], re.IGNORECASE))
 
 
 def meanings_of_row(row: Synonym, entry: Entry) -> Iterator[Meaning]:
-    """Yield the meaning that a row of the trade words gives the entry, if the mapping has the row's field."""
+    """Yield the meaning that a row of the synonym table gives the entry, if the mapping has the row's field."""
     if not row.route:
         yield Meaning(entry.holder, (), entry.value, row.note, note_has_replacement=row.note_has_replacement)
         return
@@ -459,8 +466,10 @@ def _fill_template(template: str, entry: Entry) -> object:
     if template == "$+1":
         return value + 1 if type(value) is int and value >= 0 else None
     if template == "$not":
+        # Borrow a boolean field to interpret words such as `yes` and `off`.
         flag = guess(element("services.calls").fields["required"], value)
         return None if flag is None else not flag.value
+    # `$zones3` means the first three declared zones, or `[a, b, c]` if there are none.
     if template.startswith("$zones"):
         return list(entry.zones or "abc")[: int(template[-1])]
     if template == "$technology@$":

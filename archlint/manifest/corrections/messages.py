@@ -85,9 +85,9 @@ def no_such_field(holder: Slot, key: str) -> str:
     fields = [holder.fields[field] for field in similar_fields(holder, key)]
     similar = [f"You may mean something like {_valid_lines(field)}. {field.summary}".strip() for field in fields]
     is_helpful = 0 < len(similar) <= _MAX_SIMILAR_FIELDS and not _listed_fields(holder)
-    look = " ".join(similar) if is_helpful else ""
-    way_out = f"If no field fits, remove the key or rename it to `x-{name}` to keep it as a custom field."
-    return " ".join(filter(None, (look, _where_fields_are(holder), way_out)))
+    suggestions = " ".join(similar) if is_helpful else ""
+    fallback = f"If no field fits, remove the key or rename it to `x-{name}` to keep it as a custom field."
+    return " ".join(filter(None, (suggestions, _where_fields_are(holder), fallback)))
 
 
 @cache
@@ -110,13 +110,16 @@ def _listed_fields(holder: Slot) -> list[Slot]:
 
 
 def _has_unnamed_mappings(field: Slot) -> bool:
-    """Return whether the field is a list of mappings, of which a `name` alone is no example."""
+    """Return whether the field is a list of mappings that have no `name` field."""
     item = field.list_item
     return item is not None and bool(item.fields) and "name" not in item.fields
 
 
 def _valid_lines(field: Slot) -> str:
-    """Return the field with an example value, or with all of its fixed words. A bare name invites a guessed value."""
+    """Return `key: example` for a field, or all of its valid choices.
+
+    A field name alone would leave the user to guess a value.
+    """
     key = field.route[-1]
     item = field.list_item or field
     if field.list_item and "name" in item.fields:
@@ -133,7 +136,7 @@ def _valid_lines(field: Slot) -> str:
 
 
 def condition(meaning: Meaning) -> str:
-    """Return the words that make the Fix of a guess conditional; empty for a meaning that is known."""
+    """Return the opening of a guessed fix, "You may mean ... If so", or "" if the meaning isn't a guess."""
     if not meaning.is_guess:
         return ""
     owner = _OWNER_BY_KIND.get(meaning.start.kind, "")
@@ -149,7 +152,7 @@ def nearest_field(meaning: Meaning) -> str:
 
 
 def choice_of_words(slot: Slot) -> str | None:
-    """Return the Fix of a value that is none of the fixed words of its place; None if it takes other values too."""
+    """Return the fix that lists a field's valid choices, or None if the field isn't limited to choices."""
     field = slot.main_field or slot
     if len(field.choices) < 2 or field.takes_single_value:
         return None
@@ -165,6 +168,7 @@ def meaning_of_field(slot: Slot) -> str:
 
 
 def _line(route: Path, value: object) -> str:
+    """Return one line of YAML that sets the value at `route`, such as `pool: {size: 5}`."""
     for step in reversed(route):
         value = {step: value}
     return flow(value)[1:-1]
@@ -174,10 +178,10 @@ def advice(meaning: Meaning) -> str:
     """Return the Fix of an entry that belongs to other elements, or for which the table has only a note."""
     if not meaning.route:
         return meaning.note
-    carried = guess(meaning.slot, meaning.value)
-    value = example(meaning.slot) if carried is None else carried.value
+    corrected = guess(meaning.slot, meaning.value)
+    value = example(meaning.slot) if corrected is None else corrected.value
     line = line_elsewhere(replace(meaning, value=value))
-    if carried is None:
+    if corrected is None:
         line = f"something like {line}"
     if meaning.is_guess:
         return f"Remove it here. {condition(meaning)}, set {line}. {meaning.note}".strip()
@@ -185,7 +189,7 @@ def advice(meaning: Meaning) -> str:
 
 
 def line_elsewhere(meaning: Meaning) -> str:
-    """Return the line of a field of other elements, and where it goes."""
+    """Return a suggested line that belongs on other elements, followed by where to put it."""
     kind = meaning.start.kind
     place = _PLACE_BY_KIND.get(kind, f"on each `{kind}` entry it applies to")
     return f"`{_line(meaning.route, meaning.value)}` {place}"
@@ -196,14 +200,14 @@ def stated_twice(target: Path) -> str:
 
 
 def left_out(keys: Sequence[str]) -> str:
-    """Return the sentence that names the keys of a block that its replacement does not state."""
+    """Return the sentence that names the keys of a block that its replacement drops."""
     return f"This drops {listed([f'`{key}`' for key in keys], 'and')}." if keys else ""
 
 
 def wrong_value(slot: Slot, value: object, written: Path, meant: Path) -> Problem:
     """Return the problem that says what a field takes and what is written instead."""
     label = thing(meant) if slot.is_item and slot.fields else wording.label(meant)
-    error = _error_of_figure(slot, value)
+    error = _parse_error(slot, value)
     if meant == ("archlint",):
         message = f"unsupported manifest format version; `archlint` must be {VERSION}, got {plain(value)}"
     elif isinstance(error, UnitError) and error.example:
@@ -211,7 +215,7 @@ def wrong_value(slot: Slot, value: object, written: Path, meant: Path) -> Proble
     elif error is not None:
         message = f"{label}: {error}"
     else:
-        message = f"{label} must be {listed(_alternatives(slot), 'or')}, got {_refused_value_in_words(slot, value)}"
+        message = f"{label} must be {listed(_alternatives(slot), 'or')}, got {_invalid_value_in_words(slot, value)}"
     if isinstance(error, UnitError) and error.kind == "unit":
         # For an amount of money, such as `30 USD/month`, only the Fix shows what to write.
         values = tuple(suggested for suggested in error.values if " " not in suggested)
@@ -220,10 +224,10 @@ def wrong_value(slot: Slot, value: object, written: Path, meant: Path) -> Proble
     return Problem("MAN002", message, written)
 
 
-def _error_of_figure(slot: Slot, value: object) -> ValueError | None:
-    """Return why a figure or a date cannot be read; None where the value is not meant as one."""
-    is_figure = str(value).lstrip("-")[:1].isdigit()
-    if isinstance(value, bool | dict | list) or ((slot.choices or slot.main_field) and not is_figure):
+def _parse_error(slot: Slot, value: object) -> ValueError | None:
+    """Return the error from parsing a quantity or date, or None if the value isn't meant as one."""
+    starts_with_digit = str(value).lstrip("-")[:1].isdigit()
+    if isinstance(value, bool | dict | list) or ((slot.choices or slot.main_field) and not starts_with_digit):
         return None
     try:
         reader((slot.main_field or slot).plan)(value)
@@ -234,7 +238,7 @@ def _error_of_figure(slot: Slot, value: object) -> ValueError | None:
     return None
 
 
-def _refused_value_in_words(slot: Slot, value: object) -> str:
+def _invalid_value_in_words(slot: Slot, value: object) -> str:
     is_word = len((slot.main_field or slot).choices) > 1 and isinstance(value, str) and value.strip()
     if isinstance(value, list) and slot.list_item:
         return f"a list of {len(value)}"
@@ -257,7 +261,8 @@ def _alternatives(slot: Slot) -> list[str]:
         kinds.append("a string, a number, true or false")
     kinds += [f"`{choice}`" for choice in slot.choices]
     if slot.list_item:
-        kinds.append(f"a list of {slot.plan[2]}" if slot.plan[0] == "list" and slot.plan[2] else "a list")
+        required_length = slot.plan[2] if slot.plan[0] == "list" else 0
+        kinds.append(f"a list of {required_length}" if required_length else "a list")
     if slot.named_item:
         kinds.append("a mapping of names")
     if slot.fields:

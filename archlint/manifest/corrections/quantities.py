@@ -10,7 +10,7 @@ from archlint.manifest.text.typos import without_comma
 from archlint.manifest.units import meant_unit
 from archlint.time_units import DAY
 
-_FIGURE = re.compile(r"(?<![A-Za-z0-9.])([0-9][0-9,]*(?:\.[0-9]+)?) *([^0-9]*)")
+_NUMBER_AND_UNIT = re.compile(r"(?<![A-Za-z0-9.])([0-9][0-9,]*(?:\.[0-9]+)?) *([^0-9]*)")
 _RANGE = re.compile(r"([0-9.]+[A-Za-z]*) *(?:-|to) *([0-9].*)")
 _COMPOUND = re.compile(r"(?<![0-9])([0-9]+(?:\.[0-9]+)?)([hms])")
 _SCALED = re.compile(r"([kKMG](?= |/|$|rp[smh]|[qt]ps))? *(.*)")
@@ -59,12 +59,12 @@ def readings(text: str, dimension: Dimension) -> Iterator[object]:
         yield from (re.sub(cron, period, text) for cron, period in _CRON_PERIODS.items() if re.fullmatch(cron, text))
     if range_match := _RANGE.fullmatch(text):
         yield f"{range_match[1]}..{range_match[2]}"
-    figures = _FIGURE.findall(text)
-    if len(figures) != 1 or text.startswith("-"):
+    matches = _NUMBER_AND_UNIT.findall(text)
+    if len(matches) != 1 or text.startswith("-"):
         return
-    number, unit = figures[0]
+    number, unit = matches[0]
     for plain_number in without_comma(number) if "," in number else [number]:
-        yield from _readings_of_figure(plain_number, unit.strip(" )"), dimension)
+        yield from _readings_of_quantity(plain_number, unit.strip(" )"), dimension)
 
 
 def exact_duration(text: str) -> str | None:
@@ -84,7 +84,7 @@ def _compound_duration(text: str) -> str | None:
     return decimal(seconds / DURATIONS[smallest]) + smallest if seconds < 1e9 * DAY else None
 
 
-def _readings_of_figure(number: str, unit: str, dimension: Dimension) -> Iterator[object]:
+def _readings_of_quantity(number: str, unit: str, dimension: Dimension) -> Iterator[object]:
     """Yield the quantities that a number and the unit written after it may mean."""
     if len(number) > 20:
         return
@@ -116,7 +116,7 @@ def _readings_of_count(number: str, unit: str) -> Iterator[object]:
 
 
 def _is_unit(word: str) -> bool:
-    """Return whether the word is a unit of time, size or rate, and so no thing that is counted."""
+    """Return whether the word is a unit of time, size or rate, rather than a counted noun."""
     is_long_period = word.lower().removesuffix("s") in _LONG_PERIODS
     is_measure = meant_unit(word, GRAMMARS["duration"]) or meant_unit(word, GRAMMARS["bytes"])
     return is_long_period or bool(is_measure) or word.lower() in _RATES
@@ -127,17 +127,21 @@ def _per_period(number: str, unit: str, dimension: Dimension) -> str | None:
     scaled = _SCALED.fullmatch(unit)
     if scaled is None:
         return None
-    scale = (scaled[1] or "").replace("K", "k")
-    if dimension == "rate" and scaled[2].lower() in _RATES:
-        return number + scale + _RATES[scaled[2].lower()]
-    per = _PER.fullmatch(scaled[2])
-    period = _period_suffix(per[2]) if per else None
-    if per is None or period is None:
+    scale_letter, rest = scaled.groups("")
+    scale = scale_letter.replace("K", "k")
+    if dimension == "rate" and rest.lower() in _RATES:
+        return number + scale + _RATES[rest.lower()]
+    per = _PER.fullmatch(rest)
+    if per is None:
+        return None
+    noun, period_word = per.groups()
+    period = _period_suffix(period_word)
+    if period is None:
         return None
     if dimension == "throughput":
-        return number + (meant_unit(scale + per[1], GRAMMARS["bytes"]) or "?") + period
-    if dimension == "rate" and per[1] and (per[1].isupper() or meant_unit(per[1], GRAMMARS["bytes"])):
-        return None  # bytes, and a provider's units such as RU, are no requests
+        return number + (meant_unit(scale + noun, GRAMMARS["bytes"]) or "?") + period
+    if dimension == "rate" and noun and (noun.isupper() or meant_unit(noun, GRAMMARS["bytes"])):
+        return None  # bytes and provider units such as RU aren't requests
     return number + scale + {"money": " USD", "growth": "%"}.get(dimension, "") + period
 
 

@@ -1,4 +1,4 @@
-"""The places of the manifest language as a tree: what each place takes, and which places are below it."""
+"""The manifest schema as a tree: the values that each node accepts, and the nodes below it."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _Note = TypeVar("_Note")
 
 
 class Slot:
-    """One place, such as `services.*.calls.*.pool`. `*` is any name or any item of a list."""
+    """One node of the manifest schema, such as `services.*.calls.*.pool`. `*` is any name or any item of a list."""
 
     def __init__(
         self, annotation: object, parent: Slot | None, step: str, description: str = "", is_needed: bool = False
@@ -37,35 +37,35 @@ class Slot:
 
     @property
     def is_item(self) -> bool:
-        """Return whether the place is an item of a list or of a mapping of names."""
+        """Return whether the node is an item of a list or of a mapping of names."""
         return self.route[-1:] == (ANY_NAME,)
 
     @cached_property
     def kind(self) -> str:
-        """Return the key that the place is under, such as `calls` for a call, also for `defaults.call`."""
+        """Return the key that the node is under, such as `calls` for a call, also for `defaults.call`."""
         key = next((step for step in reversed(self.route) if step != ANY_NAME), "manifest")
         return _KINDS_OF_DEFAULTS.get(key, key) if self.route[:-1] == ("defaults",) else key
 
     @cached_property
     def holder(self) -> Slot | None:
-        """Return the nearest mapping of fields above this place."""
+        """Return the nearest mapping of fields above this node."""
         if self.parent is None or self.parent.fields:
             return self.parent
         return self.parent.holder
 
     @cached_property
     def arms(self) -> tuple[shapes.Arm, ...]:
-        """Return the alternatives of the place's type."""
+        """Return the alternatives of the node's type."""
         return shapes.arms(self.annotation)
 
     @cached_property
     def model(self) -> type[Spec] | None:
-        """Return the model of the mapping that the place takes, or None."""
+        """Return the model of the mapping that the node takes, or None."""
         return next((arm.model for arm in self.arms if arm.model and issubclass(arm.model, Spec)), None)
 
     @cached_property
     def fields(self) -> Mapping[str, Slot]:
-        """Return the place of each field below this place, by key."""
+        """Return the node of each field below this node, by key."""
         if self.parent is None:
             return {key: Slot(load(key), self, key, kind.description, kind.required) for key, kind in SECTIONS.items()}
         infos = shapes.fields(self.model) if self.model else {}
@@ -77,28 +77,28 @@ class Slot:
 
     @cached_property
     def list_item(self) -> Slot | None:
-        """Return the place of an item if this place takes a list, else None."""
+        """Return the node of an item if this node takes a list, else None."""
         return next((Slot(arm.items, self, ANY_NAME) for arm in self.arms if get_origin(arm.type) is list), None)
 
     @cached_property
     def named_item(self) -> Slot | None:
-        """Return the place of an item if this place takes a mapping of names, else None."""
+        """Return the node of an item if this node takes a mapping of names, else None."""
         return next((Slot(arm.items, self, ANY_NAME) for arm in self.arms if get_origin(arm.type) is dict), None)
 
     @cached_property
     def name(self) -> Slot:
-        """Return the place of a key in a mapping of names."""
+        """Return the node of a key in a mapping of names."""
         key_type = next(get_args(arm.type)[0] for arm in self.arms if get_origin(arm.type) is dict)
         return Slot(key_type, self, ANY_NAME)
 
     @cached_property
     def choices(self) -> tuple[str, ...]:
-        """Return the fixed words that the place takes."""
+        """Return the literal choices that the node takes."""
         return tuple(str(choice) for arm in self.arms for choice in arm.choices)
 
     @cached_property
     def takes_single_value(self) -> bool:
-        """Return whether the place takes a number, a flag or free text, other than as a short form."""
+        """Return whether the node takes a number, a flag or free text, other than as a short form."""
         return any(not (arm.model or arm.items or arm.choices) for arm in self.arms)
 
     @cached_property
@@ -116,7 +116,7 @@ class Slot:
 
     @property
     def dimensions(self) -> tuple[Dimension, ...]:
-        """Return the dimensions of the quantity that the place takes, such as duration."""
+        """Return the dimensions of the quantity that the node takes, such as duration."""
         quantity = self.note(Quantity)
         return quantity.dimensions if quantity else ()
 
@@ -130,18 +130,18 @@ class Slot:
 
     @cached_property
     def plan(self) -> Plan:
-        """Return the plan by which the fast path reads a value at this place."""
+        """Return the plan by which the fast path reads a value at this node."""
         return plan_of(self.annotation)
 
     def note(self, kind: type[_Note]) -> _Note | None:
-        """Return the first annotation of class `kind` on the place's type, or None."""
+        """Return the first annotation of class `kind` on the node's type, or None."""
         return next((note for arm in self.arms for note in arm.metadata if isinstance(note, kind)), None)
 
     def accepts(self, value: object) -> bool:
         return self.parent is not None and can_read(self.plan, long_form(self.plan, value))
 
     def below(self, path: Path) -> Slot | None:
-        """Return the place at a path below this place; None if the language has no such place."""
+        """Return the node at a path below this node; None if the language has no such node."""
         if not path:
             return self
         step = path[0]

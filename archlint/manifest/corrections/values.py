@@ -1,4 +1,4 @@
-"""Guesses the valid value that a refused value means."""
+"""Guesses the valid value that an invalid value means."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _BOUNDS = re.compile(r"([0-9]+) *(?:-|\.\.|to) *([0-9]+)")
 _THOUSANDTHS = re.compile(r"([0-9]+)m")
 """Kubernetes counts processors in thousandths."""
 _NINES = re.compile(r"9[0-9]\.[0-9]{1,10}|99")
-"""A number that is a percentage: as a fraction it is too large, and nobody states such a latency."""
+"""A number that is a percentage: as a fraction it is too large, and nobody declares such a latency."""
 _NUMBER = re.compile(r"(?=.*[1-9])[0-9]{1,20}(\.[0-9]{1,20})?")
 """A number above 0 without a unit."""
 _MOST_DAYS_OR_MINUTES = 1000
@@ -54,7 +54,7 @@ def as_name(text: str) -> str:
 
 
 def _candidates(slot: Slot, value: object) -> Iterator[Guess]:
-    """Yield guesses of what a refused value means, the most likely first. Not all of them are valid."""
+    """Yield guesses of what an invalid value means, the most likely first. Not all of them are valid."""
     if isinstance(value, dict):
         yield from _guesses_from_mapping(slot, value)
     elif isinstance(value, list):
@@ -74,16 +74,25 @@ def _guesses_from_mapping(slot: Slot, mapping: dict[str, object]) -> Iterator[Gu
 
 
 def _guesses_from_list(slot: Slot, items: list[object]) -> Iterator[Guess]:
+    """Yield valid values that a list may mean: a corrected list, a mapping of names, `none` or its first item."""
     if slot.list_item:
-        guesses = [inner for item in items if (inner := guess(slot.list_item, item))]
-        if len(guesses) == len(items):
-            yield Guess([inner.value for inner in guesses], all(inner.is_certain for inner in guesses))
+        guesses = []
+        for item in items:
+            corrected = guess(slot.list_item, item)
+            if corrected is None:
+                return
+            guesses.append(corrected)
+        yield Guess([inner.value for inner in guesses], is_certain=all(inner.is_certain for inner in guesses))
     elif slot.named_item:
-        yield Guess({as_name(item): {} for item in items if isinstance(item, str)} or items, not items)
+        by_name: dict[str, object] = {as_name(item): {} for item in items if isinstance(item, str)}
+        yield Guess(by_name or items, is_certain=not items)
     elif not items:
-        yield from (Guess("none"), Guess({}))
-    elif (len(items) == 1 or slot.is_reference) and (first := guess(slot, items[0])):
-        yield Guess(first.value)
+        yield Guess("none")
+        yield Guess({})
+    elif len(items) == 1 or slot.is_reference:
+        first = guess(slot, items[0])
+        if first:
+            yield Guess(first.value)
 
 
 def _guesses_from_scalar(slot: Slot, value: object) -> Iterator[Guess]:
@@ -105,18 +114,20 @@ def _guesses_from_scalar(slot: Slot, value: object) -> Iterator[Guess]:
         yield main
         yield Guess({slot.main_field.route[-1]: main.value})
     yield from _guess_field(slot, value)
+    if not isinstance(value, str):
+        return
     if slot.list_item:
-        items: list[object] = [part.strip() for part in value.split(",")] if isinstance(value, str) else [value]
-        # A reference or a choice is checked once it is in a list; other text may mean something else.
+        items: list[object] = [part.strip() for part in value.split(",")]
+        # References and choices are validated once they're in a list, but other text may mean something else.
         is_checked = bool(slot.list_item.choices) or (slot.list_item.main_field or slot.list_item).is_reference
-        for listed in _guesses_from_list(slot, items) if isinstance(value, str) else ():
+        for listed in _guesses_from_list(slot, items):
             yield replace(listed, is_certain=listed.is_certain and is_checked)
-    elif slot.named_item and isinstance(value, str):
+    elif slot.named_item:
         yield from _guesses_from_list(slot, [*value.split(",")])
 
 
 def _guess_choice(slot: Slot, text: str) -> Iterator[Guess]:
-    """Yield the fixed words of the place that the text misspells, shortens or extends."""
+    """Yield the field's valid choices that the text misspells, abbreviates or extends."""
     if choice := only_spelling(text, slot.choices):
         yield Guess(choice, is_certain=True)
     if re.fullmatch(r"5[0-9][0-9]", text):
@@ -147,7 +158,7 @@ def _guess_quantity(slot: Slot, value: object) -> Iterator[Guess]:
 
 
 def _guess_unit(slot: Slot, number: float, dimension: Dimension) -> Iterator[Guess]:
-    """Yield a number without a unit with the likelier unit, and with the second where there are two."""
+    """Yield a bare number with its most likely unit, and with the runner-up as the alternative."""
     if dimension == "duration":
         readings = [decimal(number) + unit for unit in _duration_units(slot, number)]
     else:
@@ -160,7 +171,7 @@ def _guess_unit(slot: Slot, number: float, dimension: Dimension) -> Iterator[Gue
 
 
 def _duration_units(slot: Slot, number: float) -> tuple[str, str]:
-    """Return the two units in which a duration without one is most likely meant, the likelier first."""
+    """Return the two most likely units for a duration written as a bare number, best first."""
     if number < _MOST_DAYS_OR_MINUTES:
         if slot.kind == "retention":
             return "d", "h"

@@ -91,17 +91,17 @@ def plan_of(annotation: Any, metadata: tuple[Any, ...] = ()) -> Plan:
         return plan_of(arguments[0], (*metadata, *arguments[1:]))
     metadata = tuple(_flatten_constraints(metadata))
     if _is_model(annotation):
-        _refuse_unknown_constraints(annotation, metadata)
+        _reject_unknown_constraints(annotation, metadata)
         return ("model", annotation.__name__)
     if origin in (Union, UnionType):
         return _union_plan(annotation, arguments, metadata)
     if origin is Literal:
         return ("word", arguments, tuple(pair for note in metadata for pair in _spellings(note)))
     if origin is dict:
-        _refuse_unknown_constraints(annotation, metadata)
+        _reject_unknown_constraints(annotation, metadata)
         return ("named", plan_of(arguments[0]), plan_of(arguments[1]))
     if origin is list:
-        _refuse_unknown_constraints(annotation, metadata, MinLen, MaxLen)
+        _reject_unknown_constraints(annotation, metadata, MinLen, MaxLen)
         return (
             "list",
             plan_of(arguments[0]),
@@ -118,9 +118,9 @@ def _flatten_constraints(metadata: tuple[Any, ...]) -> Iterator[Any]:
         yield from note.metadata if isinstance(note, FieldInfo) else (note,)
 
 
-def _refuse_unknown_constraints(annotation: Any, metadata: tuple[Any, ...], *known: type) -> None:
+def _reject_unknown_constraints(annotation: Any, metadata: tuple[Any, ...], *known: type) -> None:
     """Raise TypeError if the metadata has a constraint that is not of a `known` type."""
-    # A plan that left out a constraint would accept what the models refuse.
+    # A plan that left out a constraint would accept what the models reject.
     if unknown := [note for note in metadata if type(note) not in known]:
         raise TypeError(f"no reader for {annotation} with {unknown}")
 
@@ -154,7 +154,7 @@ def _union_plan(annotation: Any, arguments: tuple[Any, ...], metadata: tuple[Any
     if len(arms) == 1:
         return plan_of(arms[0], metadata)
     if any(isinstance(note, fields.ByKind) for note in metadata):
-        _refuse_unknown_constraints(annotation, metadata, fields.ByKind)
+        _reject_unknown_constraints(annotation, metadata, fields.ByKind)
         return _by_kind_plan(arms)
     return _scalar_plan(annotation, metadata)
 

@@ -35,7 +35,7 @@ class Deviation(ValueError):  # noqa: N818 - no error of the user: the models sa
 class Spec:
     """One immutable mapping of a manifest, with the attributes of its model.
 
-    An instance holds the stated values, and its class holds the defaults.
+    An instance holds the declared values, and its class holds the defaults.
     """
 
     FIELDS: tuple[str, ...] = ()
@@ -133,7 +133,7 @@ def _has_free_text(plan: Plan) -> bool:
 
 
 def _names_places(model: str, key: str) -> bool:
-    """Return whether the field names files or parts of a system, which only its exact text finds."""
+    """Return whether the field identifies files or elements, so that redacting it would break the lookup."""
     if model == "WaiverSpec":
         return key in ("check", "path", "productions")
     return model == "FromSpec" or key == "misread"
@@ -184,7 +184,7 @@ def _model_reader(name: str) -> Reader:
             attribute, read_field = fields[key]
             values[attribute] = read_field(stated)
         for attribute in required:
-            values[attribute]
+            values[attribute]  # raises KeyError if it's missing
         if complete:
             complete(spec)
         return spec
@@ -226,6 +226,7 @@ def _read_non_blank_text(value: Any) -> Any:
 
 def _word_reader(words: tuple[Any, ...], spellings: tuple[tuple[Any, Any], ...]) -> Reader:
     """Return a function that accepts one of `words`, or another spelling of one, and returns the word."""
+    # The type is part of the key, because `True == 1` in Python.
     allowed = {(type(word), word): NONE if word == NONE else word for word in words}
     allowed.update({(type(spelling), spelling): word for spelling, word in spellings})
 

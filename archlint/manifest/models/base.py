@@ -20,11 +20,11 @@ class ShortForm:
     """
 
     key: str
-    added: int = 0  # to a whole number: clients count retries, `attempts` counts every try
+    added: int = 0  # to a whole number: clients count retries, `attempts` counts the first attempt too
 
 
 class Spec(BaseModel):
-    """One mapping of the manifest. A field that is None is not stated; an explicit null is refused."""
+    """One mapping of the manifest. A field that is None isn't set, and an explicit null is rejected."""
 
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True, defer_build=True)
 
@@ -35,11 +35,11 @@ class Spec(BaseModel):
     @classmethod
     def __get_pydantic_core_schema__(cls, source: Any, handler: GetCoreSchemaHandler) -> CoreSchema:
         schema = handler(source)
-        _refuse_null(schema)
+        _reject_null(schema)
         return schema
 
 
-def _refuse_null(schema: Any) -> None:
+def _reject_null(schema: Any) -> None:
     """Remove the null alternative from each optional field. It exists only for the type checker."""
     while schema["type"] != "model-fields":
         schema = schema["schema"]

@@ -262,7 +262,7 @@ class CallSpec(CallFields):
         if (self.to is None) == (self.any_of is None):
             raise refusal("a call needs exactly one of `to` and `any_of`")
         if isinstance(self.to, AnyOfSpec):
-            # `to: {any_of: [...]}` and `any_of: [...]` mean the same; readers of the model meet one slot.
+            # `to: {any_of: [...]}` and `any_of: [...]` mean the same, so store both in one field.
             self.__dict__.update(to=None, any_of=self.to.any_of)
         return self
 

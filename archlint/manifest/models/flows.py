@@ -1,4 +1,4 @@
-"""Flows: user journeys and what is promised for each."""
+"""Flows: user journeys and their SLOs."""
 
 from __future__ import annotations
 

@@ -19,7 +19,7 @@ class VersionNumber:
 
     @staticmethod
     def validate(value: object) -> object:
-        """Refuse a boolean, and return any other value unchanged."""
+        """Reject a boolean, and return any other value unchanged."""
         if isinstance(value, bool):
             raise PydanticKnownError("literal_error", {"expected": "1"})
         return value

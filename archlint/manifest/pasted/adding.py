@@ -57,6 +57,7 @@ def _new_mapping(path: Path, joined: Any) -> dict[str, Any]:
 
 
 def _merged(old: Any, new: Any, path: Path) -> Any:
+    """Return the existing value at `path` merged with an answer. Raises ConflictError if they disagree."""
     if old in (ABSENT, None):
         return new
     if old == new:
@@ -83,7 +84,7 @@ def _only_adds_version(old: str, new: str) -> bool:
 
 
 def _merged_dependencies(old: list[Any], new: list[Any], path: Path) -> list[Any]:
-    """Return the dependencies with the new ones added: `calls: [db]` answers who calls 'db', and denies no call."""
+    """Merge two lists of dependencies by name. An answer such as `calls: [db]` never removes other calls."""
     items = list(old)
     names = [item_name(item) for item in old]
     for item in new:
