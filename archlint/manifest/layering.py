@@ -357,7 +357,7 @@ def _without_naming_fields(drafted: Node, stated: dict[str, Any]) -> Node:
 def _align_drafted_edges(stated: dict[str, Any], drafted: Node) -> None:
     """Change the drafted edges so that they do not duplicate edges that the manifest declares more exactly.
 
-    A drafted call moves to the operations that make it. A bare dependency is dropped if any declared edge has its target.
+    A drafted call moves to the operations that make it. A bare dependency is dropped if a declared edge has its target.
     """
     calls = drafted.value.get("calls", Node([], ()))
     moved: set[Node] = set()

@@ -83,15 +83,15 @@ def chooser(tags: frozenset[str], words: frozenset[str], text: bool) -> Callable
 
     The tags are those of `fields.ByKind`; `text` says whether the scalar alternative takes any text.
     """
-    # One word and another text: "write a mapping or `none`" helps more than "did you mean `none`".
-    no_word = "@word" if len(words) > 1 else None
+    # If only one word is valid, "write a mapping or `none`" helps more than "did you mean `none`".
+    tag_of_unknown_word = "@word" if len(words) > 1 else None
 
     def choose_tag(value: object) -> str | None:
         if isinstance(value, str):
             if value in words:
                 return "@word"
-            scalar = text or not words or value[:1].isdigit() or value[:1] == "-"
-            return "@scalar" if "@scalar" in tags and scalar else no_word
+            may_be_scalar = text or not words or value[:1].isdigit() or value[:1] == "-"
+            return "@scalar" if "@scalar" in tags and may_be_scalar else tag_of_unknown_word
         if isinstance(value, dict):
             return "@mapping" if "@mapping" in tags else None
         if isinstance(value, list):

@@ -27,6 +27,7 @@ def references(data: dict[str, Any]) -> Iterator[tuple[Kind, Path, str]]:
 
 
 def _references_below(value: Any, arms: tuple[shapes.Arm, ...], path: Path) -> Iterator[tuple[Kind, Path, str]]:
+    """Yield the references at or below a value. `arms` are the types that the schema allows at `path`."""
     if isinstance(value, str):
         field = next(step for step in reversed(path) if isinstance(step, str))
         if field in _FIELDS and path[0] != "waivers":
@@ -36,6 +37,5 @@ def _references_below(value: Any, arms: tuple[shapes.Arm, ...], path: Path) -> I
     elif isinstance(value, dict | list) and arms:
         for step, inner in value.items() if isinstance(value, dict) else enumerate(value):
             if step != "settings":
-                yield from _references_below(
-                    inner, tuple(part for arm in arms for part in shapes.step(arm, step)), (*path, step)
-                )
+                inner_arms = tuple(part for arm in arms for part in shapes.step(arm, step))
+                yield from _references_below(inner, inner_arms, (*path, step))

@@ -54,5 +54,5 @@ def _multiply_quantity(text: str, factor: Decimal) -> str:
 def _decimal_text(number: Decimal) -> str:
     """Return the number with at most 15 significant digits and no trailing zeros."""
     with localcontext(prec=15):
-        text = f"{+number:f}"
+        text = f"{+number:f}"  # unary plus rounds to the context's precision
     return text.rstrip("0").rstrip(".") if "." in text else text

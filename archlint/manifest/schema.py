@@ -101,14 +101,14 @@ def _tidy(schema: Schema) -> Schema:
     for key in ("title", "default", "discriminator"):
         schema.pop(key, None)
     if "const" in schema or "enum" in schema:
-        schema.pop("type", None)  # the values say it
+        schema.pop("type", None)  # implied by the values
     if schema.get("type") == "object":
         return _closed_object(schema)
     return _flatten_alternatives(schema)
 
 
 def _closed_object(schema: Schema) -> Schema:
-    """Return an object's schema that refuses unknown keys, except keys that begin with `x-`."""
+    """Return an object's schema that rejects unknown keys, except keys that begin with `x-`."""
     schema.pop("propertyNames", None)
     patterns = schema.pop("patternProperties", {})
     schema.setdefault("additionalProperties", False)
@@ -142,6 +142,7 @@ def _with_shared_definitions(root: Schema, objects: dict[str, Schema], values: d
         name = names.get(_canonical_json(bare))
         return {"$ref": _DEFINITIONS + name, **description} if name else schema
 
+    # Define the smallest types first, so that larger ones can refer to them. Skip any that is shorter than a `$ref`.
     for name, value in sorted(values.items(), key=lambda item: len(_canonical_json(item[1]))):
         schema = each_subschema(value, share)
         if len(_canonical_json(schema)) > len(f'{{"$ref": "{_DEFINITIONS}{name}"}}'):
@@ -210,7 +211,12 @@ def _references(schema: Schema) -> Iterator[str]:
     if "$ref" in schema:
         yield schema["$ref"].removeprefix(_DEFINITIONS)
     subschemas: list[Schema] = []
-    each_subschema(schema, lambda subschema: subschemas.append(subschema) or subschema)  # type: ignore[func-returns-value]
+
+    def collect(subschema: Schema) -> Schema:
+        subschemas.append(subschema)
+        return subschema
+
+    each_subschema(schema, collect)
     for subschema in subschemas:
         yield from _references(subschema)
 
@@ -236,8 +242,8 @@ def each_subschema(schema: Schema, change: Callable[[Schema], Schema]) -> Schema
 
 def as_draft_07(schema: Schema) -> Schema:
     """Return the schema in the keywords of draft-07, which most editors still use."""
-    older = _with_draft_07_keywords(schema)
-    return {**older, "$schema": METASCHEMA["7"], "$id": "urn:archlint:manifest:1:draft-07"}
+    converted = _with_draft_07_keywords(schema)
+    return {**converted, "$schema": METASCHEMA["7"], "$id": "urn:archlint:manifest:1:draft-07"}
 
 
 def _with_draft_07_keywords(schema: Schema) -> Schema:

@@ -33,7 +33,9 @@ class Arm:
         """Return the type of the items of a list or of a mapping of names; None for any other type."""
         origin = get_origin(self.type)
         inner = get_args(self.type)
-        return inner[-1] if origin is dict else inner[0] if origin is list else None
+        if origin is dict:
+            return inner[-1]
+        return inner[0] if origin is list else None
 
     @property
     def choices(self) -> tuple[object, ...]:

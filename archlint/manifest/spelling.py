@@ -13,7 +13,7 @@ from archlint.manifest.units import UnitError, parse_quantity
 _MIN_LENGTH_FOR_TWO_TYPOS = 10
 _MIN_LENGTH_FOR_TYPO = 4
 """A shorter word with one different letter is another word."""
-_FIGURE = re.compile(r"([0-9]+(?:\.[0-9]+)?) *(.*)")
+_NUMBER_AND_UNIT = re.compile(r"([0-9]+(?:\.[0-9]+)?) *(.*)")
 _BYTES = re.compile(r"[kmgtp]i?b", re.IGNORECASE)
 
 
@@ -85,6 +85,7 @@ def _is_within_typos(word: str, other: str, typos: int) -> bool:
         return True
     word = word[prefix_length:]
     other = other[prefix_length:]
+    # Try each way to explain the first difference: an extra, missing or wrong letter, or a swap.
     rests = [(word[1:], other), (word, other[1:]), (word[1:], other[1:])]
     if word[:2] == other[1::-1]:
         rests.append((word[2:], other[2:]))
@@ -99,26 +100,27 @@ def respelt_quantity(text: str, dimensions: Iterable[Dimension]) -> str | None:
     spellings = set()
     for dimension in dimensions:
         ends = [_respelt_end(end.strip(), dimension) for end in text.split("..")]
+        respelt = "..".join(ends)
         with suppress(UnitError):
-            parse_quantity(respelt := "..".join(ends), dimension)
+            parse_quantity(respelt, dimension)
             spellings.add(respelt)
     return spellings.pop() if len(spellings) == 1 else None
 
 
 def _respelt_end(text: str, dimension: Dimension) -> str:
-    """Return one figure, or one end of a range, with its unit respelt; unchanged if the unit is not certain."""
-    figure = _FIGURE.fullmatch(text)
-    if figure is None:
+    """Return a quantity, or one end of a range, with its unit respelt. An uncertain unit is left unchanged."""
+    match = _NUMBER_AND_UNIT.fullmatch(text)
+    if match is None:
         return text
     grammar = GRAMMARS[dimension]
-    unit = figure[2].replace(" per ", "/").replace(" ", "")
+    unit = match[2].replace(" per ", "/").replace(" ", "")
     scales = [("", unit)]
     if grammar.scaled and unit[:1] in ("k", "K", "M", "G"):
         scales.append((unit[0].replace("K", "k"), unit[1:]))
     for scale, rest in scales:
         base = _certain_unit(rest, dimension)
         if base is not None and scale + base in grammar.units:
-            return f"{figure[1]}{scale}{grammar.separator}{base}"
+            return f"{match[1]}{scale}{grammar.separator}{base}"
     return text
 
 

@@ -208,7 +208,7 @@ def _unit_of_first(number: str, unit: str, last: Unit, text: str, dimension: Dim
 
 
 def _split_number_and_unit(part: str, text: str, dimension: Dimension) -> tuple[str, str]:
-    """Return the number of a figure as written, and its unit without spaces and without a counted noun."""
+    """Split a quantity into its number as written and its unit, dropping spaces and any counted noun."""
     match = _NUMBER_AND_UNIT.fullmatch(part.strip())
     if match is None:
         raise _unreadable_error(text, GRAMMARS[dimension])
@@ -280,6 +280,7 @@ def _unreadable_error(text: str, grammar: Grammar) -> UnitError:
 
 def meant_unit(unit: str, grammar: Grammar) -> str | None:
     """Return the spelling that a unit most likely means, if there is one."""
+    # `B` for billion is written `G`.
     if grammar.scaled and unit[:1] == "B" and "G" + unit[1:] in grammar.units:
         return "G" + unit[1:]
     for spelling in (unit, unit.lower(), unit[:1] + ALIASES.get(unit[1:], "?")):
@@ -288,10 +289,13 @@ def meant_unit(unit: str, grammar: Grammar) -> str | None:
             return alias
     if unit.endswith("b/s") and (bits := unit.replace("b/s", "bit/s")) in grammar.units:
         return f"{bits} for bits, or {unit.replace('b/s', 'B/s')} for bytes"
-    if unit + "B" in grammar.units or unit.upper() + "B" in grammar.units:
-        return unit + "B" if unit + "B" in grammar.units else unit.upper() + "B"
+    for with_bytes in (unit + "B", unit.upper() + "B"):
+        if with_bytes in grammar.units:
+            return with_bytes
     same_letters = [known for known in grammar.units if known.lower() == unit.lower()]
-    return same_letters[0] if len(same_letters) == 1 or (same_letters and same_letters[0].endswith("B")) else None
+    if not same_letters:
+        return None
+    return same_letters[0] if len(same_letters) == 1 or same_letters[0].endswith("B") else None
 
 
 def _suggest_units(number: float, dimension: Dimension) -> tuple[str, ...]:

@@ -12,7 +12,10 @@ from archlint.notes import Note
 
 
 def notes_on_unread_parts(document: Document, known_blocks: Container[str]) -> Iterator[Note]:
-    """Yield a note for each such key that is no anchor. `known_blocks` are the `x-` keys that plug-ins read."""
+    """Yield a note for each ignored `x-` key that looks like a component, flow or topic.
+
+    Blocks that hold a YAML anchor are skipped, and so are `known_blocks`, which plugins read.
+    """
     for path, block in document.extensions.items():
         name = str(path[-1])
         place = document.spans.key_place(path) if _looks_like_a_part(path, block) else None
@@ -25,7 +28,7 @@ def notes_on_unread_parts(document: Document, known_blocks: Container[str]) -> I
 
 
 def _looks_like_a_part(path: Path, block: object) -> bool:
-    """Return whether the block stands among named parts, and at least half of its keys are fields of such a part."""
+    """Return whether the block is among named elements, and at least half of its keys are valid fields there."""
     model = _model_of_parts_at(path[:-1])
     if model is None or not isinstance(block, dict):
         return False

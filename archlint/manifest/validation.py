@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from archlint.manifest.text.reader import Document
 
 Known = dict[tuple[str, str], tuple[object, Any]]
-"""A cache by model and name: what an earlier version of a document stated for an element, and its spec."""
+"""A cache by model and name: what an earlier version of a document declared for an element, and its spec."""
 
 
 def validate(document: Document, known: Known | None = None) -> tuple[Manifest | None, list[Problem]]:
@@ -36,7 +36,9 @@ def _misplaced_live_fields(data: dict[str, Any]) -> Iterator[Problem]:
     """Yield a problem for each `deployed` or `misread` under `defaults`, or in a plain manifest."""
     # These fields describe one component in the deployment files.
     for section in ("defaults",) if reads_files(data) else ("defaults", *COMPONENTS):
-        for name, fields in data[section].items() if isinstance(data.get(section), dict) else ():
+        if not isinstance(data.get(section), dict):
+            continue
+        for name, fields in data[section].items():
             if isinstance(fields, dict) and ("deployed" in fields or "misread" in fields):
                 key = "deployed" if "deployed" in fields else "misread"
                 if section == "defaults":
@@ -52,7 +54,7 @@ def _compile_or_diagnose(document: Document, known: Known | None) -> tuple[Manif
     """Return the manifest if the fast path can read it, else None and the diagnosed problems."""
     try:
         return compiled(document.data or {}, known), []
-    except (ValueError, KeyError):  # `diagnose` has the words
+    except (ValueError, KeyError):  # `diagnose` produces the messages
         pass
     from archlint.manifest.diagnosis import diagnose
 

@@ -83,11 +83,14 @@ class Recorder:
     def record(self, parts: Sequence[Pasted]) -> dict[Pasted, RejectionError]:
         """Record the answers, and return the rejections. An answer is retried, as it may need a later one."""
         waiting = [part for part in parts if part.route]
-        while len(rejections := self._record_batch(waiting)) < len(waiting):
+        while True:
+            rejections = self._record_batch(waiting)
+            if len(rejections) >= len(waiting):  # no progress
+                return rejections
             waiting = list(rejections)
-        return rejections
 
     def _record_batch(self, lines: Sequence[Pasted]) -> dict[Pasted, RejectionError]:
+        """Record the answers together, and return the rejections. If they fail as a batch, retry each half."""
         answers = {}
         rejections = {}
         answered = self.manifest
@@ -155,10 +158,13 @@ def _excerpt(manifest: Document, path: Path) -> Document:
 
 
 def _without_siblings(tree: Any, path: Path, depth: int) -> Any:
+    """Return the tree with each mapping of names along `path` reduced to the entry on that path."""
     if depth == len(path) or not isinstance(tree, dict):
         return tree
-    own = {path[depth]: _without_siblings(tree[path[depth]], path, depth + 1)}
-    return own if plan_at(path[:depth])[:1] == ("named",) else tree | own
+    key = path[depth]
+    entry_on_path = {key: _without_siblings(tree[key], path, depth + 1)}
+    is_mapping_of_names = plan_at(path[:depth])[:1] == ("named",)
+    return entry_on_path if is_mapping_of_names else tree | entry_on_path
 
 
 def _respelt(value: Any, path: Path, answered: Document) -> Any:
@@ -229,7 +235,7 @@ def _reject_placeholders(value: object, data: dict[str, Any]) -> None:
 
 
 def _words(value: object) -> Iterator[str]:
-    """Yield each text in a value. Of `postgresql@VERSION`, yield the version."""
+    """Yield each string in a value. For `postgresql@VERSION`, yield only the version."""
     if isinstance(value, dict | list):
         for part in value.values() if isinstance(value, dict) else value:
             yield from _words(part)
@@ -268,11 +274,14 @@ def _reject_overruled(lines: Sequence[Pasted], before: Document, after: Document
     assert before.layers is not None
     assert after.layers is not None
     known = {copy.written for copy in before.layers.copies}
-    copies = [copy for copy in after.layers.copies if copy.written not in known]
-    if copy := next((copy for copy in copies if not copy.is_same), None):
-        reason = f"the deployment files already set `{copy.field}` to {copy.drafted}"
-        raise RejectionError(reason, _REMOVE_ONE, copy.path)
+    new_copies = [copy for copy in after.layers.copies if copy.written not in known]
+    for copy in new_copies:
+        if not copy.is_same:
+            reason = f"the deployment files already set `{copy.field}` to {copy.drafted}"
+            raise RejectionError(reason, _REMOVE_ONE, copy.path)
     _reject_invalid(after)
-    is_copy = len(lines) == 1 and bool(copies)
-    if not is_copy and any(value_at(after.data, _path_of(line, after.data or {})) is ABSENT for line in lines):
+    repeats_imported_value = len(lines) == 1 and bool(new_copies)
+    if not repeats_imported_value and any(
+        value_at(after.data, _path_of(line, after.data or {})) is ABSENT for line in lines
+    ):
         raise RejectionError("several entries have this name", "Set the field by hand, and remove this line.")

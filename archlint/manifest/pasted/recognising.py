@@ -37,6 +37,7 @@ def find_pasted(document: Document) -> list[Pasted]:
 
 
 def _pasted_further_up(candidates: list[Pasted], tail: list[Pasted], document: Document) -> list[Pasted]:
+    """Return the candidates that are pasted answers. They lie above the block at the end of the file (`tail`)."""
     if document.data is not None or not candidates:
         return [part for part in candidates if not _is_own_line(part, document)]
     # After another syntax error, only a clear answer counts.
@@ -75,7 +76,8 @@ def _is_badly_encoded(document: Document) -> bool:
 
 
 def _is_own_line(part: Pasted, document: Document) -> bool:
-    """Return whether the part has a meaning where it is."""
+    """Return whether a line that looks pasted is really part of the manifest."""
+    # No-break and zero-width spaces in the indentation come from copied text.
     if any(space in SPECIAL_SPACES for space in document.text[part.start - part.column : part.start][:2]):
         return False
     if document.data is None:
@@ -107,7 +109,7 @@ def _continues_top_level_value(part: Pasted, document: Document) -> bool:
 
 
 def _is_own_entry(part: Pasted, path: Path, document: Document) -> bool:
-    """Return whether a line that is no answer is meant as the key or item at `path`, as which YAML reads it."""
+    """Return whether a non-answer line, which YAML reads as the entry at `path`, belongs to the manifest."""
     from archlint.manifest import shapes
 
     if len(path) <= 1:
@@ -121,7 +123,7 @@ def _is_own_entry(part: Pasted, path: Path, document: Document) -> bool:
 
 
 def _is_own_key(part: Pasted, path: Path, document: Document) -> bool:
-    """Return whether the answer's route, which YAML reads as the last key of `path`, is meant as such a key."""
+    """Return whether an apparent answer is really a manifest key with dots, such as the topic `jobs.created`."""
     from archlint.manifest import shapes
 
     if len(path) == 1 or shapes.model_at(path[:-1]):

@@ -66,7 +66,10 @@ class Pasted:
 
 
 def scan(text: str) -> tuple[list[Pasted], list[Pasted]]:
-    """Return the unindented answers further up, and the last lines that may be pasted. Own lines may lead these."""
+    """Return the unindented answers in the middle of the file, and the block at its end that may be pasted.
+
+    That block may start with lines that belong to the manifest.
+    """
     unindented: list[Pasted] = []
     tail: list[Pasted] = []
     paragraph = ""  # the first line after the last blank line or answer
@@ -110,6 +113,7 @@ def blanked(text: str, parts: Sequence[Pasted]) -> str:
 
 
 def _with_plain_ending(gap: str) -> str:
+    """Return the text with ordinary spaces as the indentation of its trailing blank and comment lines."""
     end = max((line.start + len(line.text.rstrip(SPACES)) for line in _lines(gap)), default=0)
     return gap[:end] + re.sub(rf"(?<![^\r\n])[{SPACES}]+", lambda indent: " " * len(indent[0]), gap[end:])
 
@@ -130,10 +134,12 @@ def _follows_blank_line(gap: str) -> bool:
 
 
 def _classified(line: Pasted, previous: Pasted | None, gap: str, paragraph: str) -> Pasted | None:
-    """Return the line as an answer, a report's text or a stray line; None if it belongs to the manifest."""
+    """Return the line marked as an answer, report text or a stray line, or None if it belongs to the manifest.
+
+    `gap` is the text between `previous` and this line, and `paragraph` is the first line of the current paragraph.
+    """
     is_adjacent = not _follows_blank_line(gap)
     follows_text = previous is not None and is_adjacent and previous.is_report_text
-    follows_comment = is_adjacent and ("#" in gap or (previous is not None and " #" in previous.value))
     is_in_finding = follows_text and bool(_LOCATION.match(paragraph))
     report_text = replace(line, is_report_text=True)
     if answer := _as_answer(line):
@@ -142,15 +148,19 @@ def _classified(line: Pasted, previous: Pasted | None, gap: str, paragraph: str)
         is_quoted = follows_text and "?" not in paragraph and not has_separator
         return report_text if is_quoted else answer
     if _starts_section(line) or _appended_answer(line):
-        return report_text if is_in_finding or (follows_text and "`" in line.text) else None
+        is_quoted = is_in_finding or (follows_text and "`" in line.text)
+        return report_text if is_quoted else None
     if previous and _is_nested_in_stray(line, previous):
         return None
-    is_yaml = bool(_YAML.match(line.text))
-    if is_in_finding or _is_prose(line) or (not is_yaml and (follows_text or follows_comment)):
+    if is_in_finding or _is_prose(line):
         return report_text
+    if not _YAML.match(line.text):
+        has_comment_above = "#" in gap or (previous is not None and " #" in previous.value)
+        is_continuation = follows_text or (is_adjacent and has_comment_above)
+        return report_text if is_continuation else line
     if previous and follows_text and _is_wrapped_text(line, previous):
         return report_text
-    return line if not is_yaml or _can_be_stray(line, previous) else None
+    return line if _can_be_stray(line, previous) else None
 
 
 def _is_wrapped_text(line: Pasted, previous: Pasted) -> bool:
@@ -187,12 +197,13 @@ def _can_be_stray(line: Pasted, previous: Pasted | None) -> bool:
         return True
     if previous is None or (previous.is_stray and line.column):
         return False
-    if previous.is_report_text:  # the place of a question's answer
+    if previous.is_report_text:  # an answer would follow its question here
         return previous.column > 0 or not line.column
     return line.column in (0, previous.column)
 
 
 def _as_answer(line: Pasted) -> Pasted | None:
+    """Return the line split into a route and a value if it has the form of an answer, or None."""
     span = _CODE_SPAN.fullmatch(line.text)
     text = with_plain_spaces(span[1] if span else line.text)
     match = _ANSWER.match(text)
@@ -207,6 +218,7 @@ def _as_answer(line: Pasted) -> Pasted | None:
 
 
 def _appended_answer(line: Pasted) -> list[Pasted]:
+    """Return the answer, if any, that was pasted onto the end of a manifest line with no line break."""
     before = _BEFORE_APPENDED.match(line.text)
     if before is None:
         return []
@@ -216,7 +228,7 @@ def _appended_answer(line: Pasted) -> list[Pasted]:
 
 
 def _continued(part: Pasted, gap: str, line: Pasted) -> Pasted | None:
-    """Return the answer with this line, if that is more of its path or value."""
+    """Return `part` extended by the line if that continues its path or value, or None."""
     if _as_answer(line):
         return None
     text = part.text + gap + line.text
@@ -231,14 +243,16 @@ def _continued(part: Pasted, gap: str, line: Pasted) -> Pasted | None:
 
 
 def _continues_value(answer: Pasted, gap: str, line: Pasted, longer_value: str) -> bool:
+    """Return whether the line is more of the answer's value. `longer_value` is the value with the line added."""
     from archlint.manifest.pasted.wrapping import valid_readings
 
     is_deeper = line.column > answer.column
     is_next_line = len(_BREAK.findall(gap)) == 1
     is_text = line.column <= _TEXT_INDENT and _is_prose(line)
-    if _is_open(answer.value):
-        return not _is_open(longer_value) or ((is_deeper or is_next_line) and not is_text)
+    if _has_unclosed_delimiter(answer.value):
+        return not _has_unclosed_delimiter(longer_value) or ((is_deeper or is_next_line) and not is_text)
     first_line = re.split(r"[#\r\n]", answer.value)[0].strip()
+    # An indented line continues a block scalar, or a value that starts below its key.
     if is_deeper and (first_line.startswith(("|", ">")) or not (first_line or is_text)):
         return True
     if not is_next_line or " #" in answer.value:
@@ -250,7 +264,7 @@ def _continues_value(answer: Pasted, gap: str, line: Pasted, longer_value: str) 
     return is_word and bool(valid_readings(answer.route, longer_value))
 
 
-def _is_open(value: str) -> bool:
+def _has_unclosed_delimiter(value: str) -> bool:
     """Return whether a quote or a bracket of the value isn't closed."""
     bare = _QUOTED_OR_COMMENT.sub("", value).lstrip()
     if bare.startswith(("[", "{")):

@@ -30,16 +30,21 @@ def valid_readings(route: str, value: str) -> list[str]:
     first, *others = _BREAK_AT_MARGIN.split(value, _MAX_BREAKS)
     path = _path_in_schema(route)
     plan = plan_at(path)
+    if not plan:
+        return []
     readings = []
     meanings = []  # `1d` and `1 d` are one reading
-    for separators in product(("", "\n "), repeat=len(others)) if plan else ():
+    for separators in product(("", "\n "), repeat=len(others)):
         text = first + "".join(separator + line for separator, line in zip(separators, others, strict=True))
         try:
             data = parse_value(path[-1], text.lstrip(" \t").rstrip())
         except OverrideError:
             continue
         data = long_form_at(path, data)
-        if can_read(plan, data) and (meaning := reader(plan)(data)) not in meanings:
+        if not can_read(plan, data):
+            continue
+        meaning = reader(plan)(data)
+        if meaning not in meanings:
             meanings.append(meaning)
             readings.append(text)
     return readings

@@ -147,7 +147,11 @@ class ManifestTreeBuilder:
         self.problems.append(Problem("MAN001", message, (), "place", place, lacks_mapping=True))
 
     def _build(self, loader: Any, root: list[Any]) -> None:
-        """Read all events of the parser, and put the document's value into `root`."""
+        """Read all events of the parser, and put the document's value into `root`.
+
+        `container` is the collection being filled, and `node` is its number. `key` is the key of its next value, which
+        is None in a list, and `_AWAITING_KEY` in a mapping that expects a key.
+        """
         next_event = loader.get_event
         plain_scalars = self._plain
         names = _CHECKED_NAMES
@@ -197,11 +201,11 @@ class ManifestTreeBuilder:
             elif kind is AliasEvent:
                 key = self._read_alias(event, container, key, node)
             elif kind is yaml.DocumentStartEvent:
-                self._refuse_second_document(event)
+                self._reject_second_document(event)
             elif kind is yaml.StreamEndEvent:
                 return
 
-    def _refuse_second_document(self, event: Any) -> None:
+    def _reject_second_document(self, event: Any) -> None:
         if not self.nodes.starts:
             return
         start = event.start_mark.index
@@ -226,6 +230,7 @@ class ManifestTreeBuilder:
 
     def _next_value_path(self, container: Any, key: _Key) -> Path:
         """Return the path of the value that is expected next in `container`."""
+        # A key of None marks a list, whose step is an index. The first frame only wraps the document.
         parts = [len(outer) - 1 if part is None else part for outer, part, _ in self._stack[1:]]
         if self._stack:
             parts.append(len(container) if key is None else key)
@@ -308,7 +313,10 @@ class ManifestTreeBuilder:
         """Report a null value and leave it out. An `x-` block keeps it, and the top level is checked later."""
         path = self._next_value_path(container, key)
         if not self._stack or self._is_in_extension(path):
-            container.append(None) if key is None else container.__setitem__(key, None)
+            if key is None:
+                container.append(None)
+            else:
+                container[key] = None
             return
         self.nulls.append(path)
         place = self.spans.null_place(len(self.nodes.starts) - 1, key is not None)
@@ -324,7 +332,16 @@ class ManifestTreeBuilder:
         node = len(self.nodes.starts) - 1
         extension_count = len(self.extensions)
         is_in_extension = self._is_in_extension(path)
-        anchor = Anchor(node, value, path, is_in_extension, self._expanded, extension_count, extension_count, is_open)
+        anchor = Anchor(
+            node,
+            value,
+            path,
+            raw=is_in_extension,
+            expanded=self._expanded,
+            first_extension=extension_count,
+            last_extension=extension_count,
+            open=is_open,
+        )
         self._anchors[event.anchor] = anchor
         if is_open:
             self._open[node] = anchor
@@ -384,7 +401,9 @@ class ManifestTreeBuilder:
 
     def _open_collection_path(self) -> Path:
         """Return the path of the collection that is being read."""
-        return self._next_value_path(*self._stack[-1][:2])[: len(self._stack) - 1]
+        parent, key, _ = self._stack[-1]
+        depth = len(self._stack) - 1
+        return self._next_value_path(parent, key)[:depth]
 
     def _apply_merge_key(self, container: dict[Any, Any], path: Path) -> None:
         """Replace `<<` in a mapping by the entries that it brings. The mapping's own keys win."""
@@ -421,7 +440,10 @@ class ManifestTreeBuilder:
             self._handle_null(container, key, node)
         else:
             value = self._copy_of_anchor(anchor, path)
-            container.append(value) if key is None else container.__setitem__(key, value)
+            if key is None:
+                container.append(value)
+            else:
+                container[key] = value
         return None if key is None else _AWAITING_KEY
 
     def _skip_node(self, container: Any, key: _Key, node: int) -> _Key:
@@ -450,7 +472,7 @@ class ManifestTreeBuilder:
         if not is_in_extension and not anchor.raw:
             for extension_path, value in self.extensions[anchor.first_extension : anchor.last_extension]:
                 self.extensions.append((path + extension_path[len(anchor.path) :], value))
-        copy = Copy(anchor.value, path, MAX_DEPTH - len(self._stack), anchor.raw and not is_in_extension)
+        copy = Copy(anchor.value, path, room=MAX_DEPTH - len(self._stack), clean=anchor.raw and not is_in_extension)
         if copy.too_deep:
             self._stop_reading(f"aliases are nested more than {MAX_DEPTH} levels deep", path)
         self.extensions += copy.extensions

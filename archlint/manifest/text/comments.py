@@ -67,12 +67,16 @@ def all_comments(document: Document) -> Iterator[Comment]:
 
 
 def commented_line(comment: Comment, document: Document) -> int | None:
-    """Return the line that a comment speaks of: its own, or if it is alone, the next one with a key or a value."""
+    """Return the line that a comment applies to: its own, or for a standalone comment the next line of YAML."""
     if not comment.alone:
         return comment.place.line
     spans = document.spans
-    next_node = bisect_right(spans.nodes.starts, spans.lines.begin(comment.place.line) + comment.place.column - 1)
-    return spans.lines.position(spans.nodes.starts[next_node])[0] if next_node < len(spans.nodes.starts) else None
+    comment_start = spans.lines.begin(comment.place.line) + comment.place.column - 1
+    next_node = bisect_right(spans.nodes.starts, comment_start)
+    if next_node == len(spans.nodes.starts):
+        return None
+    line, _ = spans.lines.position(spans.nodes.starts[next_node])
+    return line
 
 
 def directives_in(text: str, lines: Lines, in_scalar: Callable[[int], bool]) -> list[Comment]:
@@ -87,7 +91,7 @@ def directives_in(text: str, lines: Lines, in_scalar: Callable[[int], bool]) -> 
 def _comment_of_match(
     candidate: re.Match[str], text: str, lines: Lines, in_scalar: Callable[[int], bool]
 ) -> Comment | None:
-    """Return the comment that a match is, also after another comment; None if the match is inside a value."""
+    """Return the directive for a match, even if it follows another comment, or None if it's inside a value."""
     start = candidate.start()
     line_start = lines.begin(lines.position(start)[0])
     marks = (mark.start() for mark in _COMMENT.finditer(text, line_start, start + 1))
@@ -109,6 +113,7 @@ def _is_in_scalar(index: int, spans: SpanIndex) -> bool:
     if node < 0 or node in spans.nodes.extents:
         return False
     start, end = spans.extent(node)
+    # A block scalar's header line may end in a comment, so only the lines below it count.
     if spans.text[start : start + 1] in ("|", ">"):
         header = spans.lines.position(start)[0]
         return spans.lines.position(index)[0] > header and index < spans.nodes.ends[node]

@@ -108,7 +108,7 @@ def _has_hint(lowered: str) -> bool:
 
 
 def without_credentials(text: str, components: frozenset[str] = frozenset(), is_public: IsPublic | None = None) -> str:
-    """Return the text with each credential replaced by HIDDEN. The names of `components` are no names of secrets."""
+    """Return the text with each credential replaced by HIDDEN. Names in `components` don't count as secret keys."""
     # `is_public` stays out of the cache key: each caller has its own, and it may hold a whole draft.
     redacted = _without_any_credentials(text, components)
     if is_public is None or redacted == text:
@@ -116,7 +116,7 @@ def without_credentials(text: str, components: frozenset[str] = frozenset(), is_
     return _replace_credentials(text, lambda length: HIDDEN, _credential_spans(text, components, is_public))
 
 
-@lru_cache(maxsize=1024)  # findings repeat their routes, remedies and figures
+@lru_cache(maxsize=1024)  # findings repeat their routes, remedies and values
 def _without_any_credentials(text: str, components: frozenset[str]) -> str:
     return _replace_credentials(text, lambda length: HIDDEN, _credential_spans(text, components))
 
@@ -164,7 +164,7 @@ def _credential_spans(
     if ":" in text:
         yield from (match.span(1) for match in re.finditer(_USER_PASSWORD, text))
     if "-p" in text:
-        yield from (match.span(1) for match in re.finditer(_ATTACHED_PASSWORD, text) if _is_no_word(match[1]))
+        yield from (match.span(1) for match in re.finditer(_ATTACHED_PASSWORD, text) if _is_not_plain_word(match[1]))
     if "@" in text:
         yield from _spans_before_hosts(text)
     if re.search(_MAY_HAVE_WEBHOOK, text):
@@ -179,9 +179,10 @@ def _named_secret_spans(text: str, components: frozenset[str], is_public: IsPubl
     while (match := names.search(text, position)) is not None:
         position = match.end()
         name = match[1].lower().rstrip("-")
-        blanks = match[2]
+        blanks = match[2]  # the spaces after `=`, `:` or `>`, or None for any other separator
         if name == "key":  # `Access key: x`
-            name = "-".join([*text[max(0, match.start() - 40) : match.start()].lower().split()[-1:], name])
+            text_before = text[max(0, match.start() - 40) : match.start()].lower()
+            name = "-".join([*text_before.split()[-1:], name])
         if re.compile(_PORT).match(text, match.end(1)) is not None or _has_no_value(match, components):
             continue
         is_named = names_a_secret(name)
@@ -191,10 +192,10 @@ def _named_secret_spans(text: str, components: frozenset[str], is_public: IsPubl
             continue
         value_pattern = _pattern_of_value(name, is_yaml=bool(blanks) or "," in match[0])
         is_certain = is_named and (blanks is not None or name[0] == "-")
-        # The start of a value decides, so that a long line of names is not read again for each.
+        # Only test the start of the value, so that a long line isn't rescanned for each name in it.
         start = text[position : position + _DECIDING_LENGTH]
-        looks_secret = is_certain or _may_be_password(start[: _end_of_value(start, 0, value_pattern)])
-        if looks_secret and not (is_public and is_public(match)):
+        seems_secret = is_certain or _may_be_password(start[: _end_of_value(start, 0, value_pattern)])
+        if seems_secret and not (is_public and is_public(match)):
             position = _end_of_value(text, position, value_pattern)
         if position > match.end():
             yield match.end(), position
@@ -232,7 +233,8 @@ def _has_no_value(name: re.Match[str], components: frozenset[str]) -> bool:
     if name[1] not in components:
         return False
     # A setting may have the name of a component. A label, as in `auth: 20 connections`, starts its text.
-    is_assignment = name[2] is not None and not text.startswith("{", name.end())
+    has_operator = name[2] is not None  # `=`, `:` or `>`
+    is_assignment = has_operator and not text.startswith("{", name.end())
     is_label = name.start() == 0 and name[0].endswith(": ")
     return is_label or not is_assignment
 
@@ -276,10 +278,10 @@ def _spans_before_hosts(text: str) -> Iterator[Span]:
                 yield match.start() + scheme + 3, match.start() + at_sign
         elif 0 <= colon < at_sign and word[colon + 1] not in "\"'":
             yield match.start() + colon + 1, match.start() + at_sign
-        elif 0 < slash < at_sign and re.match(r"@(?://|[\w.-]+:\d)", word[at_sign:]):  # as Oracle has it
+        elif 0 < slash < at_sign and re.match(r"@(?://|[\w.-]+:\d)", word[at_sign:]):  # Oracle's `user/password@host`
             yield match.start() + slash + 1, match.start() + at_sign
 
 
-def _is_no_word(text: str) -> bool:
+def _is_not_plain_word(text: str) -> bool:
     """Return whether a text is not an ordinary word, because it has a digit, a sign or a capital inside."""
     return re.fullmatch(r".[a-z]+[.,;:)]*", text) is None

@@ -102,7 +102,8 @@ def move_merged(extensions: list[tuple[Path, Any]], path: Path, own_keys: frozen
         if block_path[: len(merge_path)] != merge_path:
             moved[block_path] = value
             continue
-        rest = block_path[len(merge_path) + is_list :]
+        prefix_length = len(merge_path) + 1 if is_list else len(merge_path)  # a list adds an index to the path
+        rest = block_path[prefix_length:]
         if rest and rest[0] not in own_keys:
             moved.setdefault(path + rest, value)
     extensions[first:] = moved.items()

@@ -13,7 +13,8 @@ from archlint.yaml_scalars import resolve
 
 
 def as_typed(value: Any, document: Document, sources: Iterable[Path]) -> Any:
-    """Return the value with a Literal for each scalar that the document has at or below one of the `sources`."""
+    """Return the value with each scalar in its original spelling, if it appears at or below one of `sources`."""
+    # Index each scalar by every suffix of its path, so that it's still found after an edit moves it.
     by_ending: dict[tuple[Path, str], Literal] = {}
     for source in sources:
         for path, literal in literals_below(source, document):
@@ -41,10 +42,11 @@ def literals_below(path: Path, document: Document) -> Iterator[tuple[Path, Liter
 
 
 def _with_literals(value: Any, path: Path, by_ending: Mapping[tuple[Path, str], Literal]) -> Any:
+    """Return the value with each scalar replaced by its original spelling, looked up by (path suffix, repr)."""
     if isinstance(value, dict):
         return {key: _with_literals(part, (*path, key), by_ending) for key, part in value.items()}
     if isinstance(value, list):
         return [_with_literals(item, (*path, index), by_ending) for index, item in enumerate(value)]
-    # An edit may nest or rename a value. Of equal values, the one whose path ends most alike is its source.
+    # An edit may nest or rename a value. Among equal values, the longest matching path suffix wins.
     keys = ((path[start:], repr(value)) for start in range(len(path) + 1))
     return next((by_ending[key] for key in keys if key in by_ending), value)

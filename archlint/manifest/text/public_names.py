@@ -46,17 +46,19 @@ class PublicNames:
         return without_credentials(sentence, components, self._is_quoted_mention)
 
     def _is_mention(self, name: re.Match[str]) -> bool:
-        """Return whether a name is public, and no secret of the data follows it."""
+        """Return whether the match is a declared name that isn't followed by a secret from the user's data."""
         is_assignment = not name[0].endswith(" ")
         if is_assignment or _last_segment(name[1]) not in self._names:
             return False
         following = name.string[name.end() : name.end() + _SEARCHED_LENGTH]
         if _comparable(following).startswith(self._secret_starts):
             return False
+        # The sentence may have truncated the secret with an ellipsis.
         shortened = _comparable(re.split(_ELLIPSIS, following)[0]).rstrip()
         return not any(start.startswith(shortened) for start in self._secret_starts)
 
     def _is_mention_in_prose(self, name: re.Match[str]) -> bool:
+        """Return whether the match merely mentions a declared name, outside backticks, braces and double quotes."""
         literals = re.compile(_LITERAL).finditer(name.string, 0, name.end(1))
         return self._is_mention(name) and all(literal.end() <= name.start() for literal in literals)
 
@@ -71,6 +73,7 @@ class PublicNames:
 
     @cached_property
     def _secret_starts(self) -> tuple[str, ...]:
+        """Return the first few characters of each secret in the user's data, normalised for comparison."""
         texts = set(texts_in(self._data, lambda key: _last_segment(key) in self._names))
         starts = {_comparable(secret)[:_COMPARED_LENGTH] for text in texts for secret in credentials_in(text)}
         return tuple(filter(None, starts))

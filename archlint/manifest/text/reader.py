@@ -32,7 +32,7 @@ class Document:
     extensions: dict[Path, Any] = field(default_factory=dict)
     layers: Layers | None = None
     is_other: bool = False
-    """Whether it is another team's: it is read, and not judged."""
+    """Whether it belongs to another team, and so is read but not checked."""
 
 
 def read(source: bytes, name: str) -> Document:
@@ -55,7 +55,7 @@ def read(source: bytes, name: str) -> Document:
 
 
 def _with_places(problems: list[Problem], spans: SpanIndex) -> Iterator[tuple[Place, Problem]]:
-    """Yield each problem with its place filled in, after that place."""
+    """Yield (place, problem) for each problem, with its place filled in."""
     for problem in problems:
         place = problem.place or spans.place_of(problem.path, problem.on)
         yield place, replace(problem, place=place)

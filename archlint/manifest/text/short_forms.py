@@ -36,7 +36,7 @@ def long_form_at(path: Path, value: Any) -> Any:
 
 
 def extendable(path: Path, value: Any) -> Any:
-    """Return the value in the form that takes more fields. Only a partition key stays a bare name in the tree."""
+    """Expand a bare `partition_key` to `{name: ...}` so that fields can be added. Other values are unchanged."""
     is_name = path[-1:] == ("partition_key",) and isinstance(value, str) and value != "none"
     return {"name": value} if is_name else value
 
@@ -54,7 +54,8 @@ def _long_form_below(plan: Plan, path: Path, value: Any) -> Any:
         case ("model", name) if name in MODELS and len(path) == 1:
             return long_form(plan, {path[0]: value})[path[0]]
         case ("model", name) if name in SHORT_FORMS:
-            return _long_form_below(SHORT_FORMS[name][2].get(path[0], ()), path[1:], value)
+            _, _, field_plans = SHORT_FORMS[name]
+            return _long_form_below(field_plans.get(path[0], ()), path[1:], value)
     return value
 
 
@@ -73,7 +74,7 @@ def long_form(plan: Plan, value: Any) -> Any:
 
 
 def _arm_for(arms: dict[str, Plan], value: object) -> Plan:
-    """Return the plan of the alternative whose short forms apply; () where the value has a meaning of its own."""
+    """Return the plan of the union alternative that expands the value, or () if the value isn't a short form."""
     if type(value) is list:
         return arms.get("@list", ())
     is_word = "@word" in arms and value in arms["@word"][1]
@@ -96,10 +97,10 @@ def _with_long_fields(model: str, fields: dict[str, Any]) -> dict[str, Any]:
 
 def _as_mapping(model: str, value: Any) -> Any:
     """Return the mapping that a model's short form means; the value itself if it is not a valid short form."""
-    main = SHORT_FORMS[model][0]
+    main, _, _ = SHORT_FORMS[model]
     if main is None:
         return value
     key, plan, added = main
-    if added:
+    if added:  # `retries: 3` means `attempts: 4`
         return {key: value + added} if type(value) is int and value >= 0 else value
     return {key: value} if can_read(plan, value) else value

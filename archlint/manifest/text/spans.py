@@ -131,7 +131,9 @@ class SpanIndex:
     def written_place(self, path: Path, on: On) -> Place | None:
         """Return the place where the key or value is really written: under the anchor, if an alias brings it in."""
         location = self._find(path)
-        node = None if location is None else location.entry.key if on == "key" else location.entry.value
+        if location is None:
+            return None
+        node = location.entry.key if on == "key" else location.entry.value
         return None if node is None else self.node_place(self._follow_alias(node))
 
     def node(self, path: Path) -> int | None:
@@ -158,7 +160,11 @@ class SpanIndex:
 
     def place_of(self, path: Path, on: On = "value") -> Place:
         """Return a one-line place to report for a path: its key or value, else the nearest key or name."""
-        place = self.key_place(path) if on == "key" else self.value_place(path) if on == "value" else None
+        place = None
+        if on == "key":
+            place = self.key_place(path)
+        elif on == "value":
+            place = self.value_place(path)
         if place is None or place.line != place.end_line:
             return self.nearest(path)[1]
         return place
@@ -169,7 +175,7 @@ class SpanIndex:
         node = bisect_left(starts, self.lines.begin(line))
         if node == len(starts) or self.lines.position(starts[node])[0] != line:
             return None
-        # A block begins where its first key does, or at the dash of its first item: these are meant.
+        # A block collection starts at its first key or dash, so step from the collection to that key or item.
         node = bisect_right(starts, starts[node]) - 1
         if node in self.nodes.extents and self.text[starts[node]] == "-":
             node += 1
@@ -216,10 +222,15 @@ class SpanIndex:
             return start, max(start, self._scalar_end(start, self.nodes.ends[node]))
         if self.nodes.extents[node] == OPEN:
             return start, min(start + 1, len(self.text))
-        end = node
-        while self.nodes.after(end) > end + 1 and self.text[self._content_start(end)] not in "[{":
-            end = self.last_child(end)
-        return (start, self.nodes.ends[end]) if end in self.nodes.extents else (start, self.extent(end)[1])
+        # A block collection has no closing bracket, so it ends where its last descendant does.
+        last_node = node
+        while self.nodes.after(last_node) > last_node + 1 and self.text[self._content_start(last_node)] not in "[{":
+            last_node = self.last_child(last_node)
+        return (
+            (start, self.nodes.ends[last_node])
+            if last_node in self.nodes.extents
+            else (start, self.extent(last_node)[1])
+        )
 
     def _content_start(self, node: int) -> int:
         """Return the index at which a node begins, after its anchor and tag."""
@@ -241,7 +252,8 @@ class SpanIndex:
 
     def _named_place(self, location: Found) -> Place:
         """Return the place that identifies an entry: its key or alias, or for a list item its name or first key."""
-        if (node := location.entry.key if location.via is None else location.via) is not None:
+        node = location.entry.key if location.via is None else location.via
+        if node is not None:
             return self.node_place(node)
         entries = self._entries_of(location.entry.value)
         for name in NAMING:
@@ -254,7 +266,9 @@ class SpanIndex:
         """Return the place of the document's first key, or of its start."""
         if not self.nodes.starts:
             return _START_OF_FILE
-        return self.node_place(1 if 0 in self.nodes.mappings and self.nodes.extents.get(0, 0) > 1 else 0)
+        # Node 0 is the top-level value. If that is a non-empty mapping, node 1 is its first key.
+        has_keys = 0 in self.nodes.mappings and self.nodes.extents.get(0, 0) > 1
+        return self.node_place(1 if has_keys else 0)
 
     def _find(self, path: Path) -> Found | None:
         """Return the entry that the whole path leads to; None if the path is not in the text."""
@@ -268,7 +282,9 @@ class SpanIndex:
         length = 0
         for part in path:
             value = entry.value
-            if (child := (self._entries.get(value) or self._entries_of(value)).get(part)) is None:
+            children = self._entries.get(value) or self._entries_of(value)
+            child = children.get(part)
+            if child is None:
                 break
             if via is None:
                 via = value if value in self.nodes.targets else child.via
@@ -301,7 +317,8 @@ class SpanIndex:
         order = self._orders.get(collection)
         if order is None:
             starts = ((entry.value if entry.key is None else entry.key, step) for step, entry in children.items())
-            order = self._orders[collection] = sorted(starts, key=itemgetter(0))
+            order = sorted(starts, key=itemgetter(0))
+            self._orders[collection] = order
         index = bisect_right(order, node, key=itemgetter(0)) - 1
         if index < 0:
             return "", None
@@ -343,7 +360,7 @@ class SpanIndex:
         while key < end:
             value = self.nodes.after(key)
             name = self.name(key)
-            if name == "<<" and self.text[self._content_start(key)] == "<":
+            if name == "<<" and self.text[self._content_start(key)] == "<":  # a quoted "<<" is an ordinary key
                 merged.append(value)
             if name is not None:
                 fields.setdefault(name, Entry(key, value))
@@ -368,7 +385,8 @@ class SpanIndex:
         key = self._follow_alias(key)
         if key in self.nodes.extents:
             return None
-        if (raw := self.text[self.nodes.starts[key] : self.nodes.ends[key]]).isidentifier():
+        raw = self.text[self.nodes.starts[key] : self.nodes.ends[key]]
+        if raw.isidentifier():
             return raw
         start, end = self.extent(key)
         raw = self.text[start:end]

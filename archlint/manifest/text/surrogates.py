@@ -19,6 +19,7 @@ class PairReader:
 
     def __init__(self, text: str) -> None:
         self._text = text
+        # Mask each pair with underscores of the same length. A two-character match is an escaped backslash.
         self._masked = _ESCAPE.sub(lambda match: match[0] if len(match[0]) == 2 else "_" * len(match[0]), text)
         self._next = LOADER(self._masked).get_event
 
@@ -26,7 +27,8 @@ class PairReader:
         """Return the next event of the parser, with the surrogate pairs in a scalar decoded."""
         event = self._next()
         if isinstance(event, yaml.ScalarEvent):
-            start, end = event.start_mark.index, event.end_mark.index  # type: ignore[union-attr]
+            start = event.start_mark.index  # type: ignore[union-attr]
+            end = event.end_mark.index  # type: ignore[union-attr]
             if (source := self._text[start:end]) != self._masked[start:end]:
                 event.value = _parse_scalar(_ESCAPE.sub(_as_single_escape, source) if event.style == '"' else source)
         return event

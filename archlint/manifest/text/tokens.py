@@ -41,10 +41,10 @@ def tokens(text: str) -> Iterator[tuple[int, int]]:
         prefix = re.search(_KNOWN_PREFIXES, candidate)
         if prefix is not None:
             yield match.start() + prefix.start(), match.end()
-        elif len(candidate) > _MIN_RANDOM_CHARACTERS and _is_secret(
-            candidate, text[max(0, match.start() - 7) : match.start()]
-        ):
-            yield match.span()
+        elif len(candidate) > _MIN_RANDOM_CHARACTERS:
+            text_before = text[max(0, match.start() - len("sha256:")) : match.start()]
+            if _is_secret(candidate, text_before):
+                yield match.span()
 
 
 def _is_secret(candidate: str, before: str) -> bool:

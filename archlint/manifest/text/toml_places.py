@@ -50,7 +50,7 @@ class _Scanner:
         self.at = 0
         self.found: dict[Path, Spot] = {}
         self._starts = [0, *(match.end() for match in re.finditer("\n", text))]
-        self._last: dict[Path, int] = {}
+        self._last_table_index: dict[Path, int] = {}
         """The index of the last table of each array of tables."""
 
     def document(self) -> None:
@@ -71,8 +71,8 @@ class _Scanner:
         self.at += width
         if width == 1:
             return path
-        self._last[path] = self._last.get(path, -1) + 1
-        return (*path, self._last[path])
+        self._last_table_index[path] = self._last_table_index.get(path, -1) + 1
+        return (*path, self._last_table_index[path])
 
     def _read_key_value(self, table: Path) -> None:
         path = self._read_dotted_key(table)
@@ -96,7 +96,7 @@ class _Scanner:
 
     def _current_table_of(self, path: Path) -> Path:
         """Return the path of the last table if `path` is an array of tables, else `path`."""
-        return (*path, self._last[path]) if path in self._last else path
+        return (*path, self._last_table_index[path]) if path in self._last_table_index else path
 
     def _read_value(self, path: Path) -> Place:
         start = self.at

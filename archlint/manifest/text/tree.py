@@ -8,7 +8,7 @@ from typing import Any
 from archlint.manifest.text.problems import Path
 
 NAMING = ("to", "from", "on", "name", "do", "action", "check")
-"""The fields that name an item of a list. The first that is stated decides."""
+"""The fields that name an item of a list. The first one that is set wins."""
 
 ABSENT: Any = object()
 """Marks a value that is not in a tree. None cannot, because it may be a value."""
@@ -46,7 +46,9 @@ class TreeCopy:
         """Set the value at a path, and create the missing mappings on the way."""
         container: Any = self.data
         for step in path[:-1]:
-            container[step] = container = self._writable(value_at(container, (step,)))
+            child = self._writable(value_at(container, (step,)))
+            container[step] = child
+            container = child
         container[path[-1]] = value
 
     def append(self, path: Path, value: Any) -> None:
@@ -58,13 +60,19 @@ class TreeCopy:
     def remove(self, path: Path) -> None:
         container: Any = self.data
         for step in path[:-1]:
-            container[step] = container = self._writable(container[step])
+            child = self._writable(container[step])
+            container[step] = child
+            container = child
         del container[path[-1]]
 
     def _writable(self, value: Any) -> Any:
         """Return a copy of a mapping or list that may be changed, copying only once. Other values give `{}`."""
         if id(value) in self._copies:
             return value
-        copy: Any = list(value) if isinstance(value, list) else dict(value) if isinstance(value, dict) else {}
+        copy: Any = {}
+        if isinstance(value, list):
+            copy = list(value)
+        elif isinstance(value, dict):
+            copy = dict(value)
         self._copies[id(copy)] = copy
         return copy

@@ -25,7 +25,7 @@ _NEEDS_QUOTES = re.compile(r"( *(?:- )?[\w-]+: +)((?:\*[/ ]|[@`%]|>[0-9=]|\w[^\[
 _CONFLICT = re.compile(r"<{7}(?: |$)")
 _GROUPED = re.compile(r"([1-9][0-9]{0,2}(?:,[0-9]{2})*(?:,[0-9]{3})+)(\.[0-9]+)?([^0-9].*)?")
 _DECIMAL = re.compile(r"([0-9]+(?:\.[0-9]{3})*),([0-9]+)([^0-9,].*)?")
-_LINES_TO_LOOK_BACK = 2
+_LOOKBACK_LINES = 2
 """The parser notices an invisible character up to this many lines later."""
 
 
@@ -46,9 +46,13 @@ def invisible_near(problem: Problem, text: str) -> Problem:
     """
     lines = _lines(text)
     last = min(problem.place.line, len(lines)) if problem.place else 0
-    return (
-        _invisible_character_problem(problem, lines, range(last, max(last - _LINES_TO_LOOK_BACK, 1) - 1, -1)) or problem
-    )
+    return _invisible_character_problem(problem, lines, _lines_back_from(last)) or problem
+
+
+def _lines_back_from(line: int) -> range:
+    """Return the numbers of this line and the few above it, nearest first."""
+    first = max(line - _LOOKBACK_LINES, 1)
+    return range(line, first - 1, -1)
 
 
 def with_quotes(text: str, line: int) -> str | None:
@@ -80,46 +84,53 @@ def _typo_problem(problem: Problem, lines: list[str], value: object) -> Problem 
     assert problem.place is not None
     if problem.code not in ("MAN001", "MAN002", "MAN005"):
         return None
-    if problem.code == "MAN001" and (
-        conflict_lines := [line_number for line_number, line in enumerate(lines, 1) if _CONFLICT.match(line)]
-    ):
-        message = "unresolved merge conflict; keep one side and remove the conflict markers"
-        return _replace_problem(problem, "MAN001", message, conflict_lines[0], (0, 7))
+    is_syntax_error = problem.code == "MAN001"
+    if is_syntax_error:
+        for line_number, line in enumerate(lines, 1):
+            if _CONFLICT.match(line):
+                message = "unresolved merge conflict; keep one side and remove the conflict markers"
+                return _replace_problem(problem, "MAN001", message, line_number, (0, 7))
     problem_line = min(problem.place.line, len(lines))
-    nearby = (
-        range(problem_line, max(problem_line - _LINES_TO_LOOK_BACK, 1) - 1, -1)
-        if problem.code == "MAN001"
-        else range(problem_line, problem_line + 1)
-    )
-    refused = problem.path[-1] if problem.on == "key" and problem.path else value
-    if isinstance(refused, str) and _INVISIBLE.search(refused):  # its place may be that of a key above it
+    nearby = _lines_back_from(problem_line) if is_syntax_error else range(problem_line, problem_line + 1)
+    rejected = problem.path[-1] if problem.on == "key" and problem.path else value
+    if isinstance(rejected, str) and _INVISIBLE.search(rejected):  # it may be reported at a key above it
         nearby = range(problem_line, len(lines) + 1)
-    if (invisible := _invisible_character_problem(problem, lines, nearby)) is not None:
-        return invisible
+    typo = _invisible_character_problem(problem, lines, nearby)
+    if typo is None and lines:
+        typo = _typo_at_column(problem, lines[problem_line - 1], problem_line)
+    if typo is not None:
+        return typo
+    if problem.code != "MAN005":
+        for line_number in nearby:
+            if key := _NO_SPACE.match(lines[line_number - 1]):
+                return _replace_problem(problem, "MAN001", f"missing space after `{key[1]}`", line_number, key.span(1))
+    return None
+
+
+def _typo_at_column(problem: Problem, line: str, line_number: int) -> Problem | None:
+    """Return a problem for a comma, a thousands separator or a missing space where the problem starts, or None."""
+    assert problem.place is not None
     column = problem.place.column - 1
     is_item = bool(problem.path) and isinstance(problem.path[-1], int)  # `[1,2,3]` is a list
-    for match in _COMMA.finditer(lines[problem_line - 1] if lines and not is_item else ""):
+    if not is_item and (match := _match_at(_COMMA, line, column)):
+        typo = _replace_problem(problem, "MAN005", on_comma(match[0]), line_number, match.span())
+        # In braces, the comma ends the value, so the original fix would only cover the first digits.
+        is_one_value = column <= match.start() and match.end() < problem.place.end_column
+        return replace(typo, hint=problem.hint, correction=problem.correction) if is_one_value else typo
+    if problem.code == "MAN005" and (match := _match_at(_THOUSANDS_SEPARATED, line, column)):
+        plain_number = re.sub(r"(?<=[0-9])[ '\u2019_.](?=[0-9]{3})", "", match[0])
+        message = f"`{match[0]}` has a thousands separator; write {plain_number}"
+        return _replace_problem(problem, "MAN005", message, line_number, match.span())
+    if problem.code == "MAN002" and (match := _match_at(_NO_SPACE_IN_BRACES, line, column)):
+        return _replace_problem(problem, "MAN001", f"missing space after `{match[1]}`", line_number, match.span(1))
+    return None
+
+
+def _match_at(pattern: re.Pattern[str], line: str, column: int) -> re.Match[str] | None:
+    """Return the first match that covers or ends at the zero-based column, or None."""
+    for match in pattern.finditer(line):
         if match.start() <= column <= match.end():
-            typo = _replace_problem(problem, "MAN005", on_comma(match[0]), problem_line, match.span())
-            # In braces, the comma ends the value: the Fix would be that of its first digits.
-            is_one_value = column <= match.start() and match.end() < problem.place.end_column
-            return replace(typo, hint=problem.hint, correction=problem.correction) if is_one_value else typo
-    for match in _THOUSANDS_SEPARATED.finditer(lines[problem_line - 1] if lines and problem.code == "MAN005" else ""):
-        if match.start() <= column <= match.end():
-            plain_number = re.sub(r"(?<=[0-9])[ '\u2019_.](?=[0-9]{3})", "", match[0])
-            return _replace_problem(
-                problem,
-                "MAN005",
-                f"`{match[0]}` has a thousands separator; write {plain_number}",
-                problem_line,
-                match.span(),
-            )
-    for match in _NO_SPACE_IN_BRACES.finditer(lines[problem_line - 1] if lines and problem.code == "MAN002" else ""):
-        if match.start() <= column <= match.end():
-            return _replace_problem(problem, "MAN001", f"missing space after `{match[1]}`", problem_line, match.span(1))
-    for line_number in nearby if problem.code != "MAN005" else ():
-        if key := _NO_SPACE.match(lines[line_number - 1]):
-            return _replace_problem(problem, "MAN001", f"missing space after `{key[1]}`", line_number, key.span(1))
+            return match
     return None
 
 
@@ -149,10 +160,13 @@ def without_comma(text: str) -> Iterator[str]:
     decimal = _DECIMAL.fullmatch(text)
     is_percentage = text.endswith("%")
     if grouped and not is_percentage:
-        yield grouped[1].replace(",", "") + (grouped[2] or "") + (grouped[3] or "")
-        if grouped[2] or grouped[1].count(",") > 1 or grouped[1].endswith(",000"):
+        whole, fraction, unit = grouped.groups("")
+        yield whole.replace(",", "") + fraction + unit
+        rules_out_decimal_comma = fraction or whole.count(",") > 1 or whole.endswith(",000")
+        if rules_out_decimal_comma:
             return
     if decimal:
-        yield f"{decimal[1].replace('.', '')}.{decimal[2]}{decimal[3] or ''}"
+        whole, fraction, unit = decimal.groups("")
+        yield f"{whole.replace('.', '')}.{fraction}{unit}"
     elif not grouped:
         yield text.replace(",", "")
