@@ -42,7 +42,7 @@ def quick_fixes(finding: ReportedFinding, manifest: Document) -> Iterator[QuickF
         if manifest.data is None or not _belongs_in(alternative, manifest.name):
             continue
         try:
-            edits = _Writer(manifest).edits(fields_of(alternative.edits, manifest.data))
+            edits = _QuickFixWriter(manifest).edits(fields_of(alternative.edits, manifest.data))
         except UnfitValueError:
             continue
         if edits:
@@ -50,11 +50,11 @@ def quick_fixes(finding: ReportedFinding, manifest: Document) -> Iterator[QuickF
 
 
 def _belongs_in(alternative: ReportedAlternative, file: str) -> bool:
-    """Return whether all values are fields of this manifest, and no deployment file states one of them."""
+    """Return whether all values are fields of this manifest, and no deployment file sets one of them."""
     return all(value.file == file and value.place.rpartition(":")[0] in ("", file) for value in alternative.edits)
 
 
-class _Writer:
+class _QuickFixWriter:
     """Makes the changes to a text for one set of fields. It keeps all comments and all other values."""
 
     def __init__(self, document: Document) -> None:
@@ -77,7 +77,7 @@ class _Writer:
             else:
                 edits.append(self._replacement(path, value_at(changed, path)))
         for path in added:
-            # A new field takes the place of one that goes, as `any_of` takes that of `to`.
+            # A new field replaces a removed sibling in place, as when `any_of` replaces `to`.
             if old := next((other for other in removed if other[:-1] == path[:-1]), None):
                 removed.remove(old)
                 edits.append(self._exchange(old, {path[-1]: value_at(changed, path)}))
@@ -88,7 +88,7 @@ class _Writer:
         return self._checked(sorted(edits))
 
     def _first_change(self, path: Path) -> Path:
-        """Return the start of a path up to the first key that is new, or whose value must be written as a whole."""
+        """Return the shortest prefix of `path` whose value is new, or has to be rewritten as a whole."""
         for length in range(1, len(path)):
             start = path[:length]
             if not isinstance(value_at(self._document.data, start), dict | list):
@@ -102,11 +102,13 @@ class _Writer:
         spans = self._document.spans
         node = spans.node(old)
         assert node is not None
-        text = self._one_line(as_typed(field, self._document, [old]))[1:-1]
-        return Edit(self._document.name, spans.nodes.starts[node - 1], spans.extent(node)[1], text)
+        text = self._one_line(as_typed(field, self._document, [old]))[1:-1]  # without the braces
+        key_start = spans.nodes.starts[node - 1]
+        _, value_end = spans.extent(node)
+        return Edit(self._document.name, key_start, value_end, text)
 
     def _replacement(self, path: Path, value: object) -> Edit:
-        """Return the change that replaces the stated value at a path."""
+        """Return the change that replaces the existing value at a path."""
         document = self._document
         node = document.spans.node(path)
         if node is None or value is ABSENT:
@@ -115,7 +117,7 @@ class _Writer:
         text = self._text_of(path, value)
         is_block = node in document.spans.nodes.extents and document.text[start] not in "[{"
         if is_block and isinstance(path[-1], str):
-            # A list may be as far left as its key, and a value in brackets may not.
+            # A block list may be unindented, but a bracketed value can't be, so move it up to the key's line.
             start = document.spans.nodes.ends[node - 1]
             text = f": {text}"
         return Edit(document.name, start, end, text)

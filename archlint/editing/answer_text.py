@@ -61,7 +61,7 @@ def _comments(documents: Iterable[Document]) -> Counter[str]:
 
 
 def _made_editable(document: Document, paths: Collection[Path]) -> Document:
-    """Return the document with the same data, in which each alias or `retries: 3` on the paths takes more fields."""
+    """Expand the aliases and short forms on these paths, so that fields can be added. The data doesn't change."""
     for length in range(1, max(map(len, paths), default=0) + 1):
         holders = dict.fromkeys(path[:length] for path in paths if len(path) >= length)
         document = _edited(document, list(_expansions(document, holders)))
@@ -69,6 +69,7 @@ def _made_editable(document: Document, paths: Collection[Path]) -> Document:
 
 
 def _expansions(document: Document, paths: Iterable[Path]) -> Iterator[Edit]:
+    """Yield edits that write out each value that can't be extended as it is, such as an alias or `retries: 3`."""
     insertions = Insertions(document, Finished({}))
     spans = document.spans
     for path in paths:
@@ -93,7 +94,10 @@ def _child(document: Document, holder: int, step: str | int) -> int | None:
     if isinstance(step, int):
         return document.spans.children(holder)[step]
     key = document.spans.first_key(holder, step)
-    return key + 1 if key is not None and holder < key < document.spans.nodes.after(holder) else None
+    # A key outside the mapping's own nodes was merged in by `<<`.
+    if key is None or not holder < key < document.spans.nodes.after(holder):
+        return None
+    return key + 1  # a value's node follows its key's
 
 
 def _comment_edits(document: Document, answers: Sequence[Answer]) -> Iterator[Edit]:

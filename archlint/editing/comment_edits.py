@@ -54,7 +54,10 @@ def ignore_removal(document: Document, place: Place, unused: Collection[str]) ->
 
 
 def line_breaks(document: Document, number: int, pairs: Iterable[tuple[Place, Place]]) -> Iterator[Edit]:
-    """Yield the edits that split a line in brackets between each pair of places. Its comment stays on the first."""
+    """Yield edits that split line `number`, inside its brackets, between each pair of places.
+
+    A trailing comment stays on the first line.
+    """
     line = _line(document, number)
     text = document.text
     breaks = sorted({index for pair in pairs if (index := _break_between(document, line.start(), *sorted(pair)))})
@@ -72,7 +75,10 @@ def line_breaks(document: Document, number: int, pairs: Iterable[tuple[Place, Pl
 
 
 def _break_between(document: Document, line_start: int, left: Place, right: Place) -> int | None:
-    """Return the start of the outermost entry in brackets that begins after one place, and not after the other."""
+    """Return the index at which to break a line so that `left` and `right` are on separate lines, or None.
+
+    That is the start of the least nested bracketed entry between them. The last one wins a tie.
+    """
     starts = document.spans.nodes.starts
     first = bisect_right(starts, line_start + left.column - 1)
     last = bisect_right(starts, line_start + right.column - 1)

@@ -27,7 +27,7 @@ from archlint.manifest.text.tree import NAMING
 
 _IDENTIFYING = (*NAMING, "kind", "entry")
 _NEVER_IN_USE = "ignore[MAN010]"
-"""Drafts have many of these, and the check does not judge a live system."""
+"""Drafts have many of these, and the check doesn't apply to a live system."""
 _COMMENT_OF_ARCHLINT = re.compile(r"\s*archlint:|(?:[^:]*:)? from \S.*:[0-9]+(?:[,;]|$)")
 """An ignore, `# from FILE:LINE`, or `# FIELD: from FILE:LINE`."""
 
@@ -56,7 +56,7 @@ def _ignored_lines(document: Document) -> Iterator[int]:
 
 
 def _comments_of_people(document: Document) -> list[Comment]:
-    """Return the comments that are no ignores, and that no import has written."""
+    """Return the comments that are neither ignore comments nor written by an import."""
     return [comment for comment in all_comments(document) if not _COMMENT_OF_ARCHLINT.match(comment.text)]
 
 
@@ -66,12 +66,12 @@ class _CopyFinder:
         self._layers = layers
         self._kept_lines = kept_lines
         self._data = document.data or {}
-        self._same = {copy.written: copy.by for copy in layers.copies if copy.is_same}
+        self._equal_copies = {copy.written: copy.by for copy in layers.copies if copy.is_same}
         around_links = {path[:end] for path in layers.declared_links for end in range(2, len(path) + 1)}
         self._only_declared = around_links - layers.shared
         """The mappings and lists that may hold copies, but that the files don't have."""
         self._origins = origins_of(document)
-        self._places = Insertions(document, Finished({}))
+        self._insertions = Insertions(document, Finished({}))
         self._comment_starts = [
             span_of(comment.place, document.spans.lines)[0] for comment in _comments_of_people(document)
         ]
@@ -84,42 +84,45 @@ class _CopyFinder:
         ]
 
     def _stale_origins(self, holder: Path, fields: dict[str, Any], removed_paths: list[Path]) -> list[Path]:
-        """Return the paths of the entries of `origins` whose figures are all removed."""
+        """Return the paths of the entries of `origins` whose values are all removed."""
 
         def is_removed(path: Path) -> bool:
             return any(path[:length] in removed for length in range(1, len(path) + 1))
 
         removed = set(removed_paths)
         origins_path = (*holder, ORIGINS)
-        if is_removed(holder) or not self._places.owns(origins_path):
+        if is_removed(holder) or not self._insertions.owns(origins_path):
             return []
-        figures = {route: figures_at(route, fields) for route in fields[ORIGINS]}
+        paths_by_route = {route: figures_at(route, fields) for route in fields[ORIGINS]}
         stale = [
             route
-            for route, paths in figures.items()
-            if paths and all(is_removed((*holder, *figure)) for figure in paths)
+            for route, paths in paths_by_route.items()
+            if paths and all(is_removed((*holder, *value_path)) for value_path in paths)
         ]
-        return [origins_path] if stale and len(stale) == len(figures) else [(*origins_path, route) for route in stale]
+        return (
+            [origins_path]
+            if stale and len(stale) == len(paths_by_route)
+            else [(*origins_path, route) for route in stale]
+        )
 
     def _removable_below(self, path: Path, value: Any) -> list[Path]:
         """Return the paths of the copies at or below `path`: `path` itself if all of its content can be removed."""
-        if path in self._same:
+        if path in self._equal_copies:
             return [path] if self._is_editable(path) and self._is_imported(path) else []
         may_hold_copies = len(path) == 1 or path in self._layers.shared or path in self._only_declared
         if not isinstance(value, dict | list) or not may_hold_copies:
             return []
         steps = [step for step in value if step != ORIGINS] if isinstance(value, dict) else list(range(len(value)))
         naming_keys = [step for step in steps if step in _IDENTIFYING and _is_element(path)]
-        inner = [
-            removable
-            for step in steps
-            if step not in naming_keys
-            for removable in self._removable_below((*path, step), value[step])
-        ]
-        is_all_removable = {(*path, step) for step in steps if step not in naming_keys} == set(inner)
+        # Keys such as `to` only identify the element, so they're removed with it or not at all.
+        content_steps = [step for step in steps if step not in naming_keys]
+        inner: list[Path] = []
+        for step in content_steps:
+            inner += self._removable_below((*path, step), value[step])
+        is_all_removable = {(*path, step) for step in content_steps} == set(inner)
         if is_all_removable and self._can_remove_collection(path, naming_keys, is_empty=not inner):
             return [path]
-        if not self._places.owns(path):
+        if not self._insertions.owns(path):
             return []
         inner = [removable for removable in inner if removable[:-1] != path or not _is_required(removable)]
         return self._leaving_one(path, steps, inner)
@@ -128,17 +131,17 @@ class _CopyFinder:
         """Return the removable paths, without the first if removing all would leave the collection empty."""
         return removable[1:] if steps and {(*path, step) for step in steps} == set(removable) else removable
 
-    def _can_remove_collection(self, path: Path, names: list[Any], is_empty: bool) -> bool:
+    def _can_remove_collection(self, path: Path, naming_keys: list[Any], is_empty: bool) -> bool:
         """Return whether a mapping or list may be removed whole, once all of its content is removable."""
         if path == ("system",) or path in self._only_declared or not self._is_editable(path):
             return False
         if len(path) == 2 and path[0] in COMPONENTS and self._layers.drafted.get(path) != path:
             return False  # the manifest gives it another name or section
-        return not is_empty or self._is_imported((*path, *names[:1]))
+        return not is_empty or self._is_imported((*path, *naming_keys[:1]))
 
     def _is_editable(self, path: Path) -> bool:
         """Return whether the value is not shared by an alias, and has no comment or ignore that must stay."""
-        if not self._places.owns(path) or self._has_comment(path):
+        if not self._insertions.owns(path) or self._has_comment(path):
             return False
         return self._document.spans.nearest(path)[1].line not in self._kept_lines
 
@@ -161,12 +164,12 @@ class _CopyFinder:
         if not origin.is_read:
             return origin.is_imported
         # A value that was read by hand is better evidence than an equal default or guess of the importer.
-        is_read_by_importer = self._same.get(path, path) in self._layers.places
+        is_read_by_importer = self._equal_copies.get(path, path) in self._layers.places
         return is_read_by_importer and not self._cites_other_code(path, origin.source_file)
 
     def _cites_other_code(self, path: Path, file: str) -> bool:
         """Return whether a value cites source code other than the file from which the importer has it."""
-        place = self._layers.line_of(self._same.get(path, path))
+        place = self._layers.line_of(self._equal_copies.get(path, path))
         return is_source_code(file) and (place is None or basename(place[0]) != basename(file))
 
 

@@ -68,11 +68,16 @@ def _value_edit(path: Path, text: str, document: Document) -> Edit | None:
     stays_text = isinstance(word, str) and scalar(resolve(text)) == resolve(text)
     inside_quotes = span_of_word(word, document, path) if stays_text else None
     span = inside_quotes or _span(document, path, "value")
+    if span is None:
+        return None
     key = _span(document, path, "key")
-    # A list may stand on the next line without indentation, which no other value may.
-    if key and span and not inside_quotes and "\n" in document.text[key[1] : span[0]]:
-        return Edit(document.name, key[1], span[1], f": {text}")
-    return None if span is None else Edit(document.name, *span, text)
+    start, end = span
+    if key and not inside_quotes:
+        _, key_end = key
+        # Only a list may be unindented on the next line, so move the new value up to its key.
+        if "\n" in document.text[key_end:start]:
+            return Edit(document.name, key_end, end, f": {text}")
+    return Edit(document.name, start, end, text)
 
 
 def _entry_edit(correction: Correction, document: Document) -> Edit | None:
@@ -84,8 +89,10 @@ def _entry_edit(correction: Correction, document: Document) -> Edit | None:
     value = _span(document, correction.path, "value")
     if key is None or value is None:
         return None
-    # The value of an alias stands before its key, and an anchor must stay for its aliases.
-    if value[0] < key[1] or "&" in document.text[key[1] : value[0]]:
+    _, key_end = key
+    value_start, _ = value
+    # An alias's value is written earlier than its key, and an anchor must be kept for its aliases.
+    if value_start < key_end or "&" in document.text[key_end:value_start]:
         return None
     new_key, new_value = written_entry(correction)
     parts = [_key_edit(correction.path, new_key, document)]

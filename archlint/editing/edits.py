@@ -44,7 +44,7 @@ def span_of_word(word: str, document: Document, path: Path, on: On = "value") ->
 
 
 def edited(text: str, edits: Iterable[Edit]) -> str:
-    """Return the text with the edits applied. Of edits that overlap, the first counts."""
+    """Return the text with the edits applied. If edits overlap, the first one wins."""
     parts, position = [], 0
     for edit in sorted(set(edits)):
         if edit.start >= position:

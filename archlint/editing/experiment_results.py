@@ -22,21 +22,23 @@ DATES = ("proven", "failed")
 
 
 def recorded(document: Document, results: Iterable[Result]) -> tuple[str, list[Result]]:
-    """Return the text with the dates, and the results that have no place because their control is a short form.
+    """Return the text with the results' dates, and the results that couldn't be written, as into a short form.
 
     Raises UsageError if the manifest would be invalid.
     """
     unrecorded = []
     for result in dict.fromkeys(results):
         control = _control_of(document, result)
-        values: dict[str, Any] = {"proven" if result.works else "failed": result.date}
-        stated_date = "" if control is None else value_at(document.data, (*control, *values))
-        if isinstance(stated_date, str) and stated_date > result.date.isoformat():
-            continue  # an old journal takes no newer date away
+        date_field = "proven" if result.works else "failed"
+        values: dict[str, Any] = {date_field: result.date}
+        existing_date = "" if control is None else value_at(document.data, (*control, date_field))
+        if isinstance(existing_date, str) and existing_date > result.date.isoformat():
+            continue  # an old journal must not overwrite a newer date
         if result.rate is not None:
-            values["peak"] = f"{math.ceil(result.rate * 1000 - 1e-6) / 1000:.3f}".rstrip("0").rstrip(".") + "/s"
+            rounded_up = math.ceil(result.rate * 1000 - 1e-6) / 1000
+            values["peak"] = f"{rounded_up:.3f}".rstrip("0").rstrip(".") + "/s"
             if control is not None and value_at(document.data, (*control, "duration")) is not ABSENT:
-                values["duration"] = f"{LOAD_SECONDS // 3600}h"  # in place of that of an older test
+                values["duration"] = f"{LOAD_SECONDS // 3600}h"  # replaces the previous test's duration
         if result.works:
             values["fingerprint"] = f"{result.date}-{result.fingerprint}"
         for key, value in values.items():
@@ -64,23 +66,24 @@ def _control_of(document: Document, result: Result) -> Path | None:
 
 def _text_with_value(document: Document, path: Path, value: Any) -> str | None:
     """Return the document's text with the value at the path; None if an alias brings in that place."""
-    stated_length = next(
+    existing_length = next(
         length for length in range(len(path), -1, -1) if value_at(document.data, path[:length]) is not ABSENT
     )
-    if stated_length < len(path) and isinstance(value_at(document.data, path[:stated_length]), dict):
-        for step in reversed(path[stated_length + 1 :]):
+    existing = path[:existing_length]
+    missing = path[existing_length:]
+    if missing and isinstance(value_at(document.data, existing), dict):
+        for step in reversed(missing[1:]):
             value = {step: value}
         insertions = Insertions(document, Finished({}))
-        return (
-            insertions.text() if insertions.field(path[:stated_length], str(path[stated_length]), value, ()) else None
-        )
-    node = document.spans.node(path[:stated_length])
+        is_added = insertions.field(existing, str(missing[0]), value, ())
+        return insertions.text() if is_added else None
+    node = document.spans.node(existing)
     if node is None:
         return None
     start, end = document.spans.extent(node)
     old = document.text[start:end]
     new = old.replace(old.strip("'\""), str(value))  # quotes stay
-    for step in reversed(path[stated_length:]):  # in place of `none`
+    for step in reversed(missing):  # a mapping replaces a scalar such as `none`
         new = f"{{{step}: {new}}}"
     return document.text[:start] + new + document.text[end:]
 

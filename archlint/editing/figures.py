@@ -1,4 +1,4 @@
-"""The computed figures of a component or a flow, as a few lines for an editor's hover."""
+"""The computed values of a component or a flow, as a few lines for an editor's hover."""
 
 from __future__ import annotations
 
@@ -30,14 +30,14 @@ def _component_lines(component: Component, analyses: Analyses) -> Iterator[str]:
     yield f"{component.name}: {component.kind}" + (f", {technology}" if technology else "")
     load = analyses.load
     if isinstance(component, Topic):
-        yield _figure_line("messages at peak", load.of_topic(component), "/s")
+        yield _value_line("messages at peak", load.of_topic(component), "/s")
     elif not isinstance(component, Client):
-        yield _figure_line("requests at peak", load.requests(component), "/s")
+        yield _value_line("requests at peak", load.requests(component), "/s")
     if isinstance(component, Datastore | Cache):
         parts = {"reads": load.reads(component), "writes": load.writes(component)}
-        yield from (_figure_line(name, rate, "/s") for name, rate in parts.items() if isinstance(rate, Known))
+        yield from (_value_line(name, rate, "/s") for name, rate in parts.items() if isinstance(rate, Known))
     if isinstance(component, Service):
-        yield _figure_line("instances at peak", analyses.capacity.instances_at_peak(component))
+        yield _value_line("instances at peak", analyses.capacity.instances_at_peak(component))
     assumed = with_defaults(load)
     if (utilisation := share_used(component, assumed, analyses.latencies)) is not None:
         qualifier = " (assumed load)" if is_assumed(component, assumed, load) else ""
@@ -47,20 +47,20 @@ def _component_lines(component: Component, analyses: Analyses) -> Iterator[str]:
 
 
 def _flow_lines(flow: Flow, analyses: Analyses) -> Iterator[str]:
-    """Yield a flow's hover lines: its promised and its expected availability."""
+    """Yield a flow's hover lines: its SLO and its expected availability."""
     yield f"{flow.name}: flow"
-    for promised in objectives(analyses, flow).flows if flow.entry else ():
-        if promised.availability is not None:
-            yield f"availability SLO: {show(promised.availability, 'fraction')}"
-        low, high = (show(end, "fraction") for end in promised.expected)
-        if promised.missing and not promised.expected[0]:
-            yield f"expected availability: unknown (set {', '.join(promised.missing)})"
+    for result in objectives(analyses, flow).flows if flow.entry else ():
+        if result.availability is not None:
+            yield f"availability SLO: {show(result.availability, 'fraction')}"
+        low, high = (show(end, "fraction") for end in result.expected)
+        if result.missing and not result.expected[0]:
+            yield f"expected availability: unknown (set {', '.join(result.missing)})"
         else:
             yield f"expected availability: {low}" + ("" if low == high else f" to {high}")
 
 
-def _figure_line(name: str, figure: Known[float] | Known[int] | Unknown, unit: str = "") -> str:
-    """Return "name: figure", or which fields to state if the figure is not known."""
-    if isinstance(figure, Unknown):
-        return f"{name}: unknown (set {', '.join(figure.fields)})"
-    return f"{name}: {show(figure.value, unit)}"
+def _value_line(name: str, result: Known[float] | Known[int] | Unknown, unit: str = "") -> str:
+    """Return "name: value", or the fields to set if the value is unknown."""
+    if isinstance(result, Unknown):
+        return f"{name}: unknown (set {', '.join(result.fields)})"
+    return f"{name}: {show(result.value, unit)}"

@@ -39,6 +39,7 @@ def _with_fingerprints(source: Source, audit: Audit) -> Source:
 
 
 def _edits(locator: Locator) -> Iterator[Edit]:
+    """Yield an edit for each citation whose code is accepted, but whose fingerprint is missing or stale."""
     document = locator.document
     for audited in audited_citations(locator):
         value = audited.value
@@ -51,6 +52,7 @@ def _edits(locator: Locator) -> Iterator[Edit]:
             citation = citation_for(span, value, locator)
         old_text = value.text[value.start : value.end]
         start, end = _extent_of_origin(value, document)
+        # An origin may contain the same citation several times, so skip to this occurrence.
         earlier_copies = value.text.count(old_text, 0, value.start)
         index = start - 1
         for _ in range(earlier_copies + 1):

@@ -1,4 +1,4 @@
-"""Fits a draft to a manifest: uses the manifest's names, and drops relations that it states in another way."""
+"""Fits a draft to a manifest: uses the manifest's names, and drops relations that it declares in another way."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _GENERAL_RELATIONS = ("calls", "depends_on")
 
 
 def fit(finished: Finished, stated: dict[str, Any], names: Mapping[str, str]) -> Finished:
-    """Return the draft with the manifest's names, and without relations that the manifest states otherwise.
+    """Return the draft with the manifest's names, and without relations that the manifest declares otherwise.
 
     `stated` is the manifest's data. `names` gives the manifest's name for a component of the source.
     """
@@ -62,41 +62,39 @@ class _Fitting:
         return fitted
 
     def _fit_relations(self, path: Path, items: list[Any]) -> list[Any]:
-        """Return the items with their targets renamed, without those that the manifest states in another list."""
+        """Return the items with their targets renamed, without those that the manifest declares in another list."""
         field = str(path[-1])
         already_related = self._targets_in_other_lists(str(path[1]), field) if field in _GENERAL_RELATIONS else set()
         fitted: list[Any] = []
         for index, item in enumerate(items):
             target = item.get(_TARGET_KEY[field]) if isinstance(item, dict) else None
-            if not isinstance(target, str) or normal(self._manifest_name(target)) not in already_related:
-                self._moved[(*path, index)] = (*path, len(fitted))
-                fitted.append(
-                    item if not isinstance(target, str) else item | {_TARGET_KEY[field]: self._manifest_name(target)}
-                )
-            else:
-                self._moved[(*path, index)] = None
+            if isinstance(target, str):
+                manifest_name = self._manifest_name(target)
+                if normal(manifest_name) in already_related:
+                    self._moved[(*path, index)] = None
+                    continue
+                item = item | {_TARGET_KEY[field]: manifest_name}
+            self._moved[(*path, index)] = (*path, len(fitted))
+            fitted.append(item)
         return fitted
 
     def _targets_in_other_lists(self, name: str, field: str) -> set[str]:
         """Return the normalised targets that the manifest's component has in lists other than `field`."""
-        component = self._components.get(self._normal_manifest_name(name), (name, {}))[1]
+        _, component = self._components.get(self._normal_manifest_name(name), (name, {}))
+        related: set[str] = set()
+        for list_name in _TARGET_KEY.keys() - {field}:
+            related |= _targets_in(component, list_name)
         operations = component.get("operations")
-        parts = list(operations.values()) if isinstance(operations, dict) else []
-        related = set()
-        for part, lists in [(component, _TARGET_KEY.keys() - {field}), *((part, {"calls"}) for part in parts)]:
-            for list_name in lists:
-                items = part.get(list_name) if isinstance(part, dict) else None
-                related |= {
-                    normal(str(item.get(_TARGET_KEY[list_name])).partition("/")[0])
-                    for item in (items if isinstance(items, list) else ())
-                    if isinstance(item, dict)
-                }
+        if isinstance(operations, dict):
+            for operation in operations.values():
+                related |= _targets_in(operation, "calls")
         return related
 
     def _manifest_name(self, reference: str) -> str:
         """Return a drafted reference, such as `broker/topic`, with the manifest's name for its component."""
         name, slash, topic = reference.partition("/")
-        return self._components.get(self._normal_manifest_name(name), (name,))[0] + slash + topic
+        manifest_name, _ = self._components.get(self._normal_manifest_name(name), (name, None))
+        return manifest_name + slash + topic
 
     def _normal_manifest_name(self, name: str) -> str:
         """Return the normalised name that the manifest uses for a drafted component."""
@@ -105,6 +103,16 @@ class _Fitting:
     def _moved_origins(self) -> Iterator[tuple[Path, Origin]]:
         """Yield the draft's origins under their paths after fitting, without those of dropped items."""
         for path, origin in self._finished.origins.items():
+            # The first four steps identify a list item: section, component, field and index.
             moved = self._moved.get(path[:4], path[:4])
             if moved is not None:
                 yield (*moved, *path[4:]), origin
+
+
+def _targets_in(fields: object, list_name: str) -> set[str]:
+    """Return the normalised names of the components that a list such as `calls` refers to."""
+    items = fields.get(list_name) if isinstance(fields, dict) else None
+    if not isinstance(items, list):
+        return set()
+    target_key = _TARGET_KEY[list_name]
+    return {normal(str(item.get(target_key)).partition("/")[0]) for item in items if isinstance(item, dict)}

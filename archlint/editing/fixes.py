@@ -65,7 +65,7 @@ class Fixer:
         self.notes: list[Note] = []
         self.removals: list[Removal] = []
         self.questions: Sequence[Question] = ()
-        """Those of the manifests without their pasted answers."""
+        """The questions that the manifests raise before their pasted answers are recorded."""
         self._registry = registry
         self._settings_of = settings_finder(self.request, registry)
         # An edit can also move the finding of a check that the command line leaves out.
@@ -125,7 +125,7 @@ class Fixer:
         return self._check(sources, self._unfiltered_settings_of)
 
     def _check(self, sources: Sequence[Source], settings_of: SettingsOf) -> Report:
-        """Check the own manifests among the other systems: an ignore may be for the load that these send."""
+        """Check the user's manifests together with other teams' systems, whose load may cause an ignored finding."""
         if self._last_run is None or self._last_run[:2] != (list(sources), settings_of):
             others = self.request.others
             report = check_sources([*sources, *others.copies], self.request, settings_of, self._registry)
@@ -149,7 +149,9 @@ def fixes_of_answers(documents: Iterable[Document], request: Request) -> Iterato
 def fixes_of_typos(sources: Iterable[Source], request: Request) -> Iterator[Fix]:
     """Yield a fix for each error in the manifests whose correction is certain, and loses nothing."""
     for manifest in proofread(sources, request):
-        for typo in (typo for typo in manifest.typos if manifest.can_fix([typo])):
+        for typo in manifest.typos:
+            if not manifest.can_fix([typo]):
+                continue
             old_text = manifest.document.text[typo.edit.start : typo.edit.end]
             title = _title(typo.corrections[0], old_text, typo.edit.text)
             yield from (Fix(title, place, typo.edit) for place in typo.places)
@@ -172,6 +174,7 @@ def fixes_of_copies(sources: Iterable[Source], request: Request, report: Report)
         joined = drafts.of[source.name].document
         assert joined.layers is not None
         ignored = [finding for finding in report.with_subsumed if finding.suppressed]
+        # An ignore may be on the line of the finding's component (depth 2), or on that of its field.
         in_use = {manifest_line(joined, depth, finding) or 0 for finding in ignored for depth in (2, None)}
         text = without_copies(written, joined.layers, in_use if _is_complete_run(report) else None)
         if text != written.text:
@@ -210,7 +213,10 @@ def _misplaced_ignores(report: Report) -> Iterator[tuple[ReportedFinding, Report
     """
     findings = {(name, *finding.subject): finding for finding in report.unsuppressed for name in finding.names}
     for unused in report.unsuppressed:
-        route = unused.path if unused.code == UNUSED_IGNORE and report.sources.get(unused.file) else ""
+        if unused.code != UNUSED_IGNORE or not report.sources.get(unused.file):
+            continue
+        # Walk up from the ignored field to an element with such a finding, but not beyond a list item.
+        route = unused.path
         while route and (unused.key, unused.system, route) not in findings and not route.endswith("]"):
             route = route.rpartition(".")[0]
         if route and (finding := findings.get((unused.key, unused.system, route))):

@@ -31,17 +31,17 @@ _IDENTITIES: tuple[Callable[[ReportedFinding], Hashable], ...] = (
 
 
 def with_ignores_kept(old: Report, edited: Sequence[Source], check: RunChecks) -> tuple[list[Source], list[Note]]:
-    """Return the edited manifests with the ignores of the `old` report at their findings, and notes on the moves."""
+    """Move ignore comments so that they still cover the findings of `old`. Return the manifests and notes."""
     if not old.ignore_uses:
         return list(edited), []
-    breaks = list(_Comparison(old, check(edited), edited).separating_breaks())
+    breaks = list(_SuppressionComparison(old, check(edited), edited).separating_breaks())
     separated = [_with_layout_edits(source, breaks) for source in edited]
-    comparison = _Comparison(old, check(separated), separated)
+    comparison = _SuppressionComparison(old, check(separated), separated)
     edits = [*comparison.additions(), *comparison.removals()]
     moved = [_with_layout_edits(source, edits) for source in separated]
     changed = {after.name for before, after in zip(separated, moved, strict=True) if before != after}
     notes = [note for note in comparison.notes_on_moves() if note.file in changed]
-    notes += _Comparison(old, check(moved), moved).notes_on_widening()
+    notes += _SuppressionComparison(old, check(moved), moved).notes_on_widening()
     return moved, list(dict.fromkeys(notes))
 
 
@@ -55,7 +55,7 @@ def _with_layout_edits(source: Source, edits: Sequence[Edit]) -> Source:
     return edited if (after.data, after.extensions) == (before.data, before.extensions) else source
 
 
-class _Comparison:
+class _SuppressionComparison:
     """What the ignores suppressed before an edit, and what they suppress in the edited `sources`."""
 
     def __init__(self, old: Report, new: Report, sources: Sequence[Source]) -> None:
@@ -73,11 +73,17 @@ class _Comparison:
 
     def _lost_suppressions(self) -> Iterator[tuple[IgnoreUse, ReportedFinding, tuple[str, int]]]:
         """Yield each ignore that no longer reaches a finding, with the file and line at which it would."""
-        held = {(use.name, use.reason, finding.fingerprint) for use, finding in _suppressed_findings(self._new)}
+        still_suppressed = {
+            (use.name, use.reason, finding.fingerprint) for use, finding in _suppressed_findings(self._new)
+        }
         moved_causes: set[Hashable] = set()
         for use, finding in self._accepted:
             line = self._line_of(finding)
-            if line is None or (use.name, use.reason, finding.fingerprint) in held or self._is_for_one_production(use):
+            if (
+                line is None
+                or (use.name, use.reason, finding.fingerprint) in still_suppressed
+                or self._is_for_one_production(use)
+            ):
                 continue
             # One comment covers all places of a cause.
             causes = {(use.comment_id, cause) for cause in finding.causes}
@@ -111,7 +117,9 @@ class _Comparison:
         risky_lines = {line for _, _, line in self._lost}
         risky_lines |= {(use.finding.file, use.finding.place.line) for use in self._widened_uses()}
         for (file, line, _), findings in on_line.items():
-            for first, second in combinations(findings, 2) if (file, line) in risky_lines else ():
+            if (file, line) not in risky_lines:
+                continue
+            for first, second in combinations(findings, 2):
                 if self._is_accepted(first) != self._is_accepted(second):
                     pairs[file, line].append((first.place, second.place))
         for (file, line), places in pairs.items():
@@ -121,7 +129,7 @@ class _Comparison:
         return finding.fingerprint in self._accepted_fingerprints
 
     def _widened_uses(self) -> Iterator[IgnoreUse]:
-        """Yield the uses of an ignore that was in use before, for findings that nobody had accepted."""
+        """Yield each case of an existing ignore suppressing a finding that wasn't suppressed before the edit."""
         in_use = {(use.name, use.reason) for use in self._old.ignore_uses}
         shown = {finding.fingerprint for finding in self._new.findings}
         for use in self._new.ignore_uses:
@@ -130,6 +138,7 @@ class _Comparison:
                 yield use
 
     def additions(self) -> Iterator[Edit]:
+        """Yield edits that add an ignore comment above each finding that lost its suppression."""
         names: dict[tuple[str, int, str], dict[str, None]] = defaultdict(dict)
         for use, _, (file, line) in self._lost:
             names[file, line, use.text][use.name] = None
@@ -170,8 +179,10 @@ def _suppressed_findings(report: Report) -> Iterator[tuple[IgnoreUse, ReportedFi
     yield from ((use, use.finding) for use in report.ignore_uses)
     uses = {(use.finding.code, use.reason): use for use in report.ignore_uses}
     for finding in report.findings:
-        how = finding.suppressed
-        if how and how.is_extended and (use := uses.get((finding.code, how.reason or ""))):
+        suppression = finding.suppressed
+        if not suppression or not suppression.is_extended:
+            continue
+        if use := uses.get((finding.code, suppression.reason or "")):
             yield use, finding
 
 

@@ -25,8 +25,11 @@ _BREAK = re.compile(r"\r\n|\r|\n")
 _COMMENTED = re.compile(r"#[^\r\n]*")
 _NEXT_COMMENT = re.compile(r"\s*[\r\n]([ \t]*)#+ ?( *)[^\r\n]*")
 """The next line that is not blank, if it is a comment. Its indentation may stand before or after the `#`."""
-_MARKER = re.compile(r"^(?:\.\.\.|---)(?:\s|$)", re.MULTILINE)
+_DOCUMENT_MARKER = re.compile(r"^(?:\.\.\.|---)(?:\s|$)", re.MULTILINE)
 _WORD = re.compile(r"\S+")
+
+_Piece = tuple[int, int, str]
+"""An insertion as (index, nesting depth, text). At the same index, deeper pieces come first."""
 
 
 @dataclass(slots=True)
@@ -52,12 +55,12 @@ class Insertions:
         self._spans = document.spans
         self._finished = finished
         self._text = document.text
-        self._pieces: list[tuple[int, int, str]] = []  # where, how deep, what
+        self._pieces: list[_Piece] = []
         self._braces: dict[int, _Braces] = {}
         self._long_forms: dict[Path, list[str]] = {}  # by short form, the fields that it gets
         line_break = _BREAK.search(self._text)
         self._newline = line_break.group() if line_break else "\n"
-        self._is_closed = self._text.endswith(("\n", "\r"))
+        self._ends_with_newline = self._text.endswith(("\n", "\r"))
         self.is_json = _is_json(self._text)
         self._shared = [(node, self._spans.nodes.after(node)) for node in set(self._spans.nodes.targets.values())]
         self.count = 0
@@ -107,8 +110,8 @@ class Insertions:
         """Return whether the value at `path` can be edited. `retries: 3` cannot: its long form has another number."""
         return self.owns(path) and not (self.is_short_form(path) and "attempts" in value_at(self._document.data, path))
 
-    def _braces_around(self, target: Path, fields: list[str]) -> list[tuple[int, int, str]]:
-        """Return the pieces that turn a short form into a mapping with more fields."""
+    def _braces_around(self, target: Path, fields: list[str]) -> list[_Piece]:
+        """Return the two insertions, as (index, depth, text), that turn a short form into a mapping with `fields`."""
         node = self._spans.node(target)
         assert node is not None
         start, end = self._spans.extent(node)
@@ -154,16 +157,16 @@ class Insertions:
     # -- blocks
 
     def _insert_in_block(self, node: int, target: Path, lines: list[str]) -> None:
-        """Add lines to a block mapping or list: at its end, or at its start if its last value forbids that."""
+        """Append lines to a block mapping or list, or prepend them if appending would change its last value."""
         start, end = self._spans.extent(node)
         indent = " " * self._indent_of_block(start)
         text = self._newline.join(indent + line for line in lines)
         last = self._last_leaf(node)
-        if not target and self._is_closed and not _MARKER.search(self._text, end):
+        if not target and self._ends_with_newline and not _DOCUMENT_MARKER.search(self._text, end):
             self._append_to_file(text, spaced=not self._keeps_breaks(last))
         elif not self._can_follow(last):
             self._prepend_to_block(start, text, indent)
-        elif target or _MARKER.search(self._text, end):
+        elif target or _DOCUMENT_MARKER.search(self._text, end):
             self._pieces.append((self._end_of_comments(end, len(indent)), len(target), self._newline + text))
         else:
             self._append_to_file(text, spaced=True)
@@ -190,8 +193,8 @@ class Insertions:
 
     def _append_to_file(self, text: str, spaced: bool) -> None:
         """Add a section at the end of the file, after the last comment."""
-        lead = ("" if self._is_closed else self._newline) + (self._newline if spaced else "")
-        self._pieces.append((len(self._text), 0, lead + text + (self._newline if self._is_closed else "")))
+        lead = ("" if self._ends_with_newline else self._newline) + (self._newline if spaced else "")
+        self._pieces.append((len(self._text), 0, lead + text + (self._newline if self._ends_with_newline else "")))
 
     def _indent_of_block(self, start: int) -> int:
         """Return the column of a block's first key, from 0. An anchor or a tag on its line counts as the key."""
@@ -214,7 +217,7 @@ class Insertions:
 
         It cannot if the line breaks after the node would be part of the value.
         """
-        at_end = self._spans.nodes.ends[leaf] == len(self._text) and not self._is_closed
+        at_end = self._spans.nodes.ends[leaf] == len(self._text) and not self._ends_with_newline
         return not self._keeps_breaks(leaf) and not (at_end and self._is_block_scalar(leaf))
 
     def _is_block_scalar(self, leaf: int) -> bool:
@@ -236,7 +239,8 @@ class Insertions:
     def _multiline_mapping(self, node: int, name: str, value: dict[str, Any]) -> str:
         """Return `name: {...}` with a line for each field."""
         lead = self._continuation(self._spans.extent(node)[0]) + "  "
-        return f"{scalar(name)}: {{{','.join(lead + flow({key: part})[1:-1] for key, part in value.items())}}}"
+        fields = ",".join(lead + flow({key: part})[1:-1] for key, part in value.items())
+        return f"{scalar(name)}: {{{fields}}}"
 
     def _continuation(self, index: int) -> str:
         """Return a line break with more indentation than the line that contains `index`."""
@@ -251,11 +255,12 @@ class Insertions:
             children = self._spans.children(node)
             first = self._spans.extent(children[0])[0] if children else None
             last = max(self._spans.extent(child)[1] for child in children) if children else None
-            braces = self._braces[node] = _Braces(start, end, len(target), first, last)
+            braces = _Braces(start, end, len(target), first, last)
+            self._braces[node] = braces
         braces.added.append((text, name, origin))
 
-    def _pieces_for_braces(self, braces: _Braces) -> list[tuple[int, int, str]]:
-        """Return the pieces to insert for all that is added to one collection in braces, with their commas."""
+    def _pieces_for_braces(self, braces: _Braces) -> list[_Piece]:
+        """Return (index, depth, text) for each insertion into one bracketed collection, including commas."""
         close = braces.end - 1
         texts = [text for text, _, _ in braces.added]
         if braces.last is None:
@@ -267,7 +272,7 @@ class Insertions:
         # A closing bracket on the line of the last child, or after a comma that begins its own line.
         index = braces.start + len(self._text[braces.start : close].rstrip(" \t"))
         width = self._line_end(index) - self._line_start(index) + len(", ".join(texts))
-        has_comment = any(origin is not None for _, _, origin in braces.added)  # which speaks of one line
+        has_comment = any(origin is not None for _, _, origin in braces.added)  # it only covers one line
         wraps = width > _MAX_LINE and not has_comment and self._may_wrap(braces.end)
         gap = self._continuation(braces.start) if wraps else " "
         return [(index, braces.depth, ("" if has_comma else ",") + ",".join(gap + text for text in texts))]
@@ -286,8 +291,10 @@ class Insertions:
         """Return the additions to a collection in braces, each on its own line with its origin as a comment."""
         assert braces.first is not None
         line_start = self._line_start(braces.first)
-        lead = self._text[line_start : braces.first]
-        indent = lead if not lead.strip() else " " * (braces.end - 1 - self._line_start(braces.end - 1) + 2)
+        indent = self._text[line_start : braces.first]
+        if indent.strip():  # the first child doesn't start its line, so indent relative to the closing bracket
+            close = braces.end - 1
+            indent = " " * (close - self._line_start(close) + 2)
         lines = []
         for index, (text, _, origin) in enumerate(braces.added):
             comma = "," if index < len(braces.added) - 1 else ""
@@ -298,7 +305,7 @@ class Insertions:
     def _line_start(self, index: int) -> int:
         return self._spans.lines.begin(self._spans.lines.position(index)[0])
 
-    def _origin_comments(self) -> list[tuple[int, int, str]]:
+    def _origin_comments(self) -> list[_Piece]:
         """Return a comment on the origin of the added fields, for each line in braces that has no comment yet."""
         names_by_line: dict[int, dict[str, list[str]]] = {}
         for braces in self._braces.values():
@@ -309,10 +316,12 @@ class Insertions:
             for _, name, origin in braces.added:
                 if origin is not None:
                     names_by_line.setdefault(end, {}).setdefault(origin_comment(origin.noted("")), []).append(name)
-        return [
-            (end, _COMMENT_DEPTH, "  # " + "; ".join(f"{', '.join(names)}:{text[3:]}" for text, names in lines.items()))
-            for end, lines in names_by_line.items()
-        ]
+        pieces = []
+        for end, names_by_comment in names_by_line.items():
+            # Each "  # from FILE:LINE" becomes "NAMES: from FILE:LINE".
+            notes = [f"{', '.join(names)}:{comment[3:]}" for comment, names in names_by_comment.items()]
+            pieces.append((end, _COMMENT_DEPTH, "  # " + "; ".join(notes)))
+        return pieces
 
 
 def indent_step(document: Document) -> str:

@@ -1,4 +1,4 @@
-"""The manifest of `archlint init --live`. It copies no figure, and asks the most useful questions."""
+"""The manifest of `archlint init --live`. It copies no values, and asks the most useful questions."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ archlint: 1
 """
 
 Redraft = Callable[[DeclaredLink], Imported]
-"""Reads the files again, as if the manifest stated this call."""
+"""Reads the files again, as if the manifest declared this call."""
 
 
 def live_starter(
@@ -87,7 +87,7 @@ def _question_lines(system: System, imported: Imported, redraft: Redraft) -> Ite
     if server is not None:
         yield from _server_lines(server, entries[0])
         yield from _call_questions(
-            server, stores, _files_state_pool(server, stores, redraft), _pool_variable(server, imported)
+            server, stores, _files_set_pool(server, stores, redraft), _pool_variable(server, imported)
         )
         yield from _consumer_questions(server, entries[0])
     else:
@@ -122,12 +122,19 @@ def _application_questions(system: System, proxy: Component | None, stores: Sequ
 
 
 def _known_call_lines(server: Service) -> Iterator[str]:
-    """Yield the calls that the files show, and apart from them those that are guesses."""
+    """Yield comment lines that list the server's confirmed calls, and then its guessed ones."""
     origins = origins_of(server.system.document)
     guesses = {path[:-1] for path, origin in origins.items() if origin.is_guess}
-    if shown := [call.name for call in server.calls if call.path not in guesses]:
-        yield f"#    According to your files, '{server.name}' calls {listed_names(shown, most=_MAX_NAMES)}."
-    if guessed := [call.name for call in server.calls if call.path in guesses]:
+    confirmed = []
+    guessed = []
+    for call in server.calls:
+        if call.path in guesses:
+            guessed.append(call.name)
+        else:
+            confirmed.append(call.name)
+    if confirmed:
+        yield f"#    According to your files, '{server.name}' calls {listed_names(confirmed, most=_MAX_NAMES)}."
+    if guessed:
         yield f"#    '{server.name}' may call {listed_names(guessed, most=_MAX_NAMES)}, but no file confirms it."
 
 
@@ -176,7 +183,7 @@ def _replica_question(server: Service) -> Iterator[str]:
     if not isinstance(greatest(server), Unknown):
         return
     minimum = fewest(server)
-    # A plain count would contradict a bound that a file states.
+    # A plain count would contradict a bound that a file sets.
     if isinstance(minimum, Unknown) and not does(server, "spreads-over-zones"):
         yield _with_comment("    # replicas: 3", "How many replicas run? No count was found in your files.")
     else:
@@ -184,13 +191,13 @@ def _replica_question(server: Service) -> Iterator[str]:
         yield _with_comment(f"    # replicas: {{max: {maximum}}}", "What is the maximum number of replicas?")
 
 
-def _files_state_pool(server: Service, stores: Sequence[Component], redraft: Redraft) -> bool:
-    """Return whether the deployment files state the server's database pool."""
+def _files_set_pool(server: Service, stores: Sequence[Component], redraft: Redraft) -> bool:
+    """Return whether the deployment files set the server's database pool."""
     calls = [call for call in server.calls if call.target and _is_database(call.target)]
     database = next(filter(_is_database, stores), None)
     if calls or database is None:
         return any(call.spec.pool is not None for call in calls)
-    # If the database's address is a secret, the pool shows only after the call is stated.
+    # If the database's address is a secret, the pool shows only after the call is declared.
     services = redraft(DeclaredLink(server.name, database.name)).finished.data["services"]
     return any("pool" in call and call.get("to") == database.name for call in services[server.name].get("calls", ()))
 
@@ -205,14 +212,14 @@ def _pool_variable(server: Service, imported: Imported) -> str | None:
 def _call_questions(
     server: Service, stores: Sequence[Component], has_pool: bool, pool_variable: str | None
 ) -> Iterator[str]:
-    """Yield the commented `calls` of the server to its stores, with the fields that the files do not state."""
+    """Yield the commented `calls` of the server to its stores, with the fields that the files do not set."""
     providers = [call.target for call in server.calls if isinstance(call.target, External)]
     targets = [*stores[:_MAX_NAMES], *providers[:1]]
     if not targets:
         yield "    # 2. Which datastores does it use? None were found. Add `calls: [{to: NAME, access: write}]`."
         return
     calls = [_example_call(server, target, asks_pool=not has_pool and not pool_variable) for target in targets]
-    calls = [fields for fields in calls if len(fields) > 1]
+    calls = [fields for fields in calls if len(fields) > 1]  # with only `to`, there is nothing to ask
     if calls:
         pools = " Pool sizes are per process." if any("pool" in fields for fields in calls) else ""
         yield _with_comment("    # calls:", f"2. Which datastores does it use?{pools}")
@@ -224,13 +231,13 @@ def _call_questions(
 
 
 def _example_call(server: Service, target: Component, asks_pool: bool) -> dict[str, object]:
-    """Return a call to the target, with an example for each field that the files do not state."""
+    """Return a call to the target, with an example for each field that the files do not set."""
     drafted = next((call.spec for call in server.calls if call.target is target), None)
     return {"to": target.name} | _example_fields(target, drafted, asks_pool)
 
 
 def _example_fields(target: Component, drafted: object, asks_pool: bool) -> dict[str, object]:
-    """Return an example for each field that the drafted call to the target does not state."""
+    """Return an example for each field that the drafted call to the target does not set."""
     access = stated(drafted, "access") or ("read" if isinstance(target, Cache) else "write")
     fields: dict[str, object] = {"access": access}
     if access == "write":
@@ -281,7 +288,7 @@ def _datastore_questions(stores: Sequence[Component]) -> Iterator[str]:
 
 def _needs_connection_limit(database: Component) -> bool:
     """Return whether to ask for a database's connection limit: it is unknown, and the database is not managed."""
-    # A stated limit would hide a change to a smaller class of a managed database.
+    # A hand-written limit would hide a change to a smaller class of a managed database.
     return connection_limit(database) is None and (technology_of(database) is None or runs_itself(database))
 
 

@@ -19,9 +19,10 @@ from archlint.manifest.text.tree import ABSENT, value_at
 
 
 def edited_under(manifest: Loaded, joined: Document, values: Mapping[Path, object]) -> Edited:
-    """Return the manifest with these values set. Their paths, and those left out, are paths of the joined tree.
+    """Return the live manifest with these values set.
 
-    For a plain manifest, both trees are the same.
+    The paths in `values` and in the result's `left_out` refer to `joined`, the manifest merged with its deployment
+    files. For a plain manifest, both trees are the same.
     """
     if joined.layers is None:
         return edited(manifest, values)
@@ -42,7 +43,9 @@ def merged_under(manifest: Loaded, joined: Document, draft: Finished) -> Merged:
     The draft must have the names of the manifest.
     """
     joined_document = read(body(Finished(joined.data or {})).encode(), joined.name)
-    added = dict(changes(joined_document.data, read(merge(joined_document, draft, {}).text.encode(), joined.name).data))
+    merged_text = merge(joined_document, draft, {}).text
+    merged_document = read(merged_text.encode(), joined.name)
+    added = dict(changes(joined_document.data, merged_document.data))
     edit = edited_under(manifest, joined, added)
     left_out = [key_route(*path) for path in edit.left_out]
     return Merged(edit.manifest.document.text, len(added) - len(left_out), left_out)

@@ -17,7 +17,7 @@ _WORD = re.compile(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])")
 
 
 def ranked_entries(system: System, exposures: Mapping[str, Exposure], platform: Set[Component]) -> list[Component]:
-    """Return the entries that are no part of the `platform`, the most likely main entry first.
+    """Return the entries that aren't part of the `platform`, the most likely main entry first.
 
     Without flows to such an entry, all other services count.
     """
@@ -35,7 +35,7 @@ def ranked_entries(system: System, exposures: Mapping[str, Exposure], platform: 
 
 def server_behind(entry: Component, platform: Set[Component]) -> Service | None:
     """Return the application that does an entry's work: the entry, or the best service behind a proxy; else None."""
-    # A proxy is rarely the first limit.
+    # A proxy is rarely the bottleneck.
     if isinstance(entry, Service) and not is_proxy(entry):
         return entry
     for components in (reached_from(entry), entry.system.services.values()):

@@ -46,7 +46,7 @@ def merge(document: Document, finished: Finished, names: Mapping[str, str]) -> M
     """
     manifest_names = {normal(source_name): name for name, source_name in names.items()}
     fitted = fit(finished, document.data or {}, manifest_names)
-    for _, fields in holders(fitted.data):  # those of the figures that are added follow at the end
+    for _, fields in holders(fitted.data):  # the origins of added values are written afterwards
         fields.pop(ORIGINS)
     merging = _Merging(document, fitted, manifest_names)
     merging.mapping(fitted.data, (), document.data or {}, ())
@@ -57,7 +57,7 @@ def merge(document: Document, finished: Finished, names: Mapping[str, str]) -> M
 
 
 def with_origins_added(text: str, name: str, origins: Mapping[Path, Origin]) -> str:
-    """Return the manifest's text with the `origins` of the figures at these paths. A stated origin stays."""
+    """Return the manifest's text with the `origins` of the values at these paths. Existing origins are kept."""
     if not origins:
         return text
     document = read(text.encode(), name)
@@ -121,7 +121,7 @@ class _Merging:
         self.insertions = Insertions(document, finished)
         self.left_out: list[str] = []
         self.origins: dict[Path, Origin] = {}
-        """Of the added figures that were not simply read, by their paths in the manifest."""
+        """The origins of added values that weren't read directly from a file, by their path in the manifest."""
         self._with_basis = {path: origin for path, origin in finished.origins.items() if origin.basis}
 
     def mapping(self, drafted: dict[str, Any], source: Path, stated: dict[str, Any], target: Path) -> None:
@@ -154,7 +154,7 @@ class _Merging:
             self.left_out.append(key_route(*target, name))
 
     def _note_origins(self, value: Any, source: Path, target: Path) -> None:
-        """Record the origins of the figures in an added value, under their paths in the manifest."""
+        """Record the origins of the scalars in an added value, under their paths in the manifest."""
         for leaf_path, _ in _leaves(value, ()):
             if origin := self._with_basis.get((*source, *leaf_path)):
                 self.origins[*target, *leaf_path] = origin
@@ -193,7 +193,7 @@ class _Merging:
                 self.left_out.append(key_route(*target, str(item[name_key])))
 
     def _twin_index(self, name: Any, name_key: str, stated: list[Any]) -> int | None:
-        """Return the index of the stated item with this name, or None."""
+        """Return the index of the manifest's item with this name, or None."""
         for index, item in enumerate(stated):
             if isinstance(item, dict) and normal(str(item.get(name_key))) == normal(str(name)):
                 return index

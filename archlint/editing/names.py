@@ -65,10 +65,10 @@ def _keys(document: Document, path: Path) -> list[str]:
 
 def occurrences(document: Document) -> list[Occurrence]:
     """Return every definition and use of a name in the document, with its position."""
-    return list(dict.fromkeys(_Finder(document).all()))
+    return list(dict.fromkeys(_OccurrenceFinder(document).all()))
 
 
-class _Finder:
+class _OccurrenceFinder:
     def __init__(self, document: Document) -> None:
         self._document = document
         self._system = system_of(document)
@@ -77,10 +77,12 @@ class _Finder:
     def all(self) -> Iterator[Occurrence]:
         """Yield every definition and use of a name: in keys, in references and in routes."""
         if span := self._span(("system", "name"), self._system):
-            yield Occurrence(Symbol(self._system, "system", self._system), self._document.name, *span, True)
+            yield Occurrence(
+                Symbol(self._system, "system", self._system), self._document.name, *span, is_definition=True
+            )
         for symbol, path in self._defined.items():
             if span := self._span(path, str(path[-1]), "key"):
-                yield Occurrence(symbol, self._document.name, *span, True)
+                yield Occurrence(symbol, self._document.name, *span, is_definition=True)
         for kind, path, text in references(self._document.data or {}):
             if span := self._span(path, text):
                 yield from self._names_in_reference(kind, text, span[0])
@@ -101,6 +103,7 @@ class _Finder:
         system = self._system
         parts = text.split("/")
         is_local = Symbol(system, kind, text) in self._defined
+        # `a/b` is a topic if `a` is a local component. Otherwise, as in `a/b/c`, it starts with a system's name.
         if len(parts) > 1 and not is_local and (len(parts) > 2 or Symbol(system, kind, parts[0]) not in self._defined):
             system = parts.pop(0)
             yield Occurrence(Symbol(system, "system", system), self._document.name, start, start + len(system))
@@ -130,6 +133,7 @@ class _Finder:
         """Yield an occurrence for each name in a route, such as `services.api.calls[db]`."""
         head = _START_OF_ROUTE.match(route)
         if head and head[1] in _SECTIONS:
+            # The pattern's groups are the section (1), the element (2) and an optional topic (3).
             for group, name in ((2, head[2]), (3, f"{head[2]}/{head[3]}")):
                 if (symbol := Symbol(self._system, _SECTIONS[head[1]], name)) in self._defined:
                     yield Occurrence(symbol, self._document.name, start + head.start(group), start + head.end(group))

@@ -82,6 +82,7 @@ def without_printed_comments(recording: Recording, questions: Iterable[Question]
 
 
 def _possible_comments(question: Question) -> Iterator[str]:
+    """Yield each comment that a report may print below one of the question's answer lines."""
     for line in question.answer_lines:
         for stake in (question.in_short, question.at_stake, question.matters_at):
             yield from filter(None, (stake, line.explanation, f"{stake} {line.explanation}"))
@@ -90,12 +91,14 @@ def _possible_comments(question: Question) -> Iterator[str]:
 def unchanged_examples(recording: Recording, questions: Iterable[Question]) -> Iterator[Pasted]:
     """Yield the answers that contain the example that a question prints, or are a part of it."""
     examples_by_field: dict[str, list[dict[str, object]]] = {}
-    asked = (question for question in questions if question.file == recording.document.name)
-    for printed in (printed for question in asked for printed in question.answer_lines):
-        parsed = read(f"value: {printed.value}".encode(), "example").data or {}
-        example = _fields(printed.route, parsed.get("value"))
-        for field in example:
-            examples_by_field.setdefault(field, []).append(example)
+    for question in questions:
+        if question.file != recording.document.name:
+            continue
+        for printed in question.answer_lines:
+            parsed = read(f"value: {printed.value}".encode(), "example").data or {}
+            example = _fields(printed.route, parsed.get("value"))
+            for field in example:
+                examples_by_field.setdefault(field, []).append(example)
     for line, answer in recording.recorded.items():
         fields = _fields(line.route, answer.value).items()
         examples = (example.items() for field, _ in fields for example in examples_by_field.get(field, ()))
@@ -123,6 +126,7 @@ def _with_ignores_above(parts: Sequence[Pasted], text: str) -> list[Pasted]:
 def _record(
     source: Source, document: Document, parts: Sequence[Pasted], request: Request, dropped: Sequence[Pasted] = ()
 ) -> Recording:
+    """Cut the pasted lines and `dropped` comments from a manifest, fix its typos, and record the answers."""
     rest = _with_text(source, _without(document.text, sorted([*parts, *dropped], key=lambda part: part.start)))
     (unanswered,) = without_typos([rest], request)
     drafts = Drafts()

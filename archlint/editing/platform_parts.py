@@ -14,7 +14,7 @@ from archlint.production.identity import NOWHERE
 from archlint.system.elements import Component, Datastore, Service, System, stated
 
 _WORD = re.compile(r"[A-Z]?[a-z][a-z0-9]*|[A-Z]+(?![a-z])")
-_BRING_ALARMS = ("sns", "eventbridge")
+_ALARM_BROKERS = ("sns", "eventbridge")
 """The brokers through which a cloud sends its alarms and its own events."""
 
 
@@ -44,17 +44,22 @@ def _is_in_system_namespace(service: Service, imported: Imported) -> bool:
 
 
 def _is_helper(service: Service) -> bool:
-    """Return whether a service that no request reaches is named for a chore, or is a function that has no work."""
+    """Return whether the service is named after a maintenance task, or is a function with no application work."""
     names = (service.name, *(consume.topic.name for consume in service.consumes if consume.topic))
     if not word_set("chore of a platform").isdisjoint(word for name in names for word in _words(name)):
         return True
     if not does(service, "runs-requests-apart") and not runs(service, "step-functions"):
         return False
+    return not _uses_queue_or_database(service)
+
+
+def _uses_queue_or_database(service: Service) -> bool:
+    """Return whether the service consumes more than cloud alarms, or uses a datastore other than a bucket."""
     brokers = (consume.topic.broker for consume in service.consumes if consume.topic)
-    has_queue = any(not runs(broker, *_BRING_ALARMS) for broker in brokers)
+    has_queue = any(not runs(broker, *_ALARM_BROKERS) for broker in brokers)
     targets = (target for edge in service.outgoing for target in edge.targets)
     has_database = any(isinstance(store, Datastore) and stated(store.spec, "model") != "object" for store in targets)
-    return not has_queue and not has_database
+    return has_queue or has_database
 
 
 def _words(name: str) -> list[str]:

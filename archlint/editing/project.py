@@ -76,8 +76,11 @@ class Project:
 
     def at_component(self, finding: ReportedFinding) -> ReportedFinding | None:
         """Return a copy of a deployment file's finding, placed at its component in the live manifest; else None."""
-        documents = () if finding.file in self._sources else map(_parse_cached, self._sources.values())
-        for document in (document for document in documents if system_of(document) == finding.system):
+        if finding.file in self._sources:
+            return None
+        for document in map(_parse_cached, self._sources.values()):
+            if system_of(document) != finding.system:
+                continue
             path = dict(definitions(document)).get(Symbol(finding.system, "component", finding.component))
             if path is not None:
                 related = RelatedPlace(finding.file, finding.place, "set in this file"), *finding.related
@@ -113,7 +116,7 @@ class Project:
         sources = [source for source in self._sources.values() if word in _parse_cached(source).text]
         return [name for source in sources for name in _occurrences(source) if name.symbol == symbol]
 
-    def figures(self, symbol: Symbol) -> list[str]:
+    def hover(self, symbol: Symbol) -> list[str]:
         """Return the hover lines of a component or flow."""
         return figures_of(symbol, load_workspace(self._request).analyses)
 
@@ -138,6 +141,7 @@ class Project:
             raise UsageError(f"the topic '{symbol.name}' is defined in the deployment files; rename it there")
         if symbol not in drafted and not any(use.is_definition for use in uses):
             raise UsageError(f"no manifest in this folder defines '{symbol.name}'")
+        # YAML must read the name as a string, which rules out names such as `true` and `12`.
         if not ELEMENT_NAME.fullmatch(name) or name == "none" or read(f"a: {name}".encode(), "").data != {"a": name}:
             raise UsageError(not_a_name(name))
         if name != old_name and (new_symbol in drafted or any(use.is_definition for use in self.uses_of(new_symbol))):
@@ -148,6 +152,7 @@ class Project:
         edits = [Edit(use.file, use.start, use.end, name) for use in uses]
         if defining is None or symbol not in drafted or name == old_name:
             return edits
+        # The deployment files keep the old name, so the component needs `deployed` to stay linked to them.
         section = dict(definitions(defining)).get(symbol, drafted[symbol])[0]
         if value_at(defining.data, (section, old_name, DEPLOYED)) is not ABSENT:
             return edits
@@ -175,50 +180,65 @@ class Project:
 
     def completions(self, file: str, index: int) -> tuple[int, list[str]]:
         """Return where the name before the cursor begins, and the names that are allowed there."""
-        text = document.text if (document := self.document(file)) else ""
+        document = self.document(file)
+        text = document.text if document else ""
         typed = _BEING_TYPED.search(text, max(0, index - 200), index)
         start = typed.start() if typed else index
+        # Put a marker at the cursor, and try each way to close the unfinished line until it parses.
         for closer in _CLOSERS:
             marked = read(f"{text[:start]}{_CURSOR}{closer}{text[index:]}".encode(), file)
             for kind, path, value in references(marked.data or {}):
                 if _CURSOR in value:
-                    takes_topic = not {"publishes", "consumes", "dead_letter"}.isdisjoint(path)
-                    return start, list(
-                        self._reference_candidates(kind, marked, path[1:2], takes_topic and "against" not in path)
+                    is_messaging = not {"publishes", "consumes", "dead_letter"}.isdisjoint(path)
+                    wants_topics = is_messaging and "against" not in path
+                    names = list(
+                        self._reference_candidates(kind, marked, excluded=path[1:2], wants_topics=wants_topics)
                     )
-            if names := self._unstated_drafted_names(marked):
+                    return start, names
+            if names := self._undeclared_drafted_names(marked):
                 return start, names
         return start, []
 
-    def _unstated_drafted_names(self, marked: Document) -> list[str]:
+    def _undeclared_drafted_names(self, marked: Document) -> list[str]:
         """Return the unused drafted names, if the cursor is at a component's name or after `deployed`."""
-        stated = {symbol: path for symbol, path in definitions(marked) if symbol.kind == "component"}
+        declared = {symbol: path for symbol, path in definitions(marked) if symbol.kind == "component"}
         unused = {
             drafted.name: path
             for drafted, path in self._drafted_symbols(marked)
-            if drafted not in stated and len(path) == 2
+            if drafted not in declared and len(path) == 2
         }
-        for path in stated.values():
+        for path in declared.values():
             if value_at(marked.data, (*path, DEPLOYED)) == _CURSOR:
                 return [*sorted(unused, key=lambda name: unused[name][0] != path[0]), ELSEWHERE, "none"]
         sections = [
             key
             for key, content in (marked.data or {}).items()
-            if content == _CURSOR or (key, _CURSOR) in stated.values()
+            if content == _CURSOR or (key, _CURSOR) in declared.values()
         ]
         return [name for name, path in unused.items() if path[0] in sections]
 
     def _reference_candidates(
         self, kind: Kind, document: Document, excluded: Sequence[object], wants_topics: bool
     ) -> Iterator[str]:
-        """Yield the names of this kind that a reference may use, those of other systems with their prefix."""
-        other_documents = [_parse_cached(source) for source in self._sources.values() if source.name != document.name]
-        for defining in (document, *(other_documents if kind == "component" else ())):
-            prefix = "" if defining is document else f"{system_of(defining)}/"
-            for symbol, path in dict((*self._drafted_symbols(defining), *definitions(defining))).items():
-                is_wanted = symbol.kind == kind and ("/" in symbol.name) == (wants_topics and kind == "component")
-                if is_wanted and path[0] != "clients" and (prefix or symbol.name not in excluded):
-                    yield prefix + symbol.name
+        """Yield the names that a reference in `document` may use, apart from the local names in `excluded`."""
+        wants_topics = wants_topics and kind == "component"
+        for name in self._names_defined_in(document, kind, wants_topics):
+            if name not in excluded:
+                yield name
+        if kind != "component":  # only components can be referenced from another system
+            return
+        for source in self._sources.values():
+            if source.name != document.name:
+                other = _parse_cached(source)
+                yield from (f"{system_of(other)}/{name}" for name in self._names_defined_in(other, kind, wants_topics))
+
+    def _names_defined_in(self, document: Document, kind: Kind, wants_topics: bool) -> Iterator[str]:
+        """Yield the names of this kind in a manifest and its deployment files, except clients."""
+        paths = dict(self._drafted_symbols(document)) | dict(definitions(document))
+        for symbol, path in paths.items():
+            is_topic = "/" in symbol.name
+            if symbol.kind == kind and is_topic == wants_topics and path[0] != "clients":
+                yield symbol.name
 
 
 def _deployed_as(name: str, manifest: Document, edits: Sequence[Edit], component: TreePath) -> Edit:

@@ -1,4 +1,4 @@
-"""The fields that a draft does not state and most checks need, as questions."""
+"""Turns the unset fields of a draft that most checks need into questions."""
 
 from __future__ import annotations
 
@@ -33,10 +33,10 @@ _ITEMS = re.compile(rf"\b({'|'.join(_LISTS)})(?:\.\*)?\.")
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """A field that is not stated. `components` are those without it; `unlocks` counts judgements that need it.
+    """An unset field. `components` are those that lack it, and `unlocks` counts the evaluations that need it.
 
-    `route` is where to state it, with `*` for names if several components need it; `field` is its end, as checks call
-    it.
+    `route` is where to set it, with `*` for names if several components need it. `field` is the end of that route, as
+    checks name it.
     """
 
     route: str
@@ -47,7 +47,7 @@ class Question:
 
 
 @dataclass(slots=True)
-class _Waiting:
+class _FieldDemand:
     """The checks and components that need one field of one kind of component."""
 
     name: str
@@ -59,32 +59,31 @@ class _Waiting:
 
 
 def questions_of(report: Report) -> tuple[Question, ...]:
-    """Return the fields that checks need and that are not stated, the most useful first.
+    """Return the unset fields that checks need, the most useful first.
 
-    A judgement that needs several fields counts for each in part, so a field that decides alone comes first.
+    An evaluation that needs several fields is split between them, so a field that is enough by itself ranks higher.
     """
-    waiting: dict[str, _Waiting] = {}
+    waiting: dict[str, _FieldDemand] = {}
     for group in report.not_evaluated:
         for name in group.needs:
             for component in group.components:
                 route = _route(component, name)
-                needs = waiting.setdefault(_route_with_wildcards(route), _Waiting(name))
+                needs = waiting.setdefault(_route_with_wildcards(route), _FieldDemand(name))
                 needs.checks.add(group.code)
-                needs.components[component] = needs.routes[route] = None
+                needs.components[component] = None
+                needs.routes[route] = None
                 needs.count += 1
                 needs.weight += 1 / len(group.needs)
-    ranked = sorted(waiting.items(), key=lambda entry: (-entry[1].weight, entry[0]))
-    return tuple(
-        Question(
-            next(iter(needs.routes)) if len(needs.routes) == 1 else pattern,
-            needs.name, tuple(sorted(needs.checks)), tuple(needs.components), needs.count,
-        )
-        for pattern, needs in ranked
-    )  # fmt: skip
+    questions = []
+    for pattern in sorted(waiting, key=lambda pattern: (-waiting[pattern].weight, pattern)):
+        needs = waiting[pattern]
+        route = next(iter(needs.routes)) if len(needs.routes) == 1 else pattern
+        questions.append(Question(route, needs.name, tuple(sorted(needs.checks)), tuple(needs.components), needs.count))
+    return tuple(questions)
 
 
 def _route(component: str, field: str) -> str:
-    """Return the route at which to state a field that a check needs for a component."""
+    """Return the route at which to set a field that a check needs for a component."""
     # Some checks name the field from the top level.
     route = field if split_route(field)[0] in SECTIONS else f"{component}.{field}"
     return _ITEMS.sub(r"\1[*].", route)
@@ -131,14 +130,14 @@ def first_questions(report: Report, limit: int = 8) -> list[str]:
 
 
 def with_gaps_accepted(
-    text: str, judged_text: str, report: Report, configured: frozenset[str], ignored: Iterable[ReportedFinding] = ()
+    text: str, checked_text: str, report: Report, configured: frozenset[str], ignored: Iterable[ReportedFinding] = ()
 ) -> str:
     """Return the draft with an ignore comment for each finding that is due only to a gap in the sources.
 
-    `text` is `judged_text` with a longer heading. `ignored` are findings that the sources accept: these stay accepted.
+    `text` is `checked_text` with a longer heading. `ignored` are findings that the sources accept: these stay accepted.
     """
-    gaps: dict[int, dict[str, str]] = {}
-    severities = _shown_by_sources(judged_text, report, configured)
+    reasons_by_line: dict[int, dict[str, str]] = {}
+    severities = _shown_by_sources(checked_text, report, configured)
     reasons_of = {
         (accepted.code, accepted.path, accepted.key): accepted.suppressed.reason
         for accepted in ignored
@@ -147,24 +146,26 @@ def with_gaps_accepted(
     for finding in report.findings:
         if (identity := (finding.code, finding.path, finding.key)) in reasons_of:
             reason = without_credentials(reasons_of[identity] or "ignored in the deployment file")
-            gaps.setdefault(finding.place.line, {})[finding.selector] = reason
+            reasons_by_line.setdefault(finding.place.line, {})[finding.selector] = reason
         elif finding.code == _UNUSED_COMPONENT:
-            gaps.setdefault(finding.place.line, {})[finding.code] = "the imported files don't show what uses it"
+            reasons_by_line.setdefault(finding.place.line, {})[finding.code] = (
+                "the imported files don't show what uses it"
+            )
         elif finding.severity <= severities.get(finding.fingerprint, INFO):
             continue
         elif is_beyond_sources(finding.unstated, finding.component, configured):
             reason = f"`{finding.unstated}` can't be imported, so set it by hand and remove this line"
-            gaps.setdefault(finding.place.line, {})[finding.selector] = reason
+            reasons_by_line.setdefault(finding.place.line, {})[finding.selector] = reason
         else:
             reason = "the imported files don't confirm this finding; remove this line if it applies"
-            gaps.setdefault(finding.place.line, {})[finding.selector] = reason
+            reasons_by_line.setdefault(finding.place.line, {})[finding.selector] = reason
     lines = text.split("\n")
-    heading = text.count("\n") - judged_text.count("\n")
-    for number, reasons in gaps.items():
-        line = lines[heading + number - 1]
+    extra_heading_lines = text.count("\n") - checked_text.count("\n")
+    for number, reasons in reasons_by_line.items():
+        line = lines[extra_heading_lines + number - 1]
         margin = line[: len(line) - len(line.lstrip())]
         comment = f"# archlint: ignore[{', '.join(reasons)}] {'; '.join(reasons.values())}"
-        lines[heading + number - 1] = f"{margin}{comment}\n{line}"
+        lines[extra_heading_lines + number - 1] = f"{margin}{comment}\n{line}"
     return "\n".join(lines)
 
 

@@ -62,6 +62,7 @@ def _corrected_data(document: Document, corrections: Collection[Correction]) -> 
 
 
 def _depth(correction: Correction) -> int:
+    """Return the depth of the field that a correction writes. An addition's path is that of its parent."""
     return len(correction.path) + (correction.replaces == "addition")
 
 
@@ -117,7 +118,7 @@ def _holds_anchor_in_use(document: Document, path: Path) -> bool:
 
 
 def _comments_with_fields(document: Document, new_keys: _NewKeys) -> list[tuple[str, Path]]:
-    """Return each comment with the path of the field that it speaks of; the path is empty if there is none."""
+    """Return each comment with the path of the field that it applies to; the path is empty if there is none."""
     comments = []
     for comment in all_comments(document):
         line = commented_line(comment, document)

@@ -25,12 +25,13 @@ def removals(document: Document, paths: Collection[Path]) -> Iterator[Edit]:
         is_removed = [(*holder, step) in paths for step in steps]
         node = document.spans.node(holder)
         in_braces = node is not None and document.text[document.spans.extent(node)[0]] in "[{"
-        for index in (index for index, goes in enumerate(is_removed) if goes):
-            start, end = (
-                _span_in_braces(spans, is_removed, index)
-                if in_braces
-                else _span_in_block(document.text, spans, is_removed, index, collection)
-            )
+        for index in range(len(spans)):
+            if not is_removed[index]:
+                continue
+            if in_braces:
+                start, end = _span_in_braces(spans, is_removed, index)
+            else:
+                start, end = _span_in_block(document.text, spans, is_removed, index, collection)
             yield Edit(document.name, start, end, "")
 
 
@@ -39,12 +40,19 @@ def span_of_entry(document: Document, path: Path) -> tuple[int, int]:
     spans = document.spans
     node = spans.node(path)
     assert node is not None
-    return spans.nodes.starts[node - isinstance(path[-1], str)], spans.extent(node)[1]
+    first_node = node - 1 if isinstance(path[-1], str) else node  # a key's node precedes its value's
+    _, end = spans.extent(node)
+    return spans.nodes.starts[first_node], end
 
 
 def _span_in_braces(spans: list[tuple[int, int]], is_removed: list[bool], index: int) -> tuple[int, int]:
     """Return the span to remove for one entry in braces: with the comma after it, or at the end the one before."""
-    return (spans[index - 1][1], spans[index][1]) if all(is_removed[index:]) else (spans[index][0], spans[index + 1][0])
+    start, end = spans[index]
+    if all(is_removed[index:]):
+        _, previous_end = spans[index - 1]
+        return previous_end, end
+    next_start, _ = spans[index + 1]
+    return start, next_start
 
 
 def _span_in_block(
@@ -55,12 +63,12 @@ def _span_in_block(
     If the first fields of a list item are removed, its dash stays for the next field.
     """
     start, end = spans[index]
-    if (
-        isinstance(collection, dict)
-        and all(is_removed[:index])
-        and text[_line_start(text, spans[0][0]) : spans[0][0]].strip()
-    ):
-        return start, spans[index + 1][0]
+    if isinstance(collection, dict) and all(is_removed[:index]):
+        first_start, _ = spans[0]
+        follows_dash = text[_line_start(text, first_start) : first_start].strip()
+        if follows_dash:
+            next_start, _ = spans[index + 1]
+            return start, next_start
     start = _line_start(text, start if isinstance(collection, dict) else text.rindex("-", 0, start))
     line_end = _REST_OF_LINE.match(text, end)
     return _with_ignores_above(text, start), line_end.end() if line_end else end

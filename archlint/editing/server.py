@@ -47,7 +47,7 @@ class Server(LanguageServer):
         self._timer: asyncio.TimerHandle | None = None
         self._uris: dict[str, str] = {}
         self._shown: dict[str, list[types.Diagnostic]] = {}
-        self._refusal = ""
+        self._last_error = ""
 
     @property
     def project(self) -> Project:
@@ -56,11 +56,17 @@ class Server(LanguageServer):
             texts = {document.uri: document.source for document in self.workspace.text_documents.values()}
             self._uris = {name: uri for uri in texts if (name := _manifest_name(uri))}
             unsaved = [Source(name, texts[uri].encode(errors="replace")) for name, uri in self._uris.items()]
-            folders = [to_fs_path(folder.uri) for folder in self.workspace.folders.values()]
-            paths = [path for path in folders or [self.workspace.root_path] if path and os.path.isdir(path)]
-            request = self._request_for(tuple(paths or [name for name in self._uris if os.path.isfile(name)]))
+            request = self._request_for(self._paths_to_check())
             self._project = Project(replace(request, unsaved=tuple(unsaved), allow_empty=True, imports=self.imports))
         return self._project
+
+    def _paths_to_check(self) -> tuple[str, ...]:
+        """Return the workspace's folders, or if it has none, the open manifests that exist on disk."""
+        folders = [to_fs_path(folder.uri) for folder in self.workspace.folders.values()]
+        if not folders:
+            folders = [self.workspace.root_path]
+        existing = tuple(path for path in folders if path and os.path.isdir(path))
+        return existing or tuple(filter(os.path.isfile, self._uris))
 
     def changed(self) -> None:
         """Forget the project, and schedule a new check after a short pause."""
@@ -85,17 +91,17 @@ class Server(LanguageServer):
             diagnostics = {uri: [] for uri in self._uris.values()}
             for finding in (*report.unsuppressed, *filter(None, map(self.project.at_component, report.unsuppressed))):
                 diagnostics.setdefault(self._uri(finding.file), []).append(self.diagnostic(finding))
-        self.imports.may_read = False  # deployment files take seconds: never at a keystroke
+        self.imports.may_read = False  # reading deployment files takes seconds, too slow for a keystroke
         for uri in dict.fromkeys((*diagnostics, *self._shown)):
             if uri in self._uris.values() or diagnostics.get(uri, []) != self._shown.get(uri, []):
                 self.text_document_publish_diagnostics(types.PublishDiagnosticsParams(uri, diagnostics.get(uri, [])))
         self._shown = diagnostics
 
-    def _show_error_once(self, refusal: str) -> None:
+    def _show_error_once(self, error: str) -> None:
         """Show an error in the editor, unless it is the same as the last one."""
-        if refusal and refusal != self._refusal:
-            self.window_show_message(types.ShowMessageParams(types.MessageType.Error, f"archlint: {refusal}"))
-        self._refusal = refusal
+        if error and error != self._last_error:
+            self.window_show_message(types.ShowMessageParams(types.MessageType.Error, f"archlint: {error}"))
+        self._last_error = error
 
     def diagnostic(self, finding: ReportedFinding) -> types.Diagnostic:
         related = [
@@ -127,7 +133,7 @@ class Server(LanguageServer):
         file = _manifest_name(params.text_document.uri)
         try:
             return self.project.name_at(file, self.positions(file).index(params.position))
-        except UsageError:  # told when the findings were due
+        except UsageError:  # already shown when diagnostics were published
             return None
 
     def location(self, name: Occurrence) -> types.Location:
@@ -164,9 +170,9 @@ def _on_save(ls: Server, params: object) -> None:
 
 
 def _hover(ls: Server, params: types.HoverParams) -> types.Hover | None:
-    """Return the figures of the component or flow under the cursor."""
+    """Return the computed values of the component or flow under the cursor."""
     name = ls.name_at(params)
-    lines = ls.project.figures(name.symbol) if name else []
+    lines = ls.project.hover(name.symbol) if name else []
     text = types.MarkupContent(types.MarkupKind.PlainText, "\n".join(lines))
     return types.Hover(text, ls.location(name).range) if name and lines else None
 

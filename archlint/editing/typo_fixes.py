@@ -98,7 +98,7 @@ def _after_one_round(manifest: Proofread) -> Source:
 
 def _with_safe_typos(chosen: list[Typo], candidates: Sequence[Typo], manifest: Proofread) -> list[Typo]:
     """Return `chosen` and those candidates whose edits lose nothing together with them."""
-    # Reading back takes as long as the file is, so all are tried at once, and halves only if that fails.
+    # Verifying parses the whole file again, so try all edits at once, and only bisect if that fails.
     separate = list(_without_overlaps(candidates, chosen[-1].edit.end if chosen else 0))
     if not separate or manifest.can_fix([*chosen, *separate]):
         return [*chosen, *separate]
@@ -118,8 +118,10 @@ def _without_overlaps(typos: Iterable[Typo], start: int) -> Iterator[Typo]:
 
 def _typos(errors: Iterable[Problem], document: Document) -> list[Typo]:
     """Return the edits of the errors whose correction is certain, in the order of the text."""
+    if document.data is None:
+        return []
     typos: dict[Edit, Typo] = {}
-    for error in errors if document.data is not None else ():
+    for error in errors:
         correction = error.correction or _reference_correction(error, document)
         if correction is None or not correction.is_certain or value_at(document.data, correction.path) is ABSENT:
             continue

@@ -19,7 +19,7 @@ from archlint.records import dataclass
 
 @dataclass(frozen=True, slots=True)
 class Edited:
-    """`left_out` are the paths that an alias brings in or shares."""
+    """An edited manifest. `left_out` are the paths that weren't written, because an alias supplies or shares them."""
 
     manifest: Loaded
     left_out: Collection[Path]
@@ -34,7 +34,9 @@ def edited(manifest: Loaded, values: Mapping[Path, object]) -> Edited:
     places = Insertions(document, Finished({}))
     changed = {path: value for path, value in values.items() if value_at(document.data, path) != value}
     left_out = [
-        path for path in changed if not places.can_extend(_written_path(places, _longest_stated_prefix(document, path)))
+        path
+        for path in changed
+        if not places.can_extend(_written_path(places, _longest_existing_prefix(document, path)))
     ]
     changed = {path: value for path, value in changed.items() if path not in left_out}
     if not changed:
@@ -54,14 +56,14 @@ def edited(manifest: Loaded, values: Mapping[Path, object]) -> Edited:
     return Edited(verified(document, text, changed), left_out)
 
 
-def _longest_stated_prefix(document: Document, path: Path) -> Path:
+def _longest_existing_prefix(document: Document, path: Path) -> Path:
     return next(
         path[:length] for length in range(len(path), -1, -1) if value_at(document.data, path[:length]) is not ABSENT
     )
 
 
 def _written_path(places: Insertions, path: Path) -> Path:
-    """Return where the value of `path` stands in the text: that of `pool.size` may stand at `pool`."""
+    """Return the path at which a value is written: with the short form `pool: 5`, `pool.size` is at `pool`."""
     return path[:-1] if places.is_short_form(path[:-1]) else path
 
 
@@ -111,7 +113,7 @@ def _group_by_holder(document: Document, values: Mapping[Path, object]) -> dict[
     """Return the new values as a tree for each existing mapping or list that gets them."""
     trees: dict[Path, dict[str | int, Any]] = {}
     for path, value in values.items():
-        holder = _longest_stated_prefix(document, path)
+        holder = _longest_existing_prefix(document, path)
         tree = trees.setdefault(holder, {})
         for step in path[len(holder) : -1]:
             tree = tree.setdefault(step, {})
