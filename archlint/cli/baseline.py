@@ -128,7 +128,7 @@ def check(context: click.Context, /, **given: Any) -> int:
 
 
 @dataclass(frozen=True, slots=True)
-class _Run:
+class _BaselineRun:
     """A run that a baseline is compared with, and how to report that."""
 
     baseline: Baseline
@@ -151,7 +151,7 @@ def _read_baseline(file: str, must_exist: bool) -> Baseline:
     return read_baseline(file, load_registry(deferred=True), must_exist)
 
 
-def _run(context: click.Context, options: dict[str, Any], must_exist: bool = True) -> _Run:
+def _run(context: click.Context, options: dict[str, Any], must_exist: bool = True) -> _BaselineRun:
     """Read the baseline and run the checks. Raises UsageError."""
     for option, name in (("overrides", "--set"), ("scale_load", "--scale-load")):
         if options.pop(option):
@@ -177,11 +177,11 @@ def _run(context: click.Context, options: dict[str, Any], must_exist: bool = Tru
     report = _run_checks(request, source)
     show_notes([*settings.left_out(report), *report.notes])
     sources = _source_arguments(source, further, objective, request.paths)
-    return _Run(baseline, report, _search_of(request, settings), format, output, sources)
+    return _BaselineRun(baseline, report, _search_of(request, settings), format, output, sources)
 
 
 def _search_of(request: Request, settings: RunSettings) -> Search:
-    """Return how the request looks for findings."""
+    """Return the scope of the run, which decides whether an unmatched baseline entry is stale."""
     from archlint.engine.registration import load_registry
     from archlint.engine.session import settings_finder
     from archlint.engine.suppression.stale_entries import Search
@@ -221,12 +221,15 @@ def _source_arguments(
     options = click.get_current_context().params
     if source is None and not options["env"]:
         return ""
-    words = [*(("--from", source) if source else ()), *paths, *(f"--with={other_source}" for other_source in further)]
-    words += [f"--env={options['env']}"] if options["env"] else []
-    words += [
-        f"--{name.replace('_', '-')}={file}" for name in ("values", "var_file", "charts") for file in options[name]
-    ]
-    words += ["--objective", objective] if objective else []
+    words = ["--from", source] if source else []
+    words += paths
+    words += [f"--with={other_source}" for other_source in further]
+    if options["env"]:
+        words.append(f"--env={options['env']}")
+    for name in ("values", "var_file", "charts"):
+        words += [f"--{name.replace('_', '-')}={file}" for file in options[name]]
+    if objective:
+        words += ["--objective", objective]
     return f"{shell_words(*words)} "
 
 
@@ -272,7 +275,7 @@ def _roots(request: Request) -> Iterator[str]:
                 yield str(repository_root(Path(path)))
 
 
-def _update_baseline(action: str, run: _Run, change: Callable[[Comparison], Update]) -> int:
+def _update_baseline(action: str, run: _BaselineRun, change: Callable[[Comparison], Update]) -> int:
     """Write the baseline that `change` returns, report the change, and return the exit code.
 
     Nothing is written if a check or a plug-in failed, because its entries would be lost.
@@ -293,7 +296,7 @@ def _update_baseline(action: str, run: _Run, change: Callable[[Comparison], Upda
     return exit_codes.FINDINGS if comparison.errors else exit_codes.CLEAN
 
 
-def _print_result(run: _Run, comparison: Comparison, text: str) -> None:
+def _print_result(run: _BaselineRun, comparison: Comparison, text: str) -> None:
     """Write `text`, or the comparison as JSON, to the output file or to standard output."""
     from archlint.report.findings.baseline_diff import as_json
 

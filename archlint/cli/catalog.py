@@ -129,7 +129,7 @@ class _CatalogLists:
             raise UsageError(f"the catalogue has no limits for `{name}`")
         slugs = catalogue.slugs() if name is None else (name,)
         items = [limit_item(limit) for slug in slugs for limit in catalogue.limits(slug)]
-        return sorted(items, key=lambda item: item["value"] is None)  # as in JSON, those without a figure come last
+        return sorted(items, key=lambda item: item["value"] is None)  # as in JSON, those without a value come last
 
     def capacity_items(self) -> list[Item]:
         from archlint.report.pages.listing import capacity_item

@@ -68,7 +68,7 @@ _WITH_ALL_PRODUCTIONS = frozenset({"json", "sarif", "junit"})
 class _CheckCommand(ReportingCommand):
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Parse the arguments. Under pre-commit, the name of a manifest is a path even if it begins with a dash."""
-        # pre-commit appends the files without `--`, and a hook's entry cannot end with it: `args` stand in between.
+        # pre-commit appends the files without `--`, and a hook's entry cannot end with it: its `args` come in between.
         return super().parse_args(ctx, list(map(_as_path_if_manifest, args)) if is_hook(os.environ) else args)
 
     def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
@@ -210,7 +210,7 @@ def command(
     """
     settings = RunSettings(context, tree_of_hook() if new_since is None else DISK)
     outputs = settings.outputs()
-    _refuse_clashing(outputs)
+    _reject_clashing(outputs)
     if not (show_settings or show_files or show_accepted):
         delete_old(report_files(outputs), context, _configured_formats(settings, outputs))
     if stdin_filename is not None and STANDARD_INPUT not in paths:
@@ -221,7 +221,7 @@ def command(
         raise UsageError("--show-accepted lists all current accepted risks and can't be used with --new-since")
     if settings.given("fail_on_not_judged") and new_since is None:
         raise UsageError("--fail-on-not-judged requires --new-since, because it applies to changed files")
-    # After the parameters are known to be right: importing the engine is most of a small run.
+    # Import the engine only after validating the options, because it takes most of a small run's time.
     from archlint.engine.request import Request
     from archlint.files.discovery import READ_AT_MOST
 
@@ -297,7 +297,7 @@ def command(
         quiet=quiet,
         fail_on=settings.fail_on,
         fixable_errors=0 if fix or quiet or formats.isdisjoint(TEXT_FORMATS) else _fixable_errors(request, report),
-        figures=None if new_since is None else lambda: _changed_figures(request, report),
+        figures=None if new_since is None else lambda: _changed_values(request, report),
     )
     _write_reports(report, settings.format, outputs, options, color)
     if source is None:
@@ -312,7 +312,7 @@ def command(
 
 
 def _without_comparison(request: Request, settings: RunSettings) -> Request:
-    """Return the request for the newer side of `--new-since` alone."""
+    """Return the request for only the head revision of `--new-since`."""
     from archlint.engine.request import Imports
 
     if request.revision is None:
@@ -333,7 +333,7 @@ def _configured_formats(settings: RunSettings, outputs: tuple[Output, ...]) -> d
     return {output.file: output.format or settings.format for output in outputs}
 
 
-def _changed_figures(request: Request, report: Report) -> ChangedFigures:
+def _changed_values(request: Request, report: Report) -> ChangedFigures:
     from archlint.queries.changes import changed_figures
 
     assert report.since is not None
@@ -341,7 +341,7 @@ def _changed_figures(request: Request, report: Report) -> ChangedFigures:
 
 
 def _fixable_errors(request: Request, report: Report) -> int:
-    """Return how many errors `--fix` would correct; 0 if the run has not judged manifests as they are in files."""
+    """Return how many errors `--fix` would correct, or 0 unless the run checked manifest files as written."""
     from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 
     is_as_written = request.stdin is None and request.stand_in is None and not report.assumptions
@@ -353,6 +353,7 @@ def _fixable_errors(request: Request, report: Report) -> int:
 
 
 def _pass_unrelated_change(request: Request) -> Report | None:
+    """Return a passing report if the change touches none of the gate's inputs, or None."""
     if request.revision is None:
         return None
     from archlint.engine.gate.unrelated_change import report_of_unrelated_change
@@ -401,7 +402,7 @@ def _show_settings_or_files(request: Request, settings: RunSettings, show_settin
 
 
 def _show_accepted(request: Request, settings: RunSettings, color: str) -> int:
-    """Print the register. Where a manifest has errors or a check fails, print these too: the register is not whole."""
+    """Print the accepted risks, and any manifest errors or failed checks that make the list incomplete."""
     from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
     from archlint.report.accepted_risks import register_as_json, register_as_text
 
@@ -419,7 +420,7 @@ def _show_accepted(request: Request, settings: RunSettings, color: str) -> int:
     return exit_codes.CLEAN
 
 
-def _refuse_clashing(outputs: tuple[Output, ...]) -> None:
+def _reject_clashing(outputs: tuple[Output, ...]) -> None:
     """Raise UsageError if `--output` names a file twice, or several files without a format."""
     files = [os.path.realpath(output.file) for output in outputs]
     if len(set(files)) < len(files):

@@ -30,7 +30,7 @@ MAX_COMMENT_LENGTH = 65_000
 """Characters: GitHub takes 65,536, GitLab a million."""
 SECONDS, SECONDS_IN_TOTAL = 30, 120
 PAGE, MAX_PAGES = 100, 100
-REFUSALS = (401, 403, 404)
+ACCESS_DENIED = (401, 403, 404)
 """Both hosts answer 404 for what a token may not see."""
 
 
@@ -38,7 +38,7 @@ REFUSALS = (401, 403, 404)
 class Host:
     """The API for the comments of one pull or merge request. `edit` plus an id is the URL of one comment.
 
-    `change` is the HTTP method that edits. `user` is the URL that says whose token it is; if it refuses, `usual_author`
+    `change` is the HTTP method that edits. `user` is the URL that says whose token it is; if that fails, `usual_author`
     is a pattern for the name. `job` distinguishes this job from the others of the pipeline.
     """
 
@@ -78,7 +78,7 @@ def _job_id(environment: Mapping[str, str], *names: str) -> str:
     """Return a short hash that identifies this job across pushes; empty if none of the variables is set."""
     # The jobs of a matrix share a name on GitHub, and differ by ARCHLINT_COMMENT_KEY: the action's `args`.
     parts = [environment.get(name, "") for name in (*names, "ARCHLINT_COMMENT_KEY")]
-    without_commits = re.sub(r"\b[0-9a-f]{40}\b", "", "\0".join(parts))  # a commit is another one after each push
+    without_commits = re.sub(r"\b[0-9a-f]{40}\b", "", "\0".join(parts))  # commit hashes change with each push
     return hashlib.sha256(os.fsencode(without_commits)).hexdigest()[:12] if any(parts) else ""
 
 
@@ -101,16 +101,8 @@ def keep(host: Host, report: str, folder: str = ".") -> str:
     mark = _mark(folder, host.job)
     mark_without_job = _mark(folder, "")
     own_comments = list(_own_comments(host))
-    # Only at the start: an answer that quotes the comment has the mark too. Version 0.1 named no job.
-    old_comment = next(
-        (
-            comment
-            for start in (mark, mark_without_job)
-            for comment in own_comments
-            if comment["body"].startswith(start)
-        ),
-        None,
-    )
+    # Comments written by version 0.1 have no job in their mark.
+    old_comment = _first_with_mark(own_comments, mark) or _first_with_mark(own_comments, mark_without_job)
     if old_comment is None and report.startswith(QUIET_HEADINGS):
         return "comment not posted: nothing to report"
     body = f"{mark}\n{report}"
@@ -125,9 +117,16 @@ def keep(host: Host, report: str, folder: str = ".") -> str:
     return "comment updated"
 
 
+def _first_with_mark(comments: list[dict[str, Any]], mark: str) -> dict[str, Any] | None:
+    # Only the start counts, because a reply that quotes the comment contains the mark too.
+    return next((comment for comment in comments if comment["body"].startswith(mark)), None)
+
+
 def _mark(folder: str, job: str) -> str:
     """Return the hidden first line that identifies the comment of a job and folder."""
-    return f"<!-- archlint report{'' if folder == '.' else f' of {quote(folder)}'}{f' by job {job}' if job else ''} -->"
+    folder_text = "" if folder == "." else f" of {quote(folder)}"
+    job_text = f" by job {job}" if job else ""
+    return f"<!-- archlint report{folder_text}{job_text} -->"
 
 
 def _own_comments(host: Host) -> Iterator[dict[str, Any]]:
@@ -151,7 +150,7 @@ def _author_pattern(host: Host) -> str:
         return re.escape(_user_name(_request_json(host, host.user, "GET"))) or host.usual_author
     except HTTPError as error:
         # The token of a GitHub workflow or app may not ask whose it is.
-        if error.code in REFUSALS:
+        if error.code in ACCESS_DENIED:
             return host.usual_author
         raise
 
@@ -166,7 +165,7 @@ def _member(value: object, key: str) -> Any:
 
 
 class _NoRedirects(HTTPRedirectHandler):
-    """Refuses redirects: urllib would send the token to the new address, and turn a POST into a GET."""
+    """Rejects redirects: urllib would send the token to the new address, and turn a POST into a GET."""
 
     def redirect_request(self, *_: Any, **__: Any) -> None:
         return None
@@ -219,7 +218,7 @@ def _cause(error: HTTPError) -> str:
         is_limited = is_limited or bool(re.search(rb"(?i)rate limit|abuse detection", error.read(4096)))
     if error.code == 429 or is_limited:
         return " (rate limited)"
-    return "; the job needs write permission on pull requests" if error.code in REFUSALS else ""
+    return "; the job needs write permission on pull requests" if error.code in ACCESS_DENIED else ""
 
 
 def main(arguments: list[str], environment: Mapping[str, str]) -> int:
@@ -230,7 +229,7 @@ def main(arguments: list[str], environment: Mapping[str, str]) -> int:
     if not arguments:
         print("usage: python -P -m archlint.cli.comment REPORT.md [FOLDER]", file=sys.stderr)
         return 2
-    # In a thread, because no timeout of a socket ends an answer that comes byte by byte.
+    # Use a thread, because a socket timeout never fires on a response that trickles in byte by byte.
     outcomes = [f"comment not posted: timed out after {SECONDS_IN_TOTAL}s"]
     worker = Thread(target=lambda: outcomes.append(_post_report(arguments, environment)), daemon=True)
     worker.start()

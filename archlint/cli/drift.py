@@ -104,17 +104,17 @@ def command(
 
 
 def _drift_from_monitoring(monitoring: Monitoring, manifest: Loaded) -> list[Drift]:
-    """Query the monitoring server, and return where its figures differ from the manifest."""
+    """Query the monitoring server, and return where its measurements differ from the manifest."""
     from archlint.cli.progress import progress
     from archlint.prometheus.drift import drift_from
 
     system = monitoring.system_of(manifest)
     with progress(monitoring.progress_line):
-        figures = monitoring.figures(system)
+        measurements = monitoring.figures(system)
     show_notes(monitoring.notes)
-    if not figures:
+    if not measurements:
         raise UsageError("no metrics match any component in the manifest, so there is nothing to compare")
-    return drift_from(system, figures, monitoring.edges(system))
+    return drift_from(system, measurements, monitoring.edges(system))
 
 
 def _parse_name_map(pairs: tuple[str, ...]) -> dict[str, str]:

@@ -78,7 +78,7 @@ def command(
     if output is None:
         to_stdout(text, "utf-8")
     else:
-        _refuse_other_file(output, system.name)
+        _reject_other_file(output, system.name)
         to_file(output, text)
     show_notes([*_notes(system, catalogue, of_plugins, output), *gaps])
     return exit_codes.CLEAN
@@ -127,7 +127,7 @@ def _is_same_file(path: str, other: str | None) -> bool:
     return other is not None and os.path.realpath(path) == os.path.realpath(other)
 
 
-def _refuse_other_file(path: str, system: str) -> None:
+def _reject_other_file(path: str, system: str) -> None:
     """Raise UsageError if the file has anything but an earlier export of this system."""
     from archlint.engine.teams.copies import export_date
     from archlint.engine.teams.links import Described

@@ -99,7 +99,7 @@ def command(
     if into is not None:
         return _merge_into_manifest(imported, monitoring, into, is_written)
     if monitoring is not None:
-        imported = imported.with_body(_with_measured_figures(imported.body, "draft", monitoring))
+        imported = imported.with_body(_with_measurements(imported.body, "draft", monitoring))
     text = _as_json(imported) if format == "json" else drafted_text(imported)
     if output is None or format == "json":
         put(text, output, json=True)
@@ -111,8 +111,8 @@ def command(
     return exit_codes.FINDINGS if imported.errors else exit_codes.CLEAN
 
 
-def _with_measured_figures(text: str, name: str, monitoring: Monitoring, request: Request | None = None) -> Loaded:
-    """Return the manifest with the figures that the monitoring server has for it. Raises UsageError if it has none."""
+def _with_measurements(text: str, name: str, monitoring: Monitoring, request: Request | None = None) -> Loaded:
+    """Return the manifest with the values that the monitoring server has for it. Raises UsageError if it has none."""
     from archlint.editing.merging import MergeError
     from archlint.manifest.loading import load
     from archlint.prometheus.updating import updated
@@ -160,9 +160,7 @@ def _merge_into_manifest(imported: Imported | None, monitoring: Monitoring | Non
     except MergeError as error:
         raise UsageError(str(error)) from error
     text = (
-        _with_measured_figures(merged.text, source.name, monitoring, request).document.text
-        if monitoring
-        else merged.text
+        _with_measurements(merged.text, source.name, monitoring, request).document.text if monitoring else merged.text
     )
     to_stdout(difference(loaded.document, text))
     if merged.left_out:

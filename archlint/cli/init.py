@@ -95,7 +95,7 @@ def _live_manifest_text(folder: str, sources: tuple[str, ...], name: str | None,
         raise UsageError(f"no deployed components found in {folder}; run `archlint init` to create a manifest template")
 
     def redraft(call: DeclaredLink) -> Imported:
-        """Import the files again, as if the manifest stated this call."""
+        """Import the files again, as if the manifest declared this call."""
         with progress("importing"):
             return import_sources(requested, name, objective=SYSTEM_OBJECTIVE, choice=replace(choice, links=(call,)))
 
@@ -108,17 +108,18 @@ def _from_value(folder: str, sources: tuple[str, ...]) -> str | dict[str, object
 
     options = click.get_current_context().params
     fields: dict[str, object] = dict.fromkeys(sources, os.curdir)
-    fields |= {"env": options["env"]} if options["env"] else {}
-    for key, files in {
-        "values": options["values"],
-        "var_files": options["var_file"],
-        "charts": options["charts"],
-    }.items():
+    if options["env"]:
+        fields["env"] = options["env"]
+    files_by_key = {"values": options["values"], "var_files": options["var_file"], "charts": options["charts"]}
+    for key, files in files_by_key.items():
         for file in files:
             if reason := why_outside(file, root_of(folder)):
                 raise UsageError(f"{file} {reason}; a live manifest can only read files in its own repository")
-        fields |= {key: [relative_path(file, folder) for file in files]} if files else {}
-    return sources[0] if len(fields) == len(sources) == 1 else fields or "auto"
+        if files:
+            fields[key] = [relative_path(file, folder) for file in files]
+    if len(sources) == 1 and len(fields) == 1:  # a single source without options has a short form
+        return sources[0]
+    return fields or "auto"
 
 
 def _write_copied_manifest(
@@ -145,7 +146,7 @@ def _write_copied_manifest(
 
 
 def _confirm_draft(imported: Imported) -> bool:
-    """Print which files were found, and return whether to draft from them. Only a terminal is asked."""
+    """Print which files were found, and return whether to draft from them. Only prompts on a terminal."""
     for source, paths in imported.sources.items():
         to_stdout(visible(f"found {source}: {first_few(paths, 3)}") + "\n")
     if not imported.components or not (sys.stdin.isatty() and sys.stdout.isatty()):

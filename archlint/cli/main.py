@@ -154,7 +154,7 @@ def _report_usage_error(error: UsageError, arguments: Sequence[str]) -> int:
 
 
 def _redact_error(line: str, arguments: Sequence[str]) -> str:
-    """Return an error line without credentials. The path in "error: auth: no such file" is no name of a secret."""
+    """Return an error line without credentials. The path in "error: auth: no such file" isn't a secret's key."""
     from archlint.manifest.text.credentials import without_credentials
 
     labels = {f"error: {argument}: " for argument in arguments}

@@ -139,10 +139,10 @@ def to_files(texts: Mapping[str, str | bytes]) -> None:
             content = text if isinstance(text, bytes) else encode_text(text, "utf-8")
             with _write_errors_as_usage(path):
                 if is_stream(path):
-                    with open(path, "ab") as stream:  # it cannot be replaced; a folder says so
+                    with open(path, "ab") as stream:  # a stream can't be replaced; this fails for a folder
                         stream.write(content)
                 else:
-                    temporary_files[path] = _draft(os.path.realpath(path), content)
+                    temporary_files[path] = _write_temporary_file(os.path.realpath(path), content)
         for path in list(temporary_files):
             with _write_errors_as_usage(path):
                 _replace_file(temporary_files[path], os.path.realpath(path))
@@ -204,20 +204,20 @@ def locked_for_update(path: str) -> Iterator[None]:
         os.close(folder)
 
 
-def _draft(target: str, content: bytes) -> str:
+def _write_temporary_file(target: str, content: bytes) -> str:
     """Write the content to a new file next to `target`, with the same owner and permissions, and return its path."""
     folder = os.path.dirname(target)
-    with suppress(FileExistsError):  # a file of that name: `open` says so in better words
+    with suppress(FileExistsError):  # the folder is a file, which `open` reports more clearly
         os.makedirs(folder, exist_ok=True)
-    # A name that nobody can have taken with a link. Not the tempfile module: its files are for the owner alone,
-    # whatever the umask says.
+    # A random name, so that nobody can plant a symlink there. `tempfile` isn't used, because it ignores the umask
+    # and makes files private to their owner.
     temporary_file = os.path.join(folder, f".archlint-{os.urandom(8).hex()}.tmp")
     descriptor = os.open(temporary_file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o666)
     try:
         with open(descriptor, "wb") as stream:
             stream.write(content)
         if _has_other_owner(target, temporary_file):
-            with suppress(OSError):  # `_replace_file` has another way
+            with suppress(OSError):  # `_replace_file` falls back to copying
                 os.chown(temporary_file, os.stat(target).st_uid, os.stat(target).st_gid)
         with suppress(FileNotFoundError):
             os.chmod(temporary_file, _MODES_OF_DELETED.get(target) or stat.S_IMODE(os.stat(target).st_mode))

@@ -95,7 +95,7 @@ def date_of(text: str) -> datetime.date:
 
 
 def parse_output_file(context: click.Context, option: click.Parameter | None, file: str | None) -> str | None:
-    """Return the file that `--output` names, or None for `-`. Refuse an empty name and the name of a format."""
+    """Return the file that `--output` names, or None for `-`. Reject an empty name and the name of a format."""
     if file == "":
         raise click.BadParameter(_NO_NAME)
     formats = next(

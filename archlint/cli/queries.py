@@ -61,7 +61,7 @@ _OPTIONS = (
 )  # fmt: skip
 
 
-def _refuse_links_out(context: click.Context, option: click.Parameter, files: tuple[str, ...]) -> tuple[str, ...]:
+def _reject_links_out(context: click.Context, option: click.Parameter, files: tuple[str, ...]) -> tuple[str, ...]:
     """Return the files unchanged. Raises UsageError if one is a link that leads out of its repository."""
     for file in files:
         refuse_link_out(file)
@@ -71,7 +71,7 @@ def _refuse_links_out(context: click.Context, option: click.Parameter, files: tu
 prices_option = click.option(
     "--prices",
     multiple=True,
-    callback=_refuse_links_out,
+    callback=_reject_links_out,
     metavar="FILE",
     help="Use custom prices and capacities from FILE (repeatable).",
 )

@@ -89,7 +89,7 @@ class RunSettings:
         self._deciding = self.configurations.of_run()
 
     def _stated(self, key: str) -> Stated | None:
-        """Return what the configuration states for a key, or None.
+        """Return what the configuration sets for a key, or None.
 
         With --new-since, a key that decides findings is read from the configuration of that revision.
         """
@@ -111,7 +111,7 @@ class RunSettings:
         return Setting(value) if stated is None else Setting(stated.value, stated=stated)
 
     def given(self, parameter: str) -> Any:
-        """Return a parameter's value if the command line or the environment states it, else None."""
+        """Return a parameter's value if the command line or the environment sets it, else None."""
         source = self._context.get_parameter_source(parameter)
         is_stated = source in (ParameterSource.COMMANDLINE, ParameterSource.ENVIRONMENT)
         return self._context.params[parameter] if is_stated else None
@@ -191,7 +191,7 @@ class RunSettings:
             yield baseline
 
     def left_out(self, report: Report) -> Iterator[str]:
-        """Yield a note for each project with settings that would decide a run in its folder, and not this one."""
+        """Yield a note for each project configuration whose verdict settings, such as `fail-on`, this run ignores."""
         manifests = (site.manifest for site in report.scope.own_sites.values())
         own_files = {file.path for file in self._deciding.files}
         keys_by_file: dict[str, set[str]] = {}
@@ -206,7 +206,7 @@ class RunSettings:
             yield f"this run ignores {names} in {shown_path(file)}; run archlint from that project's folder instead"
 
     def _is_in_effect(self, stated: Stated) -> bool:
-        """Return whether this run has the value that a configuration states for one of `_DECIDING_KEYS`."""
+        """Return whether this run has the value that a configuration sets for one of `_DECIDING_KEYS`."""
         key = str(stated.path[0])
         if key == "baseline":
             baseline = self.baseline()
@@ -214,7 +214,7 @@ class RunSettings:
         if key == "require-plugins":
             return set(stated.value) <= set(self.setting(key).value or ())
         parameter = key.replace("-", "_")
-        # A command without the option has no use for the key.
+        # The key is irrelevant to a command that lacks the option.
         return parameter not in self._context.params or bool(self.setting(key, parameter).value == stated.value)
 
     def shown(self) -> Iterator[tuple[str, Any, str]]:
@@ -245,7 +245,7 @@ def tree_of_hook() -> Tree:
 def configurations_for(
     options: Mapping[str, Any], places: list[str], revision: Revision | None = None
 ) -> Configurations:
-    """Return the configurations that a command's options select; with a revision, those that judge the change."""
+    """Return the configurations that a command's options select; with a revision, those that apply to the change."""
     config_file = options.get("config") or os.environ.get("ARCHLINT_CONFIG") or None
     isolated = bool(options.get("isolated"))
     if revision is None:
@@ -294,8 +294,11 @@ def nearest() -> Configuration:
 
 def technologies_of(configuration: Configuration) -> tuple[Path, ...]:
     """Return the folders of custom technologies that the configuration names."""
-    texts = ((stated, *text) for stated in configuration.lists("technologies") for text in _texts_with_paths(stated))
-    return tuple(_configured_folder(stated, text, *item_path) for stated, text, item_path in texts)
+    folders = []
+    for stated in configuration.lists("technologies"):
+        for text, item_path in _texts_with_paths(stated):
+            folders.append(_configured_folder(stated, text, *item_path))
+    return tuple(folders)
 
 
 def prices_of(configuration: Configuration) -> tuple[Path, ...]:
@@ -309,7 +312,7 @@ def rules_of(configuration: Configuration) -> tuple[str, ...]:
 
 
 def _texts_with_paths(stated: Stated) -> Iterator[tuple[str, tuple[int, ...]]]:
-    """Yield each text of a value that is a text or a list of texts, with its path below the value."""
+    """Yield (string, path within the setting) for a setting that is a string or a list of strings."""
     if isinstance(stated.value, str):
         yield stated.value, ()
     else:
@@ -332,11 +335,11 @@ def _configured_folder(stated: Stated, text: str, *below: int) -> Path:
         raise stated.error(f"`{text}` is not a folder", *below)
     for file in sorted(path.glob("*.y*ml")):
         if file.is_symlink():
-            _refuse_outside(stated, file, *below)
+            _reject_outside(stated, file, *below)
     return path
 
 
-def _refuse_outside(stated: Stated, file: Path, *below: int) -> None:
+def _reject_outside(stated: Stated, file: Path, *below: int) -> None:
     """Raise an error if a link in a configured folder leads out of the repository."""
     from archlint.files.boundary import refuse_link_out, why_outside
 

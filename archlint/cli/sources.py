@@ -69,7 +69,7 @@ def choice_options(function: F) -> F:
 def chosen_for(paths: Sequence[str], revision: Revision | None = None) -> Choice:
     """Return which environment, values and charts to import: the command's options over the configuration.
 
-    With a revision, the configuration is that which judges the change.
+    With a revision, this uses the configuration that applies to the change.
     """
     from archlint.cli.settings import configurations_for
     from archlint.engine.live.choice import configured_choice
@@ -192,7 +192,7 @@ def drafted_text(imported: Imported) -> str:
 
 
 def questions_about(imported: Imported) -> tuple[Question, ...]:
-    """Return the questions about the fields that a draft does not state."""
+    """Return the questions about the fields that a draft does not set."""
     from archlint.editing.questions import ask
 
     return ask(imported.text(), "draft", datetime.date(2000, 1, 1)) if imported.components else ()

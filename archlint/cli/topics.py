@@ -40,11 +40,20 @@ def explain_topic(topic: str, registry: Registry) -> Explanation:
 
 def _named_page(topic: str, catalogue: Catalogue, registry: Registry) -> Explanation | None:
     """Return the page of the catalogue entry, field or recipe that the topic names, or None."""
-    page = _law_page(topic, catalogue, registry) or _limit_page(topic, catalogue) or _technology_page(topic, catalogue)
-    page = page or _incident_page(topic, registry) or _block_page(topic, catalogue, registry)
-    # A field under its own name comes first; `partition` for `partitions` only after all other names.
-    page = page or _field_page(topic, registry, exact=True) or _problem_page(topic, registry) or _accepting_page(topic)
-    return page or _recipe_page(topic) or _field_page(topic, registry) or _synonym_page(topic, registry)
+    return (
+        _law_page(topic, catalogue, registry)
+        or _limit_page(topic, catalogue)
+        or _technology_page(topic, catalogue)
+        or _incident_page(topic, registry)
+        or _block_page(topic, catalogue, registry)
+        or _field_page(topic, registry, exact=True)
+        or _problem_page(topic, registry)
+        or _accepting_page(topic)
+        or _recipe_page(topic)
+        # An inexact field name, such as `partition` for `partitions`, only counts after all exact names.
+        or _field_page(topic, registry)
+        or _synonym_page(topic, registry)
+    )
 
 
 def _term_page(topic: str, other: Explanation | None, registry: Registry) -> Explanation | None:

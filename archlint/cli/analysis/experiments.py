@@ -57,7 +57,8 @@ def record(files: tuple[str, ...], is_applied: bool, context: click.Context, say
         run = Run(content.decode(encoding_of(content), "replace"), name)
         manifest = _manifest_of(run, request, context)
         claims = _claims_of(manifest, request, context)
-        results = (results_of_journal if run.is_journal else results_of_summary)(run, claims, request.today)
+        read_results = results_of_journal if run.is_journal else results_of_summary
+        results = read_results(run, claims, request.today)
         results_by_manifest.setdefault(manifest, []).extend(results)
     for manifest, results in results_by_manifest.items():
         _record_in_manifest(manifest, results, is_applied, say)
@@ -100,7 +101,7 @@ def _manifest_of(run: Run, request: Request, context: click.Context) -> str:
     same_name = [path for path in request.paths if Path(path).name == Path(run.manifest).name]
     if len(same_name) == 1:
         return same_name[0]
-    _refuse_outside(run.manifest, run.name)
+    _reject_outside(run.manifest, run.name)
     return run.manifest
 
 
@@ -112,13 +113,13 @@ def _claims_of(manifest: str, request: Request, context: click.Context) -> list[
 
     # Flows in the other manifests of the run may set the limits of these claims.
     workspace = load_workspace(replace(request, paths=(*(request.paths or (os.curdir,)), manifest)))
-    if workspace.mistakes.findings:  # perhaps of another manifest
+    if workspace.mistakes.findings:  # they may be in another manifest, so retry with this one alone
         workspace = open_workspace(context, replace(request, paths=(manifest,), workspace=False))
     claims = rows(all_claims(workspace.analyses), request.today)
     return [row for row in claims if os.path.realpath(row.file) == os.path.realpath(manifest)]
 
 
-def _refuse_outside(manifest: str, name: str) -> None:
+def _reject_outside(manifest: str, name: str) -> None:
     """Raise UsageError if a results file names a manifest outside of the repository."""
     # Results may come with a stranger's repository, and name any file.
     reason = why_outside(manifest, root_of(os.curdir))

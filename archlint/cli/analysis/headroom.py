@@ -47,7 +47,7 @@ def _parse_fail_on(text: str) -> str | float:
     help="Look for limits up to this multiple of peak load.",
 )
 @click.option("--after", type=click.Choice(("zone-loss",)), help="Show the headroom after this failure.")
-@click.option("--exact", is_flag=True, hidden=True)  # a released option; every wall is exact
+@click.option("--exact", is_flag=True, hidden=True)  # kept for compatibility: limits are always exact
 @format_option("text", "json")
 @gate_options(
     "error: a limit is exceeded today; warning: peak load is over 70% of a limit; info: any limit is found; "
@@ -74,23 +74,17 @@ def command(context: click.Context, /, to: float, after: str | None, format: str
     needed_factor, level = (fail_on, "error") if isinstance(fail_on, float) else (1.0, fail_on)
     show_all = context.get_parameter_source("to") is click.core.ParameterSource.COMMANDLINE
     with progress("computing"):
-        walls = headroom(workspace.analyses, request, max(to, needed_factor), after)
-        if (
-            walls.loaded
-            and walls.is_complete
-            and not walls.walls
-            and format == "text"
-            and not show_all
-            and fail_on is None
-        ):
-            wider_search = headroom(workspace.analyses, request, _MAX_FACTOR, after)  # people ask for the first limit
-            walls = (
-                replace(wider_search, walls=wider_search.walls[:1])
-                if wider_search.faults or (wider_search.walls and wider_search.is_complete)
-                else replace(walls, open=wider_search.open)
-            )
+        result = headroom(workspace.analyses, request, max(to, needed_factor), after)
+        found_no_limit = result.loaded and result.is_complete and not result.walls
+        if found_no_limit and format == "text" and not show_all and fail_on is None:
+            # A reader still wants to know the first bottleneck, however far away it is.
+            wider_search = headroom(workspace.analyses, request, _MAX_FACTOR, after)
+            if wider_search.faults or (wider_search.walls and wider_search.is_complete):
+                result = replace(wider_search, walls=wider_search.walls[:1])
+            else:
+                result = replace(result, open=wider_search.open)
         answer = replace(
-            with_tried_values(walls, OverrideTrials(request, workspace.analyses)), assumptions=workspace.assumptions
+            with_tried_values(result, OverrideTrials(request, workspace.analyses)), assumptions=workspace.assumptions
         )
     put_answer(context, "headroom", answer, partial(headroom_text, every=show_all))
     return answer_exit_code(

@@ -92,7 +92,11 @@ def command(
     from archlint.queries.trials import OverrideTrials
     from archlint.report.analysis.impact_text import impact_text
 
-    kind = "zone" if zone else "region" if region else None
+    kind = None
+    if zone:
+        kind = "zone"
+    elif region:
+        kind = "region"
     loss = _loss_of_names(analyses, [name.strip() for name in failed_names.split(",")], kind, slow=slow is not None)
     with progress("computing"):
         answer, states = impact_and_states(analyses, loss, OverrideTrials(request, analyses))
@@ -149,9 +153,11 @@ def _loss_of_names(analyses: Analyses, names: list[str], kind: str | None, *, sl
             raise UsageError(f"unknown {noun} '{name}'" + (f"; did you mean `{similar[0]}`?" if similar else ""))
         if colon and not _is_all_instances(analyses, element, text, count):
             instances[element] = int(count)
+        elif element in losses.components:
+            components.append(element)
         else:
-            (components if element in losses.components else domains).append(element)
-    partial_losses = tuple(pair for pair in instances.items() if pair[0] not in components)
+            domains.append(element)
+    partial_losses = tuple((component, lost) for component, lost in instances.items() if component not in components)
     return Loss(tuple(components), frozenset(domains), slow, partial_losses)
 
 

@@ -65,15 +65,16 @@ def command(
     from archlint.report.pages.guarantees import as_text as hops_as_text
     from archlint.report.pages.obligations import as_json, as_text
 
-    _refuse_wrong_options(folder, results, is_applied, fail_on)
+    _reject_wrong_options(folder, results, is_applied, fail_on)
     output = given["output"]
-    is_listed = by_hop or output is not None or format == "json" or (folder is None and not results)
-    say = to_stderr if is_listed and output is None else to_stdout
+    prints_report = by_hop or output is not None or format == "json" or (folder is None and not results)
+    # Keep status messages off standard output when the report goes there.
+    print_status = to_stderr if prints_report and output is None else to_stdout
     if results:
         from archlint.cli.analysis.experiments import record
 
-        record(results, is_applied, context, say)
-        if not (is_listed or folder or fail_on):
+        record(results, is_applied, context, print_status)
+        if not (prints_report or folder or fail_on):
             return exit_codes.CLEAN
     workspace = open_workspace(context)
     today = workspace.analyses.today
@@ -83,10 +84,10 @@ def command(
     if folder is not None:
         from archlint.cli.analysis.experiments import write
 
-        say(write(folder, answer, workspace, force))
+        print_status(write(folder, answer, workspace, force))
     if format == "json":
         put(as_json(answer, today, workspace.assumptions, guarantees(workspace.analyses)), output, json=True)
-    elif is_listed:
+    elif prints_report:
         color = output is None and use_color(given["color"], sys.stdout, os.environ)
         required = guarantees(workspace.analyses)
         put(
@@ -97,7 +98,7 @@ def command(
     return answer_exit_code(context, workspace.mistakes, max(severities, default=None), LEVELS.get(fail_on or ""))
 
 
-def _refuse_wrong_options(folder: str | None, results: tuple[str, ...], is_applied: bool, fail_on: str | None) -> None:
+def _reject_wrong_options(folder: str | None, results: tuple[str, ...], is_applied: bool, fail_on: str | None) -> None:
     if folder in ("", STANDARD_OUTPUT):
         raise UsageError("--write requires a folder, because it writes one file per experiment")
     if is_applied and not results:

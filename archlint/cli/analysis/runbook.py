@@ -48,7 +48,7 @@ def command(context: click.Context, /, names: tuple[str, ...], format: str, forc
     today = workspace.analyses.today
     mapping = RunSettings(context).metrics(workspace.analyses.systems.values())
     answer = pages(workspace.analyses, request, mapping, names)
-    _refuse_unknown(names, answer, workspace.analyses)
+    _reject_unknown(names, answer, workspace.analyses)
     folder = given["output"]
     if format == "json":
         put(as_json(answer, today), folder, json=True)
@@ -67,7 +67,7 @@ def command(context: click.Context, /, names: tuple[str, ...], format: str, forc
     return exit_codes.CLEAN
 
 
-def _refuse_unknown(names: Sequence[str], answer: Sequence[RunbookPage], analyses: Analyses) -> None:
+def _reject_unknown(names: Sequence[str], answer: Sequence[RunbookPage], analyses: Analyses) -> None:
     """Raise UsageError if `--of` names an unknown component, or if there is no page at all."""
     page_names = {name for page in answer for name in (page.name, page.name.rpartition("/")[2])}
     unknown = [name for name in names if name not in page_names]

@@ -45,7 +45,7 @@ def command(
     from archlint.report.analysis.slo_text import slo_text
 
     gate = context.params["fail_on"]
-    quick = not thorough and gate in (None, "never", "error")  # also a flow that keeps its objective may be at risk
+    quick = not thorough and gate in (None, "never", "error")  # even a flow that meets its SLO may be at risk
     with progress("computing"):
         assumptions = (*workspace.assumptions, *estimates_behind_objectives(workspace.analyses.own_systems))
         answer = replace(objectives(workspace.analyses, flow, quick=quick), assumptions=assumptions)
@@ -68,7 +68,7 @@ def _export_objectives(format: str, analyses: Analyses, mapping: MetricMapping, 
     from archlint.report.analysis.openslo import as_openslo
     from archlint.report.analysis.prometheus import as_rules
 
-    show_notes(unwatched_objectives(analyses, mapping, lambda promised: is_selected(promised, flow)))
+    show_notes(unwatched_objectives(analyses, mapping, lambda candidate: is_selected(candidate, flow)))
     if format == "openslo":
         return as_openslo(analyses.promises, mapping, flow)
     return as_rules(service_level_rules(analyses, mapping, flow))
@@ -81,7 +81,7 @@ def _find_flow(analyses: Analyses, name: str) -> Flow:
     for candidate in analyses.systems.values():
         if system_name in ("", candidate.name):
             flows.update({flow.name: flow for flow in candidate.flows.values() if flow.entry is not None})
-            for flow in analyses.promises.of_availability:  # a service, by what it promises or what enters it
+            for flow in analyses.promises.of_availability:  # a service's name selects its SLO or a flow into it
                 if flow.system is candidate and flow.entry is not None and flow.entry.name == flow_name:
                     flows.setdefault(flow_name, flow)
     if flow_name not in flows:

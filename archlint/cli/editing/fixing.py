@@ -107,7 +107,7 @@ def _describe_removal(removal: Removal) -> Iterator[str]:
     if removal.before == removal.after:
         return
     yield f"removed {removal.what} from {removal.before.name}:"
-    _, _, *lines = _diff_lines(removal.before, removal.after)
+    _, _, *lines = _diff_lines(removal.before, removal.after)  # skip the two header lines
     for line in lines:
         if line.startswith(("-", "+")) and (text := line[1:].partition("\n")[0].strip()):
             yield f"  {line[0]} {without_credentials(text)}"
@@ -115,11 +115,18 @@ def _describe_removal(removal: Removal) -> Iterator[str]:
 
 def _commented_files(manifests: Sequence[Source], request: Request, registry: Registry) -> Iterator[Source]:
     """Yield the deployment files of live manifests that may have `archlint:` comments."""
-    # In another file, such as a README, an ignore may be an example.
-    drafts = load_and_link(manifests, request, registry).drafts.of.values() if any(map(is_live, manifests)) else ()
-    names = {os.path.realpath(path): display_name(Path(path)) for draft in drafts for path in draft.drawn_from}
-    for name in (name for name in names.values() if DISK.is_file(name) and not DISK.is_link(name)):
-        if b"archlint:" in (content := DISK.content(name)).replace(b"\0", b""):  # UTF-16 has zeros in between
+    if not any(map(is_live, manifests)):
+        return
+    # Only imported files count. In any other file, such as a README, an ignore may be an example.
+    names_by_real_path = {}
+    for draft in load_and_link(manifests, request, registry).drafts.of.values():
+        for path in draft.drawn_from:
+            names_by_real_path[os.path.realpath(path)] = display_name(Path(path))
+    for name in names_by_real_path.values():
+        if not DISK.is_file(name) or DISK.is_link(name):
+            continue
+        content = DISK.content(name)
+        if b"archlint:" in content.replace(b"\0", b""):  # UTF-16 has zero bytes between the letters
             yield Source(name, content)
 
 

@@ -32,7 +32,7 @@ def command() -> int:
         raise UsageError("the `lsp` extra is not installed. For pip, run `pip install 'pygls>=2'`")
     from archlint.editing.server import server_for
 
-    gc.enable()  # other commands end before that would pay
+    gc.enable()  # it's off for other commands, which are too short-lived to benefit
     # A plug-in that prints must not write into the protocol. The server closes what it is given.
     with open(os.dup(sys.stdout.fileno()), "wb") as protocol, redirect_stdout(sys.stderr):
         server_for(_request_for).start_io(sys.stdin.buffer, protocol)
@@ -45,7 +45,7 @@ def _request_for(paths: tuple[str, ...]) -> Request:
     from archlint.engine.request import Request
 
     context = click.Context(check)
-    click.Command.parse_args(check, context, ["--", *paths])  # that of the command itself would delete old reports
+    click.Command.parse_args(check, context, ["--", *paths])  # the command's own override would delete old reports
     settings = RunSettings(context)
     return Request(
         today=context.params["today"] or datetime.date.today(),

@@ -29,7 +29,7 @@ def refuse_inputs(reports: Iterable[str], context: click.Context) -> None:
 
 
 def is_input(file: str, parameters: Mapping[str, Any]) -> bool:
-    """Return whether a run may read the file, judged by its name, its content and the command line."""
+    """Return whether a run may read the file, based on its name, its content and the command line."""
     names = os.path.basename(file), os.path.basename(os.path.realpath(file))
     if any(is_manifest(name) or name in (*NAMES, PYPROJECT) for name in names):
         return True
@@ -54,7 +54,11 @@ def _files_in_parameters(parameters: Mapping[str, Any]) -> Iterator[str]:
     """Yield the input files that the command line names."""
     for name in _INPUT_PARAMETERS:
         value = parameters.get(name)
-        yield from [value] if isinstance(value, str) else value if isinstance(value, list | tuple) else ()
+        if isinstance(value, str):
+            yield value
+        elif isinstance(value, list | tuple):
+            yield from value
+    # `further` holds the values of `--with SOURCE=PATH`.
     yield from (text.partition("=")[2] for text in parameters.get("further") or ())
 
 

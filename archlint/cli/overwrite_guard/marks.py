@@ -59,8 +59,9 @@ def mark_of(text: str) -> Mark | None:
     match = next(filter(None, (_MARK.fullmatch(line.rstrip()) for line in text.splitlines())), None)
     if match is None:
         return None
-    manifests = tuple(map(unquote, match[2].split(","))) if match[2] else ()
-    return Mark(match[1], manifests, match[3] == checksum(text))
+    command, sources, recorded_checksum = match.groups()
+    manifests = tuple(map(unquote, sources.split(","))) if sources else ()
+    return Mark(command, manifests, is_intact=recorded_checksum == checksum(text))
 
 
 def checksum(text: str) -> str:

@@ -143,9 +143,11 @@ def _is_current_report(text: str) -> bool:
 
 
 def _is_quiet_or_earlier_report(text: str) -> bool:
+    """Return whether the text starts and ends like a `--quiet` report, or like one from an earlier release."""
     # Check all lines after the one with the date, because somebody may have added notes.
     *before, after = re.split(rf"{_DATED}\n", text)
-    last_lines = after.split("\n")[0 if before else -1 :]
+    lines = after.split("\n")
+    last_lines = lines if before else lines[-1:]
     has_end = all(any(re.match(end, line) for end in _TEXT_ENDS) for line in last_lines)
     return has_end and any(re.match(start, text) for start in _TEXT_STARTS)
 

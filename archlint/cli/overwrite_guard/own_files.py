@@ -42,9 +42,9 @@ def write_manifest(path: str, text: str, command: str, inputs: Iterable[str], fo
 
     Raises UsageError for a file that a user wrote or edited, unless `force`, and always for one of `inputs`.
     """
-    _refuse_inputs([path], inputs)
+    _reject_inputs([path], inputs)
     if not force:
-        _refuse_user_files({path: author_of(path, command, text)})
+        _reject_user_files({path: author_of(path, command, text)})
     to_files({path: marked(text, command)})
 
 
@@ -72,12 +72,12 @@ class Folder:
         authors = {name: author_of(self._path(name), self.command, text) for name, text in texts.items()}
         user_files = [] if self.force else [name for name in keep if authors[name].is_user]
         written = {self._path(name): name for name in texts if name not in user_files}
-        _refuse_inputs(written, self._inputs)
+        _reject_inputs(written, self._inputs)
         old_index_files = self.named_in(INDEX)
         if not self.force:
-            _refuse_user_files({path: authors[name] for path, name in written.items()})
+            _reject_user_files({path: authors[name] for path, name in written.items()})
             if INDEX in texts:
-                self._refuse_other_manifests()
+                self._reject_other_manifests()
         to_files({path: self._with_mark(name, texts[name]) for path, name in written.items()})
         if INDEX in texts:
             show_notes(self._remove_outdated(texts, old_index_files))
@@ -89,7 +89,7 @@ class Folder:
             word for word in re.findall(r"[\w.-]+", _read_text(self._path(name))) if word.endswith(_INDEXED_ENDINGS)
         }
 
-    def _older_files(self, names: Iterable[str]) -> dict[str, Author]:
+    def _leftover_files(self, names: Iterable[str]) -> dict[str, Author]:
         """Return the author of each file that the command once wrote here, except `names`."""
         try:
             other_names = sorted(set(os.listdir(self.path)) - set(names))
@@ -111,7 +111,7 @@ class Folder:
         sources = [path.replace(os.sep, "/") for path in self._manifests] if name == INDEX else []
         return marked(text, self.command, name, sources)
 
-    def _refuse_other_manifests(self) -> None:
+    def _reject_other_manifests(self) -> None:
         """Raise UsageError if the folder's index was written from a manifest that this run does not read."""
         mark = mark_of(_read_text(self.index))
         for name in () if mark is None else mark.manifests:
@@ -123,7 +123,7 @@ class Folder:
 
     def _remove_outdated(self, names: Iterable[str], old_index_files: set[str]) -> Iterator[str]:
         """Remove outdated files that are known to be unedited, and yield a note on each outdated file."""
-        for name, author in self._older_files(names).items():
+        for name, author in self._leftover_files(names).items():
             path = self._path(name)
             if author is Author.ARCHLINT and name in old_index_files:  # a copy that somebody made was never listed
                 with suppress(OSError):
@@ -164,7 +164,7 @@ def _read_text(path: str) -> str:
     return content.decode(encoding_of(content), "replace")
 
 
-def _refuse_inputs(paths: Iterable[str], inputs: Iterable[str]) -> None:
+def _reject_inputs(paths: Iterable[str], inputs: Iterable[str]) -> None:
     """Raise UsageError if one of the paths to write is an input of the run."""
     input_paths = {os.path.realpath(path) for path in inputs}
     for path in paths:
@@ -172,12 +172,12 @@ def _refuse_inputs(paths: Iterable[str], inputs: Iterable[str]) -> None:
             raise UsageError(f"cannot write {path}: it is an input to this run; choose another path")
 
 
-def _refuse_user_files(authors: Mapping[str, Author]) -> None:
+def _reject_user_files(authors: Mapping[str, Author]) -> None:
     """Raise UsageError if a person wrote or edited any of these files."""
-    refused = [f"{path} {author.value}" for path, author in authors.items() if author.is_user]
-    if refused:
-        more = f", and {len(refused) - MAX_LISTED_FILES} more" if len(refused) > MAX_LISTED_FILES else ""
+    reasons = [f"{path} {author.value}" for path, author in authors.items() if author.is_user]
+    if reasons:
+        more = f", and {len(reasons) - MAX_LISTED_FILES} more" if len(reasons) > MAX_LISTED_FILES else ""
         raise UsageError(
-            f"nothing was written: {', '.join(refused[:MAX_LISTED_FILES])}{more}. "
-            f"Choose another path, or overwrite {'it' if len(refused) == 1 else 'them'} with --force"
+            f"nothing was written: {', '.join(reasons[:MAX_LISTED_FILES])}{more}. "
+            f"Choose another path, or overwrite {'it' if len(reasons) == 1 else 'them'} with --force"
         )
