@@ -277,14 +277,14 @@ def test_a_disk_that_fills_leaves_the_old_runbook_whole(archlint, monkeypatch):
     archlint("runbook", "-o", "out")
     edit("archlint.yaml", "20s", "45s")
     before = files()
-    write = output._draft
+    write = output._write_temporary_file
 
     def full_at_the_last(target, data):
         if target.endswith("alerts.yaml"):
             raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
         return write(target, data)
 
-    monkeypatch.setattr(output, "_draft", full_at_the_last)
+    monkeypatch.setattr(output, "_write_temporary_file", full_at_the_last)
     result = archlint("runbook", "-o", "out")
     assert (result.code, "No space left" in result.err, files()) == (2, True, before)
 
