@@ -36,7 +36,7 @@ class Alignment:
 
     @cached_property
     def unchanged(self) -> dict[int, int]:
-        """Return the new line of each old line of code that stays as it is, in ascending order."""
+        """Map each unchanged line of code from its old number to its new one, in ascending order."""
         old = [self.old.signatures[line] for line in self._old_lines]
         new = [self.new.signatures[line] for line in self._new_lines]
         pairs: dict[int, int] = {}
@@ -47,8 +47,10 @@ class Alignment:
 
     @cached_property
     def hunks(self) -> list[Hunk]:
+        """Return the runs of changed code between the unchanged lines."""
         old_start = min(self._old_lines, default=0)
         new_start = min(self._new_lines, default=0)
+        # A final pair just past both ends closes the last hunk.
         ends = max(self._old_lines, default=-1) + 1, max(self._new_lines, default=-1) + 1
         hunks = []
         for old_line, new_line in (*self.unchanged.items(), ends):
@@ -70,13 +72,13 @@ class Alignment:
         return [hunk for hunk in self.hunks if overlap(hunk.old, old_lines)]
 
     def region(self, old_lines: range) -> range:
-        """Return the new lines that take the place of old lines of code, with all that replaces their hunks."""
+        """Return the range of new lines that corresponds to these old lines, including whole hunks that they touch."""
         places = [hunk.new for hunk in self.hunks_in(old_lines)]
         places += (range(new, new + 1) for new in map(self.unchanged.get, old_lines) if new is not None)
         return range(min(place.start for place in places), max(place.stop for place in places))
 
     def counterpart(self, old_line: int) -> int | None:
-        """Return the new line that is the old line of code, or an edit of it. None means that it is gone."""
+        """Return the new number of an old line of code, even if it was edited, or None if it was deleted."""
         if old_line in self.unchanged:
             return self.unchanged[old_line]
         hunk = next(iter(self.hunks_in(range(old_line, old_line + 1))), None)
@@ -102,10 +104,17 @@ class Alignment:
         shorter, longer = sorted((old, new), key=len)
         matcher = SequenceMatcher(None, shorter, longer, autojunk=False)
         run = matcher.find_longest_match()
-        is_named_alike = run.a == 0 and any(token[0].isalpha() for token in shorter[: run.size]) and run.size > 1
-        is_part = is_named_alike and len(longer) > 2 * len(shorter)
-        similarity = max(matcher.ratio(), run.size / len(shorter) if is_part else 0)
-        return max(similarity, _SIMILAR) if _assigned_name(old) == _assigned_name(new) != [] else similarity
+        similarity = matcher.ratio()
+        # A much shorter line may be a piece of the longer one, if the common run starts it and includes a name.
+        starts_shorter_line = run.a == 0 and run.size > 1
+        has_name = starts_shorter_line and any(token[0].isalpha() for token in shorter[: run.size])
+        if has_name and len(longer) > 2 * len(shorter):
+            similarity = max(similarity, run.size / len(shorter))
+        # Two assignments to the same name always count as similar.
+        name = _assigned_name(old)
+        if name and name == _assigned_name(new):
+            return max(similarity, _SIMILAR)
+        return similarity
 
 
 def _assigned_name(tokens: list[str]) -> list[str]:

@@ -84,9 +84,10 @@ def _changed_with_value(locator: Locator, value: CitedValue) -> bool:
         return False
     declared = [value_at(locator.data, path) for path in value.paths]
     updated_in = ""
+    # Go back from the newest version to find the commit that set the current value.
     for version in anchor.versions:
         if _declared_in(version, value) not in (declared, []):  # a renamed component has none
-            if not updated_in:
+            if not updated_in:  # the update isn't committed yet
                 return True
             span = locator.follow_to(written, updated_in).new
             return span is not None and locator.follow(Written(span, updated_in)).is_same

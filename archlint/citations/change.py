@@ -51,7 +51,7 @@ class Unfollowed:
 
 
 class CodeChange:
-    """The code before and after a change. Without git, citations are taken to be written for the older side."""
+    """The code before and after a change. Without git, citations are taken to be written for the base."""
 
     def __init__(self, difference: Difference) -> None:
         revision = difference if isinstance(difference, Revision) else None
@@ -63,50 +63,50 @@ class CodeChange:
         self._commits = Commits(revision.repository) if revision else None
 
     def older(self, manifest: Document) -> Locator:
-        """Return the citations of a manifest of the older side."""
+        """Return the citations in a manifest of the base revision."""
         tips = [self._revision.commit] if self._revision else []
         timeline = Timeline(self.before, self._commits, tips, lambda _: self.changed, is_committed=bool(tips))
         return Locator(manifest, self.path_of(manifest.name), timeline)
 
     def newer(self, manifest: Document) -> Locator:
-        """Return the citations of a manifest of the newer side."""
+        """Return the citations in a manifest of the head revision."""
         tips = []
         if self._revision:
-            newer = self._revision.newer
-            tips = [newer.commit] if newer.commit else [newer.checkout.head, *newer.checkout.merge_heads]
+            head = self._revision.newer
+            tips = [head.commit] if head.commit else [head.checkout.head, *head.checkout.merge_heads]
         timeline = Timeline(self.after, self._commits, tips, lambda _: self.changed)
         return Locator(manifest, self.path_of(manifest.name), timeline)
 
     def path_of(self, name: str) -> str:
         return path_from_root(os.path.realpath(name), self.root)
 
-    def touched(self, older: Locator) -> Iterator[Touched | Unfollowed]:
+    def touched(self, base: Locator) -> Iterator[Touched | Unfollowed]:
         """Yield the cited code that the change edits or removes."""
-        follower = Follower(self.before, self.after, lambda: (path for path in self.changed if path in older.served))
+        follower = Follower(self.before, self.after, lambda: (path for path in self.changed if path in base.served))
         # Code only moves between files of one known language, and not into tests.
-        languages = {file.language for file in self._edited if file.path in older.served and file.language.suffixes}
-        for value in older.values:
-            file = older.file_of(value)
+        languages = {file.language for file in self._edited if file.path in base.served and file.language.suffixes}
+        for value in base.values:
+            file = base.file_of(value)
             may_be_edited = file in self._edited or file.language in languages
-            if not may_be_edited or not self._may_touch(file, value, older):
+            if not may_be_edited or not self._may_touch(file, value, base):
                 continue
-            written = older.written(value)
+            written = base.written(value)
             if isinstance(written, Lost) or file.path in self._filtered:
                 why = written if isinstance(written, Lost) else Lost.NOT_IN_HISTORY
                 if why is not Lost.NO_CODE and self._changes_code_of(file):
                     yield Unfollowed(value, file, why)
-            elif span := older.follow(written).new:
-                yield from self._edits_of(older, value, written.span, span, follower)
+            elif span := base.follow(written).new:
+                yield from self._edits_of(base, value, written.span, span, follower)
 
-    def written_spans(self, newer: Locator, value: CitedValue) -> Iterator[CodeSpan]:
-        """Yield the code behind a citation of the newer side that the change adds or edits. Moving it doesn't count."""
-        located = newer.locate(value)
+    def written_spans(self, head: Locator, value: CitedValue) -> Iterator[CodeSpan]:
+        """Yield the code behind a citation in the head that the change adds or edits. Moving it doesn't count."""
+        located = head.locate(value)
         if isinstance(located, Lost) or located.new is None:
             return
-        paths = [path for path in self.changed if path in newer.served]
+        paths = [path for path in self.changed if path in head.served]
         files = [file for file in map(self.after, paths) if not file.problem]
         backwards = Follower(self.after, self.before, lambda: paths)
-        for span in (located.new, *_related_spans(located.new, value, newer, files)):
+        for span in (located.new, *_related_spans(located.new, value, head, files)):
             if span.file.path in self.changed and not backwards.follow(span).is_same:
                 yield span
 
@@ -116,30 +116,37 @@ class CodeChange:
         return bool(file.problem) or file.path in self._filtered or _code_of(file) != _code_of(self.after(file.path))
 
     def _edits_of(
-        self, older: Locator, value: CitedValue, cited: CodeSpan, span: CodeSpan, follower: Follower
+        self, base: Locator, value: CitedValue, cited: CodeSpan, span: CodeSpan, follower: Follower
     ) -> Iterator[Touched]:
+        """Yield the edit of the cited code. If that is unchanged, yield edits of code that shares a constant with it."""
         followed = follower.follow(span)
         if not followed.is_same:
             yield Touched(value, cited, followed)
             return
-        results = [follower.follow(other) for other in _related_spans(span, value, older, self._edited)]
+        results = [follower.follow(other) for other in _related_spans(span, value, base, self._edited)]
         still_using = {result.old.file for result in results if result.is_same}
         for result in results:
             if not result.is_same:
                 is_one_of_several = result.old.file in still_using
                 yield Touched(value, result.old, result, is_related=True, is_one_of_several_uses=is_one_of_several)
 
-    def _may_touch(self, file: CodeFile, value: CitedValue, older: Locator) -> bool:
+    def _may_touch(self, file: CodeFile, value: CitedValue, base: Locator) -> bool:
         """Return whether the change may edit the code of a citation, whose file is now `file`.
 
         This avoids analysing each cited file in each commit. Only False is certain.
         """
-        cited = older.cited_file(value) if older.has_history(value) else None
-        if file in self._edited or cited is None or cited.problem or may_share_constant(cited, self._edited_names):
+        cited = base.cited_file(value) if base.has_history(value) else None
+        if file in self._edited or cited is None or cited.problem:
             return True
-        # The code may have left its file for one that changes now.
-        left = cited.distinct_lines - file.distinct_lines if file.content != cited.content else set()
-        return any(not left.isdisjoint(edited.distinct_lines) for edited in self._edited) if left else False
+        if may_share_constant(cited, self._edited_names):
+            return True
+        if file.content == cited.content:
+            return False
+        # Since it was cited, the code may have moved into a file that this change edits.
+        departed_lines = cited.distinct_lines - file.distinct_lines
+        if not departed_lines:
+            return False
+        return any(not departed_lines.isdisjoint(edited.distinct_lines) for edited in self._edited)
 
     @cached_property
     def _edited_names(self) -> set[str]:
@@ -157,16 +164,17 @@ class CodeChange:
         """Return the changed files whose older text only a git filter could give."""
         return {path_from_root(path, self.root) for path in self._revision.filtered} if self._revision else set()
 
-    def new_work(self, newer: Locator, manifests: Sequence[str], exclude: Sequence[Rules]) -> list[Work]:
+    def new_work(self, head: Locator, manifests: Sequence[str], exclude: Sequence[Rules]) -> list[Work]:
         """Return the work that the change adds to the code of a manifest. `manifests` are the names of all."""
-        cited = [newer.file_of(value) for value in newer.values]
+        cited = [head.file_of(value) for value in head.values]
         cited = [file for file in cited if file.problem is not Unreadable.OUTSIDE]
         # Only the cited languages count, which leaves out a browser's retries beside a Ruby server.
         languages = {file.language for file in cited if file.language.is_source}
-        languages |= {language_of("schedule.yaml")} if languages else set()
+        if languages:
+            languages.add(language_of("schedule.yaml"))  # schedules are also defined in YAML files
         paths = [path for path in self.changed if language_of(path) in languages]
         exclusion = TrackedExclusion(exclude)
-        paths = [path for path in paths if path in newer.served and not newer.served.is_front_end(path)]
+        paths = [path for path in paths if path in head.served and not head.served.is_front_end(path)]
         paths = [path for path in paths if not exclusion.leaves_out_path_or_parent(os.path.join(self.root, path))]
         # Work that moves here from another manifest's code isn't new either.
         works = added_work([(self.before(path), self.after(path)) for path in paths])
@@ -174,7 +182,7 @@ class CodeChange:
             return []
         folders = {posixpath.dirname(self.path_of(name)) for name in manifests}
         return [
-            work for work in works if _belongs_to(newer.path, [file.path for file in cited], folders, work.file.path)
+            work for work in works if _belongs_to(head.path, [file.path for file in cited], folders, work.file.path)
         ]
 
 
@@ -200,11 +208,20 @@ def _related_spans(span: CodeSpan, value: CitedValue, locator: Locator, files: S
 
 
 def _belongs_to(manifest: str, cited: Sequence[str], manifest_folders: Iterable[str], path: str) -> bool:
-    """Return whether a file is in the folder that has a manifest and all it cites, and no nearer manifest owns it."""
-    home = posixpath.commonpath([posixpath.dirname(file) for file in (manifest, *cited)])
-    nearer = (folder for folder in manifest_folders if _is_in(folder, home) and _is_in(path, folder) and folder != home)
-    others = (folder for folder in nearer if not any(_is_in(file, folder) for file in (manifest, *cited)))
-    return _is_in(path, home) and not any(others)
+    """Return whether the file at `path` is part of the code that a manifest describes.
+
+    That code is in the deepest folder that contains the manifest and all `cited` files, apart from subfolders that
+    belong to other manifests.
+    """
+    own_files = (manifest, *cited)
+    home = posixpath.commonpath([posixpath.dirname(file) for file in own_files])
+    if not _is_in(path, home):
+        return False
+    for folder in manifest_folders:
+        is_nearer = folder != home and _is_in(folder, home) and _is_in(path, folder)
+        if is_nearer and not any(_is_in(file, folder) for file in own_files):
+            return False
+    return True
 
 
 def _code_of(file: CodeFile) -> str:

@@ -52,19 +52,21 @@ class Follower:
         self._successor = cache(self._find_successor)
 
     def follow(self, span: CodeSpan) -> Followed:
+        """Return where the span's code is in the new files: unchanged, moved, edited or deleted."""
         file = self._successor(span.file)
         if file.content == span.file.content:
-            return _same(span, file, span.lines)
+            return _unchanged_at(span, file, span.lines)
         if file.problem not in (None, Unreadable.MISSING):
             return Followed(span, file)
+        # This finds most spans without computing a diff.
         if lines := _only_copy(span, file):
-            return _same(span, file, lines)
+            return _unchanged_at(span, file, lines)
         alignment = None if file.problem else self._align(span.file, file)
         if alignment and (same := _in_place(span, alignment)):
             return same
         # An argument that leaves its call hasn't moved, even if another call gets the same one.
         keeps_parent = alignment is not None and span.file.parent(span.lines.start) in alignment.unchanged
-        if not (keeps_parent and _is_bound(span)) and (moved := self._moved(span, file)):
+        if not (keeps_parent and _needs_parent_line(span)) and (moved := self._moved(span, file)):
             return moved
         return _edited(span, alignment) if alignment else Followed(span, file)
 
@@ -93,8 +95,8 @@ class Follower:
         files = [other for other in files if not other.problem]
         for other in files:
             for lines in self._arrivals(span, span.file if other is file else self._old(other.path), other):
-                if not _is_bound(span) or _parents(other, lines.start)[:1] == parent:
-                    return _same(span, other, lines)
+                if not _needs_parent_line(span) or _parents(other, lines.start)[:1] == parent:
+                    return _unchanged_at(span, other, lines)
         if definition is None or (not file.problem and _in_place(definition, self._align(span.file, file))):
             return None
         # The code was edited on the way, so compare the two versions of its definition.
@@ -106,20 +108,22 @@ class Follower:
         return None
 
     def _arrivals(self, span: CodeSpan, before: CodeFile, file: CodeFile) -> Iterator[range]:
-        """Yield the places of the span's code that `file` has gained since `before`. An older twin is no successor."""
+        """Yield each occurrence of the span's code that `file` has gained since `before`, ignoring existing copies."""
         places = list(file.find(span.signature))
-        twins = sum(before is not span.file or not overlap(lines, span.lines) for lines in before.find(span.signature))
-        if len(places) > twins:
+        existing_copies = sum(
+            before is not span.file or not overlap(lines, span.lines) for lines in before.find(span.signature)
+        )
+        if len(places) > existing_copies:
             added = set(self._align(before, file).added)
             yield from (lines for lines in places if not added.isdisjoint(lines))
 
 
-def _same(span: CodeSpan, file: CodeFile, lines: range) -> Followed:
+def _unchanged_at(span: CodeSpan, file: CodeFile, lines: range) -> Followed:
     return Followed(span, file, CodeSpan(file, lines, span.signature), is_same=True)
 
 
 def _only_copy(span: CodeSpan, file: CodeFile) -> range | None:
-    """Return the lines of code that is unique in both versions, and has the same parents. Most need no diff then."""
+    """Return the span's new lines if its code is unique in both versions and has the same parents, or None."""
     places = list(file.find(span.signature))
     if len(places) != 1 or len(list(span.file.find(span.signature))) != 1:
         return None
@@ -136,19 +140,19 @@ def _in_place(span: CodeSpan, alignment: Alignment) -> Followed | None:
     region = alignment.region(span.lines)
     expected = region.start
     parent = span.file.parent(span.lines.start)
-    if parent is not None and parent in alignment.unchanged and _is_bound(span):
+    if parent is not None and parent in alignment.unchanged and _needs_parent_line(span):
         region = file.block(alignment.unchanged[parent])  # arguments may be reordered
     places = [lines for lines in file.find(span.signature) if overlap(lines, region)]
-    # A line that another old line accounts for is a twin.
+    # A match that is already paired with another old line is only a duplicate of the code.
     taken = {new for old, new in alignment.unchanged.items() if old not in span.lines}
     places = [lines for lines in places if not taken.issuperset(file.code_lines(lines))]
     if places:
-        return _same(span, file, min(places, key=lambda lines: abs(lines.start - expected)))
+        return _unchanged_at(span, file, min(places, key=lambda lines: abs(lines.start - expected)))
     return None
 
 
 def _edited(span: CodeSpan, alignment: Alignment) -> Followed:
-    """Return the span with what is left of it, if anything."""
+    """Return the lines that an edited span has become. The result has no new span if they were all deleted."""
     file = alignment.new
     ends = {*span.code_lines[:MAX_EXTENT], *span.code_lines[-MAX_EXTENT:]}
     lines = [new for new in map(alignment.counterpart, ends) if new is not None]
@@ -164,14 +168,20 @@ def _edited(span: CodeSpan, alignment: Alignment) -> Followed:
 
 
 def _replacing(replaced: list[int], new_lines: list[int], alignment: Alignment) -> list[int]:
-    """Return as many of a hunk's new lines as it replaces. The others were added beside the code."""
-    counterparts = map(alignment.counterpart, replaced[:MAX_EXTENT])
-    starts = (new_lines.index(line) - index for index, line in enumerate(counterparts) if line is not None)
-    start = max(0, next(starts, 0))
+    """Return the run of a hunk's new lines that corresponds to the `replaced` lines, and is equally long.
+
+    The hunk's other new lines were added next to the code.
+    """
+    start = 0
+    for offset, old_line in enumerate(replaced[:MAX_EXTENT]):
+        new_line = alignment.counterpart(old_line)
+        if new_line is not None:  # align the run with the first line that has a counterpart
+            start = max(0, new_lines.index(new_line) - offset)
+            break
     return new_lines[start : start + len(replaced)]
 
 
-def _is_bound(span: CodeSpan) -> bool:
+def _needs_parent_line(span: CodeSpan) -> bool:
     """Return whether the span only has a meaning below its parent line: it is an argument, or very short."""
     return is_argument(span) or len(span.tokens) < _DISTINCTIVE_TOKENS
 

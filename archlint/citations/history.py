@@ -49,7 +49,7 @@ class Mention(NamedTuple):
 
 
 def mentions_of(values: Iterable[CitedValue], manifest: str) -> dict[CitedValue, Mention]:
-    """Return how the text of a manifest has each of its citations."""
+    """Return the key and place by which each citation can be recognised in the manifest's raw text."""
     places = _places_by_key(manifest)
     mentions = {}
     for value in values:
@@ -112,10 +112,11 @@ class ManifestHistory:
             versions.append(self._versions[commit])
         if self._parents[commit]:
             return Anchor(tuple(versions), is_complete=True)
+        # This commit added the manifest, so continue in the files that it may have been renamed from.
         former_files = self._renamed_from(commit)
         for former in former_files or ():
-            if older := former.anchor(mention):
-                return Anchor((*versions, *older.versions), older.is_complete)
+            if earlier := former.anchor(mention):
+                return Anchor((*versions, *earlier.versions), earlier.is_complete)
         return Anchor(tuple(versions), is_complete=former_files is not None)
 
     @cached_property

@@ -96,7 +96,8 @@ class Locator:
 
     def lacks_number(self, value: CitedValue, span: CodeSpan) -> bool:
         """Return whether a plain `read` origin declares numbers, and its code has none of them."""
-        if not value.is_read or value.has_remark or value.start > len("read from ") or has_schedule(span):
+        is_plain_read = value.is_read and not value.has_remark and value.start <= len("read from ")
+        if not is_plain_read or has_schedule(span):
             return False
         # A number beside a safeguard, such as the lifetime of a key, is often not in the safeguard's own line.
         numbers = [
@@ -171,6 +172,7 @@ class Locator:
         return value in self.anchors and self.anchors[value].is_complete
 
     def _find_written(self, value: CitedValue) -> Written | Lost:
+        """Return the code that a citation meant when it was written, or the reason why that is unknown."""
         anchor = self.anchors.get(value)
         old = self.cited_file(value)
         if value.citation.fingerprint:
@@ -186,6 +188,7 @@ class Locator:
             return Lost.UNREADABLE
         if anchor:
             return Lost.NOT_IN_HISTORY if anchor.is_complete else Lost.NO_HISTORY
+        # Only an uncommitted citation can be taken to mean the current code.
         if self._timeline.is_committed:
             return Lost.NOT_IN_HISTORY
         span = cited_span(file, value.citation)
@@ -222,17 +225,21 @@ class Locator:
         values = self._without_fingerprint[file]
         if all(self._fits(value, file) is not False for value in values):
             return commit, file
-        earlier = commits.repository.first_parents(commit, _MOST_COMMITS_BEHIND)
-        commits.load((older, file.path) for older in earlier)
-        versions = {commits.file(older, file.path).content: older for older in reversed(earlier)}
-        for older in sorted(versions.values(), key=earlier.index):
-            fits = [self._fits(value, commits.file(older, file.path)) for value in values]
+        ancestors = commits.repository.first_parents(commit, _MOST_COMMITS_BEHIND)
+        commits.load((ancestor, file.path) for ancestor in ancestors)
+        # Try each distinct content of the file once, at its newest commit.
+        versions = {commits.file(ancestor, file.path).content: ancestor for ancestor in reversed(ancestors)}
+        for ancestor in sorted(versions.values(), key=ancestors.index):
+            fits = [self._fits(value, commits.file(ancestor, file.path)) for value in values]
             if any(fits) and False not in fits:
-                return older, commits.file(older, file.path)
+                return ancestor, commits.file(ancestor, file.path)
         return commit, file
 
     def _fits(self, value: CitedValue, file: CodeFile) -> bool | None:
-        """Return whether the cited lines have the value's number or typical name. None means that it has neither."""
+        """Return whether the cited lines in this version of the file show the value's number or typical name.
+
+        Return None if they don't, but the value gives no reason to expect either.
+        """
         span = cited_span(file, value.citation)
         if span is None:
             return False
@@ -240,4 +247,6 @@ class Locator:
         signs = [sign for path in declared for sign in signs_of(path)]
         if has_sign(span.signature, signs) or any(shows(span, number) for number in self.numbers_of(value)):
             return True
-        return False if value.is_read and (signs or self.lacks_number(value, span)) else None
+        if value.is_read and (signs or self.lacks_number(value, span)):
+            return False
+        return None

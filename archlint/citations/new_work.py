@@ -56,6 +56,7 @@ def added_work(changes: Sequence[tuple[CodeFile, CodeFile]]) -> list[Work]:
     if not added and not new_jobs:
         return []
     removed = [work for old, _ in changes for work in work_in(old)]
+    # Pair new work with old work by these keys, strictest first. Whatever stays unpaired is new.
     keys: tuple[Callable[[Work], Hashable], ...] = (
         lambda work: (work.kind, work.file.path, _identity(work)),
         lambda work: (work.kind, _identity(work)),
@@ -102,7 +103,7 @@ def work_in(file: CodeFile) -> list[Work]:
     return [work for work in works if work.kind is not WorkKind.NO_RETRY]
 
 
-class _Row(NamedTuple):
+class _WorkPattern(NamedTuple):
     kind: WorkKind
     line_words: tuple[str, ...]
     file_words: tuple[str, ...]
@@ -118,7 +119,7 @@ def _may_add_work(old: CodeFile, new: CodeFile) -> bool:
     return any(_matches(rows, list(added))) or any(_matches(payments, new.text.split("\n")))
 
 
-def _matches(rows: Sequence[_Row], lines: Sequence[str]) -> Iterator[tuple[WorkKind, int]]:
+def _matches(rows: Sequence[_WorkPattern], lines: Sequence[str]) -> Iterator[tuple[WorkKind, int]]:
     """Yield the kind and the index of each line that a row matches."""
     text = "\n".join(lines).lower()
     lowered = text.split("\n")
@@ -130,16 +131,16 @@ def _matches(rows: Sequence[_Row], lines: Sequence[str]) -> Iterator[tuple[WorkK
                 yield row.kind, index
 
 
-def _rows_for(file: CodeFile) -> list[_Row]:
+def _rows_for(file: CodeFile) -> list[_WorkPattern]:
     lowered = file.text.lower()
     return [row for row in _rows_of(file.language) if any(word in lowered for word in row.file_words)]
 
 
 @cache
-def _rows_of(language: Language) -> list[_Row]:
+def _rows_of(language: Language) -> list[_WorkPattern]:
     names = {language.name, "*"} if language.is_source else {language.name}
     return [
-        _Row(WorkKind(kind), tuple(line_words.split("|")), tuple(file_words.strip("-").split("|")), pattern)
+        _WorkPattern(WorkKind(kind), tuple(line_words.split("|")), tuple(file_words.strip("-").split("|")), pattern)
         for kind, languages, line_words, file_words, pattern in rows_of("work_in_code.tsv")
         if not names.isdisjoint(languages.split())
     ]
@@ -163,33 +164,48 @@ def _definitions_around(file: CodeFile, line: int) -> list[range]:
 
 
 def _unsafe_payments(file: CodeFile, works: Sequence[Work]) -> list[Work]:
-    """Return the payments without a key that a job or retry of their file runs, directly or through their function."""
+    """Return the payments that have no idempotency key, and that a job or retry in the same file may repeat."""
     payments = [work for work in works if work.kind is WorkKind.PAYMENT]
     if not payments:
         return []
-    keys = {line for line, code in enumerate(file.lines) if has_sign(code, signs_of(("idempotency",)))}
+    key_lines = {line for line, code in enumerate(file.lines) if has_sign(code, signs_of(("idempotency",)))}
     # A key outside all payments may be for any of them.
-    if keys - {line for payment in payments for line in payment.lines}:
+    if key_lines - {line for payment in payments for line in payment.lines}:
         return []
     repeated = _repeated_lines(file, works)
-    called = {token for line in repeated for token in file.tokens(line)}
-    retried = (work for work in payments if work.line in repeated or _function_name(file, work.line) in called)
-    return [work for work in retried if keys.isdisjoint(work.lines)]
+    names_in_repeated_code = {token for line in repeated for token in file.tokens(line)}
+    unsafe = []
+    for payment in payments:
+        is_retried = payment.line in repeated or _function_name(file, payment.line) in names_in_repeated_code
+        if is_retried and key_lines.isdisjoint(payment.lines):
+            unsafe.append(payment)
+    return unsafe
 
 
 def _repeated_lines(file: CodeFile, works: Sequence[Work]) -> set[int]:
     """Return the lines in a retry, or in a job whose retries aren't switched off."""
-    switched_off = {work.line for work in works if work.kind is WorkKind.NO_RETRY}
-    jobs = {work.lines for work in works if work.kind is WorkKind.JOB}
+    repeated: set[int] = set()
+    no_retry_lines = set()
+    jobs = set()
+    for work in works:
+        if work.kind is WorkKind.RETRY:
+            repeated.update(work.lines)
+        elif work.kind is WorkKind.NO_RETRY:
+            no_retry_lines.add(work.line)
+        elif work.kind is WorkKind.JOB:
+            jobs.add(work.lines)
     if not jobs and _is_named_as_job(file):
-        jobs = {range(len(file.lines))}
-    retries = {work.lines for work in works if work.kind is WorkKind.RETRY}
-    return {line for lines in (*filter(switched_off.isdisjoint, jobs), *retries) for line in lines}
+        jobs.add(range(len(file.lines)))
+    for job_lines in jobs:
+        if no_retry_lines.isdisjoint(job_lines):
+            repeated.update(job_lines)
+    return repeated
 
 
 def _function_name(file: CodeFile, line: int) -> str:
     """Return the name of the function around a line, or ""."""
     parent = definition_around(file, line)
+    # The lookahead skips a Go method's receiver, as in `func (s *Server) Pay(`.
     name = None if parent is None else re.search(r"\b(\w++)\s*+(?:\((?!\w+ \*?\w+\) \w+\()|$)", file.lines[parent])
     return name[1] if name else ""
 

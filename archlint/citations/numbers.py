@@ -26,12 +26,12 @@ _MASK = "#"
 
 
 class _Literal(NamedTuple):
-    """A number in code. `slot` is its argument with all numbers masked, and its position among equal ones."""
+    """A number in code. `identity` is its argument with all numbers masked, and its position among equal ones."""
 
     text: str
     number: float
     unit: str
-    slot: tuple[tuple[str, ...], int]
+    identity: tuple[tuple[str, ...], int]
     line: int
 
 
@@ -94,12 +94,12 @@ def replacement(declared: DeclaredNumber, cited: CodeSpan, old: CodeSpan, new: C
     if len(matching) != 1 or not _time_units(source) == _time_units(old) == _time_units(new):
         return None
     (original,) = matching
-    before = next((literal for literal in _literals(old) if literal.slot == original.slot), None)
-    after = next((literal for literal in _literals(new) if literal.slot == original.slot), None)
+    before = next((literal for literal in _literals(old) if literal.identity == original.identity), None)
+    after = next((literal for literal in _literals(new) if literal.identity == original.identity), None)
     if before is None or after is None or (before.number, before.unit) == (after.number, after.unit):
         return None
     value = _value_for(after, original, declared)
-    words, _ = after.slot
+    words, _ = after.identity
     return None if value is None else Replacement(before.text, after.text, value, after.line, words)
 
 
@@ -111,8 +111,10 @@ def _reading(literal: _Literal, declared: DeclaredNumber) -> tuple[float, int] |
         readings = [(scale / DURATIONS[declared.unit], 0) for scale in scales]
     elif declared.path[-1] in _COUNTS_FIRST_ATTEMPT:
         readings.append((1, 1))
-    fitting = (pair for pair in readings if math.isclose(literal.number * pair[0] + pair[1], declared.number))
-    return next(fitting, None)
+    for factor, offset in readings:
+        if math.isclose(literal.number * factor + offset, declared.number):
+            return factor, offset
+    return None
 
 
 def _value_for(after: _Literal, original: _Literal, declared: DeclaredNumber) -> int | float | str | None:
@@ -134,7 +136,7 @@ def _value_for(after: _Literal, original: _Literal, declared: DeclaredNumber) ->
 
 
 def _literals(span: CodeSpan, signs: Sequence[str] = ()) -> list[_Literal]:
-    """Return the numbers of a span. If it has arguments with these signs, return only theirs."""
+    """Return the numbers in a span. If some arguments have one of `signs` in their name, return only theirs."""
     if has_schedule(span):
         return []
     tokens = span.tokens
@@ -148,8 +150,8 @@ def _literals(span: CodeSpan, signs: Sequence[str] = ()) -> list[_Literal]:
             if match := _NUMBER.fullmatch(tokens[index]):
                 seen[masked] += 1
                 if not wanted or index in wanted:
-                    slot = masked, seen[masked]
-                    literals.append(_Literal(match[0], _number_in(match), match[2], slot, line_of_token[index]))
+                    identity = masked, seen[masked]
+                    literals.append(_Literal(match[0], _number_in(match), match[2], identity, line_of_token[index]))
     return literals
 
 

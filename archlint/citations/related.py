@@ -33,20 +33,29 @@ def uses_of(span: CodeSpan, signs: Sequence[str], files: Iterable[CodeFile]) -> 
             if file.language == span.file.language and name in file.text and (is_own or not _definitions(name, file)):
                 yield from (use for use in _lines_with(name, file, range(len(file.lines))) if not use.overlaps(span))
     elif has_sign(name, signs) or assignment["first"] in ("{", "["):
+        # A local variable can only be used in the rest of its block.
         parent = span.file.parent(span.lines.start)
         if parent is not None and any(file.path == span.file.path for file in files):
             yield from _lines_with(name, span.file, range(span.lines.stop, span.file.block(parent).stop))
 
 
 def definitions_of(span: CodeSpan, numbers: Sequence[DeclaredNumber], files: Iterable[CodeFile]) -> Iterator[CodeSpan]:
-    """Yield the definitions in these files of the span's constants that have one of the declared numbers."""
+    """Yield the definitions of the constants that the span uses, if they contain one of the declared numbers."""
     names = _constants_in(span) if numbers else []
-    for file in files if names else ():
-        for name in (name for name in names if file.language == span.file.language and name in file.text):
-            if file.path == span.file.path or not _definitions(name, span.file):
-                for definition in _definitions(name, file):
-                    if not definition.overlaps(span) and any(shows(definition, number) for number in numbers):
-                        yield definition
+    if not names:
+        return
+    for file in files:
+        if file.language != span.file.language:
+            continue
+        for name in names:
+            if name not in file.text:
+                continue
+            # A definition in the span's own file shadows those in other files.
+            if file.path != span.file.path and _definitions(name, span.file):
+                continue
+            for definition in _definitions(name, file):
+                if not definition.overlaps(span) and any(shows(definition, number) for number in numbers):
+                    yield definition
 
 
 def names_near_edits(old: CodeFile, new: CodeFile) -> set[str]:
@@ -85,9 +94,15 @@ def _is_keyword_argument(span: CodeSpan) -> bool:
 
 
 def _definitions(name: str, file: CodeFile) -> list[CodeSpan]:
-    assignments = ((use, _ASSIGNMENT.match(file.lines[use.lines.start])) for use in _lines_with(name, file))
-    spans = (extent_of(file, use.lines) for use, assignment in assignments if assignment and assignment["name"] == name)
-    return [span for span in spans if span is not None]
+    spans = []
+    for use in _lines_with(name, file):
+        assignment = _ASSIGNMENT.match(file.lines[use.lines.start])
+        if assignment is None or assignment["name"] != name:
+            continue
+        span = extent_of(file, use.lines)
+        if span is not None:
+            spans.append(span)
+    return spans
 
 
 def _lines_with(name: str, file: CodeFile, lines: range | None = None) -> Iterator[CodeSpan]:

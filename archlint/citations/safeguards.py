@@ -25,7 +25,9 @@ def cut_of(followed: Followed, path: Path, value: object, *, is_on_call: bool) -
     signs = signs_of(path)
     if not has_sign(followed.old.signature, signs):
         signs = ()
-    if followed.alignment is None or _goes_with_its_work(followed, followed.alignment, signs, is_on_call=is_on_call):
+    if followed.alignment is None or _is_removed_with_its_work(
+        followed, followed.alignment, signs, is_on_call=is_on_call
+    ):
         return None
     if signs and _is_set_elsewhere(followed, followed.alignment, signs):
         return None
@@ -43,7 +45,9 @@ def cut_of(followed: Followed, path: Path, value: object, *, is_on_call: bool) -
     return "weakened" if _loses_its_effect(followed.old, followed.new) else None
 
 
-def _goes_with_its_work(followed: Followed, alignment: Alignment, signs: Sequence[str], *, is_on_call: bool) -> bool:
+def _is_removed_with_its_work(
+    followed: Followed, alignment: Alignment, signs: Sequence[str], *, is_on_call: bool
+) -> bool:
     """Return whether the call or function that the safeguard protects is gone too."""
     old = followed.old
     parent = old.file.parent(old.lines.start)
@@ -57,21 +61,24 @@ def _goes_with_its_work(followed: Followed, alignment: Alignment, signs: Sequenc
         return followed.new is None or callee not in followed.new.tokens
     if followed.new is not None:
         return False
+    # A guard protects the statements after it, so check whether those were deleted too.
     block_end = len(old.file.lines) if parent is None else old.file.block(parent).stop
     following = old.file.code_lines(range(old.lines.stop, block_end))
     following = [line for line in following if _words(old.file.tokens(line)) - {"end"}][:_FOLLOWING_LINES]
     return (
-        bool(following) and not _is_used_later(old) and all(alignment.counterpart(line) is None for line in following)
+        bool(following)
+        and not _is_top_level_setting(old)
+        and all(alignment.counterpart(line) is None for line in following)
     )
 
 
 def _is_protected(span: CodeSpan, parent: int) -> bool:
-    """Return whether the parent line is the call, function or mapping of the span, and not its mere condition."""
+    """Return whether the parent line is a call, function or mapping that the span protects, not just an `if`."""
     return span.file.tokens(parent)[0] not in word_set("code that tests")
 
 
-def _is_used_later(span: CodeSpan) -> bool:
-    """Return whether the span is a top-level setting. What follows it is then no work that it protects."""
+def _is_top_level_setting(span: CodeSpan) -> bool:
+    """Return whether the span is a top-level setting, which doesn't guard the lines that follow it."""
     return not span.file.language.is_source or span.file.indent(span.lines.start) == 0
 
 
@@ -105,7 +112,7 @@ def _is_set_elsewhere(followed: Followed, alignment: Alignment, signs: Sequence[
         is_near = is_near and _outermost_parent(alignment, line) == function
         is_top_level = alignment.new.indent(line) == 0
         tokens = span_of(alignment.new, range(line, line + 1)).tokens
-        if (calls_more or is_near or is_top_level) and _enabled(tokens, signs):
+        if (calls_more or is_near or is_top_level) and _enabled_arguments(tokens, signs):
             return True
     return False
 
@@ -116,21 +123,22 @@ def _outermost_parent(alignment: Alignment, line: int) -> int:
 
 def _cut_of_arguments(old: CodeSpan, new: CodeSpan, signs: Sequence[str], *, has_number: bool) -> CodeEdit | None:
     """Return how the arguments that name the safeguard are cut. Other arguments of the call don't count."""
-    before = _enabled(old.tokens, signs)
-    after = _enabled(new.tokens, signs)
+    before = _enabled_arguments(old.tokens, signs)
+    after = _enabled_arguments(new.tokens, signs)
     # Of a connect timeout and a read timeout, only the one with the declared number counts.
     if len(after) >= len(before) or (after and not has_number):
         return None
     return "weakened" if has_sign(new.signature, signs) else "removed"
 
 
-def _enabled(tokens: Sequence[str], signs: Sequence[str]) -> list[Sequence[str]]:
+def _enabled_arguments(tokens: Sequence[str], signs: Sequence[str]) -> list[Sequence[str]]:
     """Return the arguments with one of the signs, except those set to nothing, like `timeout=None`."""
     arguments = (tokens[argument.start : argument.stop] for argument in arguments_with(signs, tokens))
     return [argument for argument in arguments if not _is_disabled(argument)]
 
 
 def _is_disabled(argument: Sequence[str]) -> bool:
+    """Return whether an argument's tokens set it to an empty value, as in `timeout=None`."""
     start = next((index for index, token in enumerate(argument) if token in (*ASSIGNING, ",", "(")), None)
     if start is None:
         return False
@@ -140,8 +148,14 @@ def _is_disabled(argument: Sequence[str]) -> bool:
 
 
 def _becomes_random(old: CodeSpan, new: CodeSpan, signs: Sequence[str]) -> bool:
+    """Return whether an idempotency key now uses something that differs on each attempt, such as the time."""
+
     def changing_words(span: CodeSpan) -> set[str]:
-        tokens = [token for argument in _enabled(span.tokens, signs) for token in argument] if signs else span.tokens
+        tokens = (
+            [token for argument in _enabled_arguments(span.tokens, signs) for token in argument]
+            if signs
+            else span.tokens
+        )
         # `uuid4()` makes a new value, and `order.uuid` or `uuid5(order.id)` doesn't.
         receivers = {"SecureRandom", "Time", "Random"}.intersection(tokens)
         called = (name for name, after in pairwise(tokens) if after == "(")
@@ -154,7 +168,10 @@ def _becomes_random(old: CodeSpan, new: CodeSpan, signs: Sequence[str]) -> bool:
 
 
 def _loses_its_effect(old: CodeSpan, new: CodeSpan) -> bool:
-    """Return whether a safeguard without a typical name loses its exit, or its words without a replacement."""
+    """Return whether an edit disables a safeguard that has no typical name to look for.
+
+    It does if the code loses its early exit, or loses words without an equivalent replacement.
+    """
     exits = word_set("code that leaves")
     negations = word_set("code that negates")
     before = _words(old.tokens)
@@ -171,7 +188,8 @@ def _loses_its_effect(old: CodeSpan, new: CodeSpan) -> bool:
         return False
     if not gained:
         return True
-    return 2 * len(before & after) < len(before) and _shape(old.tokens) != _shape(new.tokens) and not after & exits
+    is_mostly_replaced = 2 * len(before & after) < len(before)
+    return is_mostly_replaced and _shape(old.tokens) != _shape(new.tokens) and not after & exits
 
 
 def _condition(guard: CodeSpan) -> list[str]:

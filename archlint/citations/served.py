@@ -25,7 +25,10 @@ _FRONT_END_SUFFIXES = (".jsx", ".tsx")
 
 
 class ServedCode:
-    """A folder that has cited code is served whatever its name, as `com/example` is in Java."""
+    """The paths of code that runs in production.
+
+    A folder with cited code counts whatever its name, as `com/example` does in Java.
+    """
 
     def __init__(self, cited_paths: Iterable[str]) -> None:
         self._cited_folders = {folder for path in cited_paths for folder in _folders(path)}

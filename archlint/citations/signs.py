@@ -44,7 +44,9 @@ def is_set_by_name(tokens: Sequence[str], start: int) -> bool:
 
 
 def _end_of_argument(tokens: Sequence[str], start: int) -> int:
+    """Return the index just past the argument whose name is the token at `start`."""
     is_listed_flag = tokens[start - 1] == "-" and tokens[start + 1] == ","  # `["--timeout", "5"]`
+    # In these two forms the value follows a comma, so the first comma doesn't end the argument.
     commas_left = int(is_listed_flag or is_set_by_name(tokens, start))
     depth = 0
     for index in range(start, len(tokens)):

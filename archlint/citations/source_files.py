@@ -77,7 +77,7 @@ class CodeFile:
 
     @cached_property
     def signatures(self) -> list[str]:
-        """Return what counts of each line in a comparison. It is empty for a line without code."""
+        """Return each line without whitespace, quotes and commas, for comparison. A line without code is empty."""
         return "\n".join(self.compact_lines).replace(",", "").split("\n")
 
     @cached_property
@@ -98,7 +98,9 @@ class CodeFile:
     def parent(self, line: int) -> int | None:
         """Return the line that opens the call, block or mapping around a line, or None at the top level."""
         indent = self.indent(line)
-        for above in range(line - 1, -1, -1) if indent else ():
+        if not indent:
+            return None
+        for above in range(line - 1, -1, -1):
             # A brace on its own line, or the end of a long list of parameters, belongs to a line further up.
             if self.signatures[above][:1] not in ("", "{", ")") and self.indent(above) < indent:
                 return above
@@ -113,15 +115,15 @@ class CodeFile:
     def block(self, line: int) -> range:
         """Return a line with the decorated definition, arguments or block that follows it."""
         end = line + 1
-        is_head = _is_decorator(self.signatures[line])
+        follows_decorator = _is_decorator(self.signatures[line])
         for below in range(end, len(self.lines)):
             signature = self.signatures[below]
             if not signature:
                 continue
             if self.indent(below) <= self.indent(line) and signature[0] not in "{)":
-                if not is_head:
+                if not follows_decorator:
                     break
-                is_head = _is_decorator(signature)
+                follows_decorator = _is_decorator(signature)
             end = below + 1
         return range(line, end)
 
@@ -151,7 +153,8 @@ class CodeFile:
         for character in self.compact_lines[line]:
             if character == "," or character in CLOSING:
                 breaks.add(position)
-            position += character != ","
+            if character != ",":  # signatures have no commas
+                position += 1
             if character in OPENING or character in CLOSING:
                 breaks.add(position)
         return breaks
@@ -197,9 +200,11 @@ def _problem_with(content: bytes) -> Unreadable | None:
 
 def _without_comments(text: str, language: Language) -> str:
     def replacement(match: re.Match[str]) -> str:
-        code, other = match.groups("")
-        is_value = other[:1] in ("'", '"') and not (_DOCSTRING in language.comment_marks and _starts_statement(match))
-        return match[0] if is_value else code + "\n" * other.count("\n")
+        code, comment_or_string = match.groups("")
+        is_string_value = comment_or_string[:1] in ("'", '"') and not (
+            _DOCSTRING in language.comment_marks and _starts_statement(match)
+        )
+        return match[0] if is_string_value else code + "\n" * comment_or_string.count("\n")
 
     return _code_until_comment(language).sub(replacement, text)
 

@@ -49,7 +49,10 @@ def files_named(name: str, imported: Imported) -> list[SourceFile]:
 
 
 def is_removed_from(citation: CitedField, file: SourceFile, imported: Imported, *, is_component_imported: bool) -> bool:
-    """Return whether the cited value is one that an importer would read from the file if it were still there."""
+    """Return whether a cited value that the draft lacks was removed from the file.
+
+    Otherwise it is still there, and was read by a person because no importer can read it.
+    """
     line = _cited_line(citation, file)
     has_number = _shows_number(line, citation.value)
     has_name = _shows_name(line, citation.path)

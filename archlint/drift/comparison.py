@@ -1,4 +1,4 @@
-"""Compares a manifest with a draft: components, dependencies, and each field that both state.
+"""Compares a manifest with a draft: components, dependencies, and each field that both set.
 
 Only what both sides describe can drift. A source without stores says nothing about stores. A field that the source
 leaves out is unknown, and one that the manifest leaves out is not wrong.
@@ -76,7 +76,7 @@ class _Comparison:
             twin = draft.components.get(source_name) or drafted_by_name.get(normal(source_name))
             if twin is not None:
                 self._drafted_components[name] = twin
-        self._stated_components = {
+        self._declared_components = {
             twin.name: manifest.components[name] for name, twin in self._drafted_components.items()
         }
 
@@ -92,7 +92,7 @@ class _Comparison:
                 message = f"'{name}' is in the manifest but not in the source files"
                 yield self._drift("only-in-manifest", component.path, name, message)
         for name, component in self._draft.components.items():
-            if name not in self._stated_components and component.path[0] not in _RARELY_DRAFTED and "/" not in name:
+            if name not in self._declared_components and component.path[0] not in _RARELY_DRAFTED and "/" not in name:
                 message = f"'{name}' is in the source files but not in the manifest"
                 origin = self._finished.origin(component.path)
                 yield self._drift("only-in-source", component.path, name, message, origin)
@@ -103,55 +103,51 @@ class _Comparison:
         """Yield the dependencies that only one side has, between components that both sides have."""
         # A publish or a topic counts for its broker.
         drafted_edges = {
-            (self._stated_components[edge[0]].name, self._stated_components[edge[1]].name): path
-            for edge, path in _edges(self._draft).items()
-            if edge[0] in self._stated_components and edge[1] in self._stated_components
+            (self._declared_components[source].name, self._declared_components[target].name): path
+            for (source, target), path in _edges(self._draft).items()
+            if source in self._declared_components and target in self._declared_components
         }
-        stated_edges = _edges(self._manifest)
+        declared_edges = _edges(self._manifest)
         for (source, target), path in drafted_edges.items():
-            if (source, target) not in stated_edges and (target, source) not in stated_edges:
+            if (source, target) not in declared_edges and (target, source) not in declared_edges:
                 message = f"'{source}' depends on '{target}' in the source files but not in the manifest"
                 at = self._manifest.components[source].path
                 yield self._drift("only-in-source", at, source, message, self._finished.origin(path))
         if not drafted_edges:
             return
-        for (source, target), path in stated_edges.items():
-            if (
-                path[0] == "networks"
-                and source in self._drafted_components
-                and not self._drafted_components[source].outgoing
-            ):
-                continue  # the source only names the gateway
-            if (
-                source in self._drafted_components
-                and target in self._drafted_components
-                and not {(source, target), (target, source)} & {*drafted_edges}
-            ):
+        for (source, target), path in declared_edges.items():
+            if source not in self._drafted_components or target not in self._drafted_components:
+                continue
+            if path[0] == "networks" and not self._drafted_components[source].outgoing:
+                continue  # the source files only name the gateway
+            if (source, target) not in drafted_edges and (target, source) not in drafted_edges:
                 message = f"'{source}' depends on '{target}' in the manifest but not in the source files"
                 origin = self._finished.origin(self._drafted_components[source].path)
                 yield self._drift("only-in-manifest", path, source, message, origin)
 
     def topics(self) -> Iterator[Drift]:
         """Yield the topics that only one side publishes or consumes, where both name topics of that broker."""
-        stated_topics = _topics(self._manifest)
+        declared_topics = _topics(self._manifest)
         drafted_topics = _topics(self._draft)
-        for (source, broker, verb), stated_paths in stated_topics.items():
-            twins = self._drafted_components.get(source), self._drafted_components.get(broker)
-            drafted_paths = (
-                drafted_topics.get((twins[0].name, twins[1].name, verb), {}) if twins[0] and twins[1] else {}
-            )
-            for topic in (stated_paths.keys() ^ drafted_paths.keys()) if stated_paths and drafted_paths else ():
-                yield self._topic_drift(
-                    source, f"{verb} '{broker}/{topic}'", stated_paths.get(topic), drafted_paths.get(topic)
-                )
+        for (source, broker, verb), declared_paths in declared_topics.items():
+            drafted_source = self._drafted_components.get(source)
+            drafted_broker = self._drafted_components.get(broker)
+            if not drafted_source or not drafted_broker:
+                continue
+            drafted_paths = drafted_topics.get((drafted_source.name, drafted_broker.name, verb))
+            if not declared_paths or not drafted_paths:
+                continue
+            for topic in declared_paths.keys() ^ drafted_paths.keys():
+                usage = f"{verb} '{broker}/{topic}'"
+                yield self._topic_drift(source, usage, declared_paths.get(topic), drafted_paths.get(topic))
 
-    def _topic_drift(self, source: str, usage: str, stated_path: Path | None, drafted_path: Path | None) -> Drift:
+    def _topic_drift(self, source: str, usage: str, declared_path: Path | None, drafted_path: Path | None) -> Drift:
         """Return the drift of a topic that only one side uses."""
-        if stated_path is not None:
+        if declared_path is not None:
             message = f"'{source}' {usage} in the manifest but not in the source files"
             return self._drift(
                 "only-in-manifest",
-                stated_path,
+                declared_path,
                 source,
                 message,
                 self._finished.origin(self._drafted_components[source].path),
@@ -163,10 +159,10 @@ class _Comparison:
     # -- fields
 
     def fields(self) -> Iterator[Drift]:
-        """Yield the fields that both sides state with different values."""
+        """Yield the fields that both sides set, with different values."""
         reported: set[Path] = set()
         for path, origin in self._finished.origins.items():
-            twin = self._stated_components.get(str(path[1])) if len(path) > 2 else None
+            twin = self._declared_components.get(str(path[1])) if len(path) > 2 else None
             if twin is None or path[2] in _NEVER_COMPARED or path[-1] == "description" or _is_item_name(path):
                 continue
             for field in reached(twin, self._draft.components[str(path[1])], path):
@@ -178,13 +174,13 @@ class _Comparison:
         value = value_at(self._finished.data, path)
         if not isinstance(value, dict) and not _is_list_of_mappings(value):
             return not equal(field.stated, field.drawn, str(path[-1]))
-        stated_value = value_at(self._manifest.document.data, field.path)
-        kinds = (
-            (_probe_kinds(stated_value), _probe_kinds(value))
-            if path[2:] == ("health_check",) and stated_value != NONE
-            else ()
-        )
-        return all(kinds) and len(set(kinds)) > 1
+        declared_value = value_at(self._manifest.document.data, field.path)
+        # Mappings are compared field by field. Only health checks are also compared as a whole, by their kinds.
+        if path[2:] != ("health_check",) or declared_value == NONE:
+            return False
+        declared_kinds = _probe_kinds(declared_value)
+        drafted_kinds = _probe_kinds(value)
+        return bool(declared_kinds and drafted_kinds) and declared_kinds != drafted_kinds
 
     def _value_drift(self, field: Reached, twin: Component, origin: Origin) -> Drift:
         written = without_credentials(shown(value_at(self._manifest.document.data, field.path), field.stated))
@@ -216,7 +212,7 @@ def _is_item_name(path: Path) -> bool:
 
 
 def _probe_kinds(probes: Any) -> frozenset[str]:
-    """Return the kinds of a component's probes, or an empty set if a probe states none."""
+    """Return the kinds of a component's probes, or an empty set if a probe has no `kind`."""
     listed = probes if isinstance(probes, list) else [probes]
     kinds = [str(value_at(probe, ("kind",))) for probe in listed if value_at(probe, ("kind",)) is not ABSENT]
     return frozenset(kinds) if len(kinds) == len(listed) else frozenset()

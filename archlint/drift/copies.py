@@ -1,4 +1,4 @@
-"""Finds values that a manifest copied from files which no longer state them, or state another value."""
+"""Finds values that a manifest copied from files which no longer set them, or set another value."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _OTHER_NAME_OF_COUNT = {"replicas": "nodes", "nodes": "replicas"}
 def no_longer_stated(
     manifest: Document, draft: Finished, imported: Imported, names: Mapping[str, str]
 ) -> Iterator[Drift]:
-    """Yield the imported fields of the manifest that their files no longer state.
+    """Yield the imported fields of the manifest that their files no longer set.
 
     A field from a file that was not `imported` is no drift.
     """
@@ -59,31 +59,33 @@ def _is_removed(citation: CitedField, missing: Path, manifest: Document, importe
         return all(is_removed_from(citation, file, imported, is_component_imported=is_imported) for file in files)
     if not citation.is_comment or component_file is None or is_source_code(citation.file):
         return False
+    # The cited file wasn't imported, which is only drift if it was deleted while the component's file remains.
     return bool(files_named(component_file, imported)) and not _exists(citation.file, manifest)
 
 
-def _paths_missing_in_draft(stated: Any, drafted: Any, path: Path) -> Iterator[Path]:
-    """Yield the outermost paths that the manifest states and the draft does not."""
-    if path[-1] == "health_check" and isinstance(stated, dict | list) and isinstance(drafted, dict | list):
+def _paths_missing_in_draft(declared: Any, drafted: Any, path: Path) -> Iterator[Path]:
+    """Yield the outermost paths that the manifest has and the draft does not."""
+    # Either side may have one probe or a list, so give the draft the manifest's form.
+    if path[-1] == "health_check" and isinstance(declared, dict | list) and isinstance(drafted, dict | list):
         probes = drafted if isinstance(drafted, list) else [drafted]
         drafted = (
             probes
-            if isinstance(stated, list)
-            else next((probe for probe in probes if is_twin(stated, probe)), probes[0])
+            if isinstance(declared, list)
+            else next((probe for probe in probes if is_twin(declared, probe)), probes[0])
         )
     # Where both have a value, the comparison of fields decides.
     if drafted is ABSENT:
         yield path
-    elif isinstance(stated, dict) and isinstance(drafted, dict):
-        for key in (key for key in stated if key != ORIGINS):
-            other = drafted.get(key, drafted.get(_OTHER_NAME_OF_COUNT.get(key), ABSENT))
-            yield from _paths_missing_in_draft(stated[key], other, (*path, key))
-    elif isinstance(stated, list) and isinstance(drafted, list):
-        for index, item in ((index, item) for index, item in enumerate(stated) if isinstance(item, dict)):
-            if any(key in item for key in (*NAMING, "kind")):
-                yield from _paths_missing_in_draft(
-                    item, next((candidate for candidate in drafted if is_twin(item, candidate)), ABSENT), (*path, index)
-                )
+    elif isinstance(declared, dict) and isinstance(drafted, dict):
+        for key in declared:
+            if key != ORIGINS:
+                other = drafted.get(key, drafted.get(_OTHER_NAME_OF_COUNT.get(key), ABSENT))
+                yield from _paths_missing_in_draft(declared[key], other, (*path, key))
+    elif isinstance(declared, list) and isinstance(drafted, list):
+        for index, item in enumerate(declared):
+            if isinstance(item, dict) and any(key in item for key in (*NAMING, "kind")):
+                twin = next((candidate for candidate in drafted if is_twin(item, candidate)), ABSENT)
+                yield from _paths_missing_in_draft(item, twin, (*path, index))
 
 
 def _citations(manifest: Document, origins: Mapping[Path, FigureOrigin], path: Path) -> Iterator[CitedField]:

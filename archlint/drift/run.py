@@ -60,8 +60,8 @@ def find_drift(
     tree = request.tree if request else DISK
     source = read_source(_only_manifest(manifest, tree), tree)
     written = _require_valid(load(source.content, source.name))
-    stated, joined = join_with_files(written, request) if request else (written, None)
-    unknown = [name for name in names if name not in _component_names(stated)]
+    effective, joined = join_with_files(written, request) if request else (written, None)
+    unknown = [name for name in names if name not in _component_names(effective)]
     if unknown:
         raise UsageError(f"--map {unknown[0]}={names[unknown[0]]}: the manifest has no component '{unknown[0]}'")
     reusable = (
@@ -70,7 +70,7 @@ def find_drift(
         else None
     )
     imported = reusable or (import_sources(sources, flows=False, choice=choice, tree=tree) if sources else None)
-    drifts = [*(_drift_from_files(written, stated, joined, imported, names) if imported else ())]
+    drifts = _drift_from_files(written, effective, joined, imported, names) if imported else []
     if imported and (stale := _stale_copies(written, imported, names)):
         # The manifest may be from a whole draft, which also has the stores that only applications name.
         stale = stale if reusable else _stale_copies(written, import_sources(sources, choice=choice, tree=tree), names)
@@ -78,8 +78,8 @@ def find_drift(
         drifts = sorted(
             (*drifts, *(drift for drift in stale if drift.route not in reported)), key=lambda drift: drift.place
         )
-    drifts += measured(stated) if measured else ()
-    patterns = tuple(pattern.replace("[", "[[]") for pattern in ignored)  # routes have brackets: these mean themselves
+    drifts += measured(effective) if measured else ()
+    patterns = tuple(pattern.replace("[", "[[]") for pattern in ignored)  # match a route's brackets literally
     remaining = (drift for drift in drifts if not any(fnmatchcase(drift.route, pattern) for pattern in patterns))
     return DriftResult(source.name, tuple(remaining), imported)
 
@@ -95,17 +95,22 @@ def _is_same_import(imported: Imported, sources: Sequence[Asked], choice: Choice
 
 
 def _drift_from_files(
-    written: Loaded, stated: Loaded, joined: Joined | None, imported: Imported, names: Mapping[str, str]
+    written: Loaded, effective: Loaded, joined: Joined | None, imported: Imported, names: Mapping[str, str]
 ) -> list[Drift]:
+    """Return the differences between a manifest and the imported files. Raises UsageError if those are empty.
+
+    `written` is the manifest alone. If it's live, `effective` and `joined` also include its own deployment files.
+    """
     if not imported.components:
         why = f"; {imported.errors[0]}" if imported.errors else ""
-        if unread := imported.inventory.of("unread") if imported.inventory else ():
+        unread = imported.inventory.of("unread") if imported.inventory else ()
+        if unread:
             why += f"; not read: {unread[0].form} {unread[0].path} ({unread[0].advice or unread[0].reason})"
         raise UsageError(f"no components found in the input files, so there is nothing to compare{why}")
     if joined is not None and _contributing_files(imported) <= {file.name for file in joined.imported.files}:
         drifts = list(live_manifest_drift(joined.document, joined.finished))
     else:
-        drifts = list(_compare_with_draft(stated, imported, _draft_for(written, imported), names))
+        drifts = list(_compare_with_draft(effective, imported, _draft_for(written, imported), names))
         elsewhere = {
             name for _, name, fields in components_of(written.document.data or {}) if fields.get(DEPLOYED) == ELSEWHERE
         }
@@ -119,7 +124,7 @@ def _drift_from_files(
 
 
 def _stale_copies(manifest: Loaded, imported: Imported, names: Mapping[str, str]) -> list[Drift]:
-    """Return the imported fields of the manifest that their files no longer state."""
+    """Return the imported fields of the manifest that their files no longer set."""
     return list(no_longer_stated(manifest.document, _draft_for(manifest, imported), imported, names))
 
 
