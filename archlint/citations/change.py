@@ -118,7 +118,7 @@ class CodeChange:
     def _edits_of(
         self, base: Locator, value: CitedValue, cited: CodeSpan, span: CodeSpan, follower: Follower
     ) -> Iterator[Touched]:
-        """Yield the edit of the cited code. If that is unchanged, yield edits of code that shares a constant with it."""
+        """Yield the edit of the cited code, or if there is none, edits of code that shares a constant with it."""
         followed = follower.follow(span)
         if not followed.is_same:
             yield Touched(value, cited, followed)

@@ -200,8 +200,9 @@ class Locator:
         if span := cited_span(file, value.citation):
             return Written(span)
         others = (self._timeline.files(path) for path in self._destinations("") if language_of(path) == file.language)
-        for span in (moved_span(other, value.citation) for other in others):
-            # If the cited file is still there, short code such as `timeout=5` is more likely a twin.
+        for other in others:
+            span = moved_span(other, value.citation)
+            # If the cited file is still there, short code such as `timeout=5` is more likely a coincidence.
             if span and (file.problem is Unreadable.MISSING or len(span.signature) >= _DISTINCTIVE_LENGTH):
                 return Written(span)
         return Lost.UNREADABLE if file.problem else Lost.NO_MATCH

@@ -80,7 +80,7 @@ def is_declared_as(replaced: Replacement, declared: DeclaredNumber) -> bool:
 
 
 def has_schedule(span: CodeSpan) -> bool:
-    """Return whether the span has a cron expression, whose numbers are no quantities."""
+    """Return whether the span has a cron expression, whose numbers aren't quantities."""
     return any(_CRON.search(span.file.lines[line]) for line in span.code_lines)
 
 

@@ -278,7 +278,7 @@ def _roots(request: Request) -> Iterator[str]:
 def _update_baseline(action: str, run: _BaselineRun, change: Callable[[Comparison], Update]) -> int:
     """Write the baseline that `change` returns, report the change, and return the exit code.
 
-    Nothing is written if a check or a plug-in failed, because its entries would be lost.
+    Nothing is written if a check or a plugin failed, because its entries would be lost.
     """
     from archlint.engine.suppression.baseline_file import render_baseline
     from archlint.report.findings.baseline_diff import as_change
@@ -309,7 +309,7 @@ def _print_result(run: _BaselineRun, comparison: Comparison, text: str) -> None:
 
 
 def _report_faults(report: Report) -> int:
-    """Print each check or plug-in that failed, and return the exit code."""
+    """Print each check or plugin that failed, and return the exit code."""
     from archlint.engine.session import exit_code
     from archlint.report.footer import fault_line
 

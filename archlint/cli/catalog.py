@@ -161,7 +161,7 @@ class _CatalogLists:
 
     @cached_property
     def _checks(self) -> tuple[Check, ...]:
-        """Load and return all checks, and set `code` if a plug-in fails to load."""
+        """Load and return all checks, and set `code` if a plugin fails to load."""
         from archlint.cli.checks import known_checks
 
         registry, self.code = known_checks(self._rules)

@@ -457,6 +457,7 @@ def _write_reports(
         if output.file != STANDARD_OUTPUT:
             to_file(output.file, render(report, output.format or format, file_options))
     stdout_output = next((output for output in outputs if output.file == STANDARD_OUTPUT), None)
+    # A plain `--output FILE` replaces standard output, whereas `FORMAT=FILE` only adds a report.
     on_stdout = stdout_output is not None or all(output.format is not None for output in outputs)
     format = format if stdout_output is None else stdout_output.format or format
     has_open_points = report.not_judged or (report.since and report.since.code_notes)

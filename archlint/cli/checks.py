@@ -1,4 +1,4 @@
-"""Loads the checks for commands. A plug-in that fails to load is reported, and the others still work."""
+"""Loads the checks for commands. A plugin that fails to load is reported, and the others still work."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 
 def known_checks(rules: Sequence[str] = ()) -> tuple[Registry, int]:
-    """Return the registry of checks, and the exit code for plug-ins that failed to load.
+    """Return the registry of checks, and the exit code for plugins that failed to load.
 
     The registry has the rules of these files, or else those of the configuration.
     """

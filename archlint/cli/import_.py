@@ -166,8 +166,9 @@ def _merge_into_manifest(imported: Imported | None, monitoring: Monitoring | Non
     if merged.left_out:
         routes = ", ".join(merged.left_out)
         to_stderr(visible(f"note: skipped paths that {source.name} shares through a YAML alias: {routes}"))
-    for line in contradictions(loaded, imported) if imported else ():
-        to_stderr(visible(line))
+    if imported:
+        for line in contradictions(loaded, imported):
+            to_stderr(visible(line))
     if is_written and text != loaded.document.text:
         refuse_read_only(into)
         to_file(into, text, mark=source.content.startswith(BOM_UTF8))

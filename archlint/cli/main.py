@@ -85,7 +85,7 @@ def _suggestion(name: str) -> str:
 
 
 def _show_version(context: click.Context, option: click.Parameter, is_requested: bool) -> None:
-    """Print the versions of archlint and its plug-ins, without importing any plug-in, and exit."""
+    """Print the versions of archlint and its plugins, without importing any plugin, and exit."""
     if not is_requested or context.resilient_parsing:
         return
     from archlint.engine.registry.plugins import find_entry_points

@@ -97,7 +97,7 @@ def answer_exit_code(
     *,
     faults: tuple[Fault, ...] = (),
 ) -> int:
-    """Return the exit code of an answer whose severity is `worst`, and print the checks and plug-ins that failed.
+    """Return the exit code of an answer whose severity is `worst`, and print the checks and plugins that failed.
 
     `faults` are the checks that failed while the answer was computed.
     """

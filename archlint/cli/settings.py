@@ -33,7 +33,7 @@ DEFAULT = "default"
 _CURRENT_KEYS = ("format", "output", "technologies", "prices")
 """Keys that --new-since reads from today's configuration: they do not decide findings, or both sides share them."""
 _ADDED_KEYS = ("rules", "technologies", "prices", "exclude", "others", "require-plugins")
-"""Keys whose lists add to those of a plug-in."""
+"""Keys whose lists add to those of a plugin."""
 _DECIDING_KEYS = ("fail-on", "fail-on-not-judged", "baseline", "require-plugins")
 """Keys that decide the verdict, and that only the configuration of the current folder can set."""
 
@@ -221,12 +221,14 @@ class RunSettings:
         """Yield each key of the run with its value and the value's origin, for --show-settings."""
         from archlint.engine.configuration.keys import KEYS
 
-        for key in (key.name for key in KEYS if key.of == "run"):
+        run_keys = [key.name for key in KEYS if key.of == "run"]
+        for key in run_keys:
             parameter = "outputs" if key == "output" else key.replace("-", "_")
             setting = self._fail_on if key == "fail-on" else self.setting(key, parameter)
             value = setting.value
             if key == "output" and setting.stated is None:
                 value = [f"{output.format}={output.file}" if output.format else output.file for output in setting.value]
+            # These lists accumulate, so also show the earlier ones. The last is the setting itself.
             if setting.stated is not None and key in _ADDED_KEYS:
                 configuration = self._today if key in _CURRENT_KEYS else self._deciding
                 yield from ((key, stated.value, stated.origin) for stated in configuration.lists(key)[:-1])

@@ -167,8 +167,9 @@ def print_inventory(imported: Imported) -> None:
     """Print which environment was read, and what was not read, to standard error."""
     from archlint.report.inventory import what_was_not_read
 
-    for line in what_was_not_read(imported.inventory) if imported.inventory else ():
-        to_stderr(line)
+    if imported.inventory:
+        for line in what_was_not_read(imported.inventory):
+            to_stderr(line)
 
 
 def drafted_text(imported: Imported) -> str:

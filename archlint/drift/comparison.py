@@ -199,7 +199,7 @@ class _Comparison:
         stated: str | None = None,
         found: str | None = None,
     ) -> Drift:
-        """Return a drift that stands at the nearest place of `path` in the manifest."""
+        """Return a drift located at the nearest written part of `path` in the manifest."""
         document = self._manifest.document
         route = format_route(path, document.data)
         place = document.spans.nearest(default_path(document, path) or path)[1]
@@ -242,7 +242,9 @@ def _topics(system: System) -> dict[tuple[str, str, str], dict[str, Path]]:
     topics: dict[tuple[str, str, str], dict[str, Path]] = {}
     for component in system.components.values():
         for edge in component.outgoing:
-            for target in edge.targets if edge.kind in _VERBS else ():
+            if edge.kind not in _VERBS:
+                continue
+            for target in edge.targets:
                 broker, slash, topic = target.name.partition("/")
                 if slash and target.system is system:
                     paths = topics.setdefault((component.name, broker, _VERBS[edge.kind]), {})

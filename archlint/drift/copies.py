@@ -30,7 +30,7 @@ def no_longer_stated(
 ) -> Iterator[Drift]:
     """Yield the imported fields of the manifest that their files no longer set.
 
-    A field from a file that was not `imported` is no drift.
+    A field from a file that was not `imported` doesn't count as drift.
     """
     origins = {path: origin for path, origin in origins_of(manifest).items() if origin.is_read}
     drafted = {normal(name): (section, name) for section, name, _ in components_of(draft.data)}

@@ -160,7 +160,7 @@ def contradictions(stated: Loaded, imported: Imported) -> Iterator[str]:
 
 
 def _is_partial(imported: Imported) -> bool:
-    """Return whether each source that was read shows only a part of the system, so that absence is no drift."""
+    """Return whether each source that was read shows only a part of the system, so that absence isn't drift."""
     return all(importer_of(source).is_partial for source in imported.sources)
 
 

@@ -25,7 +25,7 @@ from archlint.manifest.text.writing import as_json, flow
 from archlint.records import dataclass
 
 _NOT_IN_THE_TREE = re.compile(r"#|\bx-")
-"""What starts a comment or a block of a plug-in. A value that is written again has neither."""
+"""What starts a comment or a block of a plugin. A value that is written again has neither."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -146,7 +146,7 @@ class _CopyFinder:
         return self._document.spans.nearest(path)[1].line not in self._kept_lines
 
     def _has_comment(self, path: Path) -> bool:
-        """Return whether a person's comment stands inside the entry, or directly after it."""
+        """Return whether a person's comment is inside the entry, or directly after it."""
         start, end = span_of_entry(self._document, path)
         text = self._document.text
         return any(start <= comment and not text[end:comment].strip(" \t,") for comment in self._comment_starts)

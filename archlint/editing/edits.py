@@ -33,7 +33,7 @@ def span_of_word(word: str, document: Document, path: Path, on: On = "value") ->
     None if the text there is not exactly `word`, as with escapes.
     """
     spans = document.spans
-    # A short form, `calls: [ledger]`, stands where its item does.
+    # A short form, `calls: [ledger]`, is written at the item's own path.
     place = spans.written_place(path, on) or spans.written_place(path[:-1], on)
     if place is None:
         return None

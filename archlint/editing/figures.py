@@ -49,7 +49,9 @@ def _component_lines(component: Component, analyses: Analyses) -> Iterator[str]:
 def _flow_lines(flow: Flow, analyses: Analyses) -> Iterator[str]:
     """Yield a flow's hover lines: its SLO and its expected availability."""
     yield f"{flow.name}: flow"
-    for result in objectives(analyses, flow).flows if flow.entry else ():
+    if not flow.entry:
+        return
+    for result in objectives(analyses, flow).flows:
         if result.availability is not None:
             yield f"availability SLO: {show(result.availability, 'fraction')}"
         low, high = (show(end, "fraction") for end in result.expected)

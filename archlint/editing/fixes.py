@@ -169,7 +169,9 @@ def fixes_of_copies(sources: Iterable[Source], request: Request, report: Report)
     live = list(filter(is_live, sources))
     drafts = Drafts()
     load_sources(live, request, drafts)
-    for source in (source for source in live if source.name in drafts.of):
+    for source in live:
+        if source.name not in drafts.of:
+            continue
         written = read(source.content, source.name)
         joined = drafts.of[source.name].document
         assert joined.layers is not None

@@ -101,7 +101,7 @@ class Insertions:
         return self._unshared_node(path) is not None
 
     def is_short_form(self, path: Path) -> bool:
-        """Return whether one value stands in the text for the mapping at `path`, as in `pool: 5`."""
+        """Return whether the mapping at `path` is written as a single value, as in `pool: 5`."""
         node = self._spans.node(path)
         is_scalar = node is not None and node not in self._spans.nodes.extents
         return is_scalar and isinstance(value_at(self._document.data, path), dict)

@@ -313,7 +313,7 @@ def _is_log_without_topics(broker: Broker) -> bool:
 
 
 def _has_unknown_key_skew(component: Component) -> bool:
-    """Return whether a key divides the component's load, and nothing states how evenly."""
+    """Return whether the component is partitioned by a key, and its hottest key's share isn't set."""
     if stated(component.spec, "partition_key.hottest") is not None:
         return False
     if isinstance(component, Topic):

@@ -53,8 +53,9 @@ def definitions(document: Document) -> Iterator[tuple[Symbol, Path]]:
     for section, kind in _SECTIONS.items():
         for name in _keys(document, (section,)):
             yield Symbol(system, kind, name), (section, name)
-            for topic in _keys(document, (section, name, "topics")) if section == "brokers" else ():
-                yield Symbol(system, kind, f"{name}/{topic}"), (section, name, "topics", topic)
+            if section == "brokers":
+                for topic in _keys(document, (section, name, "topics")):
+                    yield Symbol(system, kind, f"{name}/{topic}"), (section, name, "topics", topic)
 
 
 def _keys(document: Document, path: Path) -> list[str]:
@@ -116,18 +117,20 @@ class _OccurrenceFinder:
     def _routes(self) -> Iterator[tuple[str, int]]:
         """Yield each route in waivers, `origins` and `misread`, with the index at which it begins."""
         waivers = value_at(self._document.data, ("waivers",))
-        for index in range(len(waivers)) if isinstance(waivers, list) else ():
-            route = value_at(waivers, (index, "path"))
-            if isinstance(route, str) and (span := self._span(("waivers", index, "path"), route)):
-                yield route, span[0]
+        if isinstance(waivers, list):
+            for index in range(len(waivers)):
+                route = value_at(waivers, (index, "path"))
+                if isinstance(route, str) and (span := self._span(("waivers", index, "path"), route)):
+                    yield route, span[0]
         for path in self._defined.values():
             for route in _keys(self._document, (*path, ORIGINS)):
                 if span := self._span((*path, ORIGINS, route), route, "key"):
                     yield route, span[0]
             misread = value_at(self._document.data, (*path, MISREAD))
-            for index, route in enumerate(misread) if isinstance(misread, list) else ():
-                if span := self._span((*path, MISREAD, index), str(route)):
-                    yield str(route), span[0]
+            if isinstance(misread, list):
+                for index, route in enumerate(misread):
+                    if span := self._span((*path, MISREAD, index), str(route)):
+                        yield str(route), span[0]
 
     def _names_in_route(self, route: str, start: int) -> Iterator[Occurrence]:
         """Yield an occurrence for each name in a route, such as `services.api.calls[db]`."""

@@ -51,9 +51,10 @@ def _new_path(path: Path, new_keys: _NewKeys) -> Path:
 def _corrected_data(document: Document, corrections: Collection[Correction]) -> dict[str, Any]:
     """Return the document's tree with the corrections made in it, not in its text."""
     tree = TreeCopy(document.data or {})
-    for path in (path for correction in corrections for path in correction.removed):
-        if value_at(tree.data, path) is not ABSENT:
-            tree.remove(path)
+    for correction in corrections:
+        for path in correction.removed:
+            if value_at(tree.data, path) is not ABSENT:
+                tree.remove(path)
     # Inner fields come first: their paths lead through the old keys.
     for correction in sorted(corrections, key=_depth, reverse=True):
         if value_at(tree.data, correction.path) is not ABSENT:
@@ -130,7 +131,9 @@ def _comments_with_fields(document: Document, new_keys: _NewKeys) -> list[tuple[
 def _changes_reach_of_an_ignore(document: Document, corrections: Collection[Correction]) -> bool:
     """Return whether a correction moves a value to or from a line that an ignore acts on."""
     ignored_lines = {commented_line(comment, document) for comment in directives(document)}
-    for correction in (correction for correction in corrections if correction.removed):
+    for correction in corrections:
+        if not correction.removed:
+            continue
         lines = set(_lines_of_entries(document, (correction.path, *correction.removed)))
         if len(lines) > 1 and not lines.isdisjoint(ignored_lines):
             return True

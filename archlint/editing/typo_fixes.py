@@ -59,7 +59,7 @@ def proofread(sources: Iterable[Source], request: Request) -> list[Proofread]:
     link_problems = link(files).problems
     manifests = []
     for source, loaded in zip(sources, files, strict=True):
-        # The tree of a live manifest also has what its files state.
+        # The tree of a live manifest also has the values from its deployment files.
         document = loaded.document if loaded.document.layers is None else read(source.content, source.name)
         errors = [error for error in (*loaded.problems, *link_problems[source.name]) if error.code in MANIFEST_ERRORS]
         manifests.append(Proofread(source, document, errors, _typos(errors, document)))

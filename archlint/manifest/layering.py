@@ -1,6 +1,6 @@
 """Merges two plain trees: a live manifest over the draft of its deployment files (docs/reference/live-manifest.md).
 
-Keys and items of the manifest come first and keep their order. So what it states has the same path in the joined tree,
+Keys and items of the manifest come first and keep their order. So what it sets has the same path in the joined tree,
 and the positions of its text serve for both.
 """
 
@@ -162,7 +162,7 @@ class _Merge:
         return data
 
     def _merge_components(self, section: str, stated: dict[str, Any], drafted: dict[str, Node]) -> dict[str, Any]:
-        """Return the merged components of a section, without those that state `deployed: none`."""
+        """Return the merged components of a section, without those that set `deployed: none`."""
         joined = {}
         for name, fields in stated.items():
             if fields.get(DEPLOYED) != "none":
@@ -231,7 +231,9 @@ class _Merge:
     def _note_copied_flow(self, stated: dict[str, Any], drafted: dict[str, Any], path: Path) -> None:
         """Record each field of a declared flow that repeats the drafted flow as a copy."""
         self.shared.add(path)
-        for key in (key for key in stated if stated[key] == drafted.get(key)):
+        for key in stated:
+            if stated[key] != drafted.get(key):
+                continue
             field_path = (*path, key)
             value = _as_yaml_text(stated[key])
             self.copies.append(

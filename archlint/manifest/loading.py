@@ -28,7 +28,7 @@ _UNREADABLE_CODES = ("MAN001", "MAN006")
 
 @dataclass(frozen=True, slots=True)
 class Loaded:
-    """One file. `document.data` is what the file states with the assumptions applied, before its defaults.
+    """One file. `document.data` is what the file sets with the assumptions applied, before its defaults.
 
     Every problem has its place. `unmatched` holds the options that changed nothing in this file: an error of
     the run when they changed nothing in any (`overrides.raise_unmatched`).

@@ -1,4 +1,4 @@
-"""A validated manifest: one attribute per section, each holding the models of what the file states.
+"""A validated manifest: one attribute per section, each holding the models of what the file sets.
 
 Importing this module imports no model; a section that is not there is {} where it would hold names, [] where
 it would hold a list, None where it would hold one thing.
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Manifest:
-    """What one file states, its defaults merged, in canonical units. Mappings keep the order of the file."""
+    """What one file sets, its defaults merged, in canonical units. Mappings keep the order of the file."""
 
     archlint: int
     system: SystemSpec

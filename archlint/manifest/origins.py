@@ -151,7 +151,7 @@ def _paths_found(
 def imported_origin(document: Document, path: Path) -> FigureOrigin | None:
     """Return the origin that `# from FILE:LINE` gives on a field's line, or None.
 
-    For a joined document, it is the place where the deployment files state the field.
+    For a joined document, it is the place where the deployment files set the field.
     """
     if document.layers is not None and len(path) > 2 and path in document.layers.places:
         return FigureOrigin(path, f"read {document.layers.places[path]}")

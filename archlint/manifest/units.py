@@ -75,7 +75,7 @@ class UnitError(ValueError):
 
 
 class Ranged(float):
-    """A range such as `800..1500/s`. As a number it is its worst end for the field that states it."""
+    """A range such as `800..1500/s`. As a number it is its worst end for the field that sets it."""
 
     low: float
     high: float

@@ -74,7 +74,8 @@ def mutually_exclusive(system: System, analyses: Analyses) -> Iterator[Finding]:
         if requirement.capability == "LinearizableWrite"
         for entrance in entrances(requirement)
     }
-    for fast_read in (requirement for requirement in requirements if requirement.capability == "SubMillisecondRead"):
+    fast_reads = [requirement for requirement in requirements if requirement.capability == "SubMillisecondRead"]
+    for fast_read in fast_reads:
         for entrance in entrances(fast_read):
             if entrance in linearizable:
                 yield from _distant_leader_findings(fast_read, linearizable[entrance], journey(entrance), analyses)

@@ -67,7 +67,10 @@ def _check_reads_after_writes(journey: Journey, analyses: Analyses) -> Iterator[
             if isinstance(stale, Unknown) or only_reads or stale.source in written
         ]
         for stale in stale_reads:
-            yield from (stale,) if isinstance(stale, Unknown) else _check_stale_read(stale)
+            if isinstance(stale, Unknown):
+                yield stale
+            else:
+                yield from _check_stale_read(stale)
         if stale_reads:
             continue
         if not isinstance(target, Datastore):
@@ -213,7 +216,7 @@ def _answering_copy_count(stale: OldRead) -> int:
     # A store with replicas has at least two copies.
     copies = replication_of(store).most_copies or 2
     reads_from = stale.call.spec.reads_from or stated(store.spec, "reads_from")
-    return int(copies) - int(reads_from == "replicas")
+    return int(copies) - 1 if reads_from == "replicas" else int(copies)  # `replicas` excludes the primary
 
 
 def bounded_staleness(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Hop]:

@@ -111,7 +111,7 @@ def _misnamed_finding(misnamed: Misnamed, analyses: Analyses) -> Finding:
 
 
 def _may_be_broken(system: System) -> bool:
-    """Return whether the manifest requires any capability, or a call states `max_staleness`."""
+    """Return whether the manifest requires any capability, or a call sets `max_staleness`."""
     return requires_anything(system) or any(call.spec.max_staleness is not None for call in system.calls)
 
 
@@ -226,7 +226,7 @@ def _check_each_requirement(system: System, analyses: Analyses) -> tuple[list[Ve
 
 
 def _staleness_breaches(system: System, analyses: Analyses) -> Iterator[Breach | Unknown]:
-    """Yield the breaches of all calls that state `max_staleness`, or Unknown where a fact is missing."""
+    """Yield the breaches of all calls that set `max_staleness`, or Unknown where a fact is missing."""
     if bounded := [call for call in system.calls if call.spec.max_staleness is not None]:
         from archlint.checks.capabilities.fresh_reads import max_staleness_breaches
 

@@ -344,7 +344,7 @@ def _signals(monitoring: Element) -> list[str]:
 
 
 def no_monitoring_breach(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Breach]:
-    """Yield a breach if the system states `operations.monitoring: none`."""
+    """Yield a breach if the system sets `operations.monitoring: none`."""
     monitoring = monitoring_of(journey)
     if monitoring.spec == "none":
         yield Breach(

@@ -51,8 +51,9 @@ def exactly_once_effect(requirement: Requirement, journey: Journey, analyses: An
     for call in journey.calls:
         yield from _check_repeated_write(call, analyses)
         if call.writes and call.spec.idempotency not in (None, "none", "natural"):
-            for store in (target for target in call.targets if isinstance(target, Datastore)):
-                yield from _unreliable_idempotency_breach(call, store, analyses)
+            for target in call.targets:
+                if isinstance(target, Datastore):
+                    yield from _unreliable_idempotency_breach(call, target, analyses)
     for consume in journey.consumes:
         yield from _check_repeated_message(consume, analyses)
 

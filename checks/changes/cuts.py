@@ -225,7 +225,7 @@ def _is_left_empty(group: Resource, revisions: Revisions) -> bool:
 def cut_by_deletion(thing: Object | Resource, revisions: Revisions) -> str | None:
     """Return the name of the cut that this deletion makes, or None.
 
-    It is no cut if the thing may remain deployed, is replaced, or is deleted together with what it served.
+    It isn't a cut if the thing may remain deployed, is replaced, or is deleted together with what it served.
     """
     name = _cut_name_if_deleted(thing)
     if name is None or guarded.may_remain(thing, revisions) or guarded.is_replaced(thing, revisions):

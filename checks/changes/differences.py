@@ -122,7 +122,7 @@ def _quote_value(name: str, part: Part) -> str:
 
 
 def bytes_of(part: Part) -> float | None:
-    """Return the bytes of a size as Kubernetes writes it, such as `20Gi`, or None if it is no size."""
+    """Return the bytes of a size as Kubernetes writes it, such as `20Gi`, or None if it isn't a size."""
     try:
         return quantity(f"{part.text()}B")
     except ValueError:

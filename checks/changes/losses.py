@@ -32,7 +32,7 @@ def policy_of(resource: Resource, name: str) -> str | None:
 
 
 def loses_data(resource: Resource, store: Store, policy: str | None) -> bool:
-    """Return whether deleting the resource loses data: it is certainly not retained, and is no copy of a store."""
+    """Return whether deleting the resource loses data: it is certainly not retained, and isn't a replica."""
     is_kept = resource.get("skip_destroy").flag() or resource.get("deletion_policy").text() == "ABANDON"
     return policy in ("Delete", "Snapshot") and not is_kept and not any(map(resource.get, store.copy_of))
 

@@ -163,11 +163,8 @@ def _namespace_move_note(use: Reference, revisions: Revisions) -> str:
     for change in revisions.objects:
         old = change.before
         new = change.after
-        if (
-            change.is_renamed
-            and old is not None
-            and new is not None
-            and (old.kind, old.name) == _target_kind_and_name(use)
-        ):
+        if not change.is_renamed or old is None or new is None:
+            continue
+        if (old.kind, old.name) == _target_kind_and_name(use):
             return f", because {name_object(old)} moves from namespace '{old.namespace}' to '{new.namespace}'"
     return ""

@@ -73,7 +73,8 @@ def abandoned_queues(revisions: Revisions) -> Iterator[AbandonedQueue]:
     new_users = _running_users(after)
     for name, old_users in _running_users(before).items():
         remaining = new_users.get(name, {})
-        if name in renamed | drafted or len(remaining) >= min(2, len(old_users)):
+        is_still_connected = len(remaining) >= 2 or len(remaining) >= len(old_users)
+        if is_still_connected or name in renamed or name in drafted:
             continue
         former = next(setting for user, setting in old_users.items() if revisions.new_address(user) not in remaining)
         # The code of an application may still enqueue jobs that no worker's command names now.

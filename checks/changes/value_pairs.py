@@ -226,7 +226,7 @@ def _is_setting(item: Part) -> bool:
 
 def _items_by_identity(items: Part) -> dict[str, Part]:
     """Return the mappings of a list, by their name or content and their `subPath`."""
-    # A block of Terraform that occurs once is no list.
+    # A Terraform block that occurs once isn't a list.
     mappings = [items] if items.is_mapping else [item for item in items.each() if item.is_mapping]
     # A volume may be mounted once for each `subPath`.
     return {repr((_name_of(item) or item.value, item["subPath"].value)): item for item in mappings}

@@ -295,15 +295,16 @@ def _store_count_contradictions(store: Datastore | Cache | Broker) -> Iterator[C
             (Evidence("factor", factor), Evidence("nodes", nodes)),
             "Set `replication.factor` to " + edit("replication.factor", nodes) + " or less.",
         )
-    for quorum in ("write_quorum", "read_quorum") if isinstance(factor, int) else ():
-        size = stated(store.spec, f"replication.{quorum}")
-        if isinstance(size, int) and size > factor:
-            yield Contradiction(
-                f"replication.{quorum}",
-                f"a quorum of {size} is impossible with {show(factor, 'replicas')}",
-                (Evidence(quorum, size), Evidence("factor", factor)),
-                f"Set `replication.{quorum}` to " + edit(f"replication.{quorum}", factor) + " or less.",
-            )
+    if isinstance(factor, int):
+        for quorum in ("write_quorum", "read_quorum"):
+            size = stated(store.spec, f"replication.{quorum}")
+            if isinstance(size, int) and size > factor:
+                yield Contradiction(
+                    f"replication.{quorum}",
+                    f"a quorum of {size} is impossible with {show(factor, 'replicas')}",
+                    (Evidence(quorum, size), Evidence("factor", factor)),
+                    f"Set `replication.{quorum}` to " + edit(f"replication.{quorum}", factor) + " or less.",
+                )
     reserve = stated(store.spec, "connections.reserve")
     maximum = stated(store.spec, "connections.max")
     if reserve is not None and maximum is not None and reserve > maximum:

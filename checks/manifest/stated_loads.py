@@ -73,8 +73,9 @@ def derived_and_stated_load_differ(component: Component, analyses: Analyses) -> 
           checkout: {load: {peak: 1000/s}, calls: [{to: prices, per_request: 3}]}
           prices: {load: {peak: 2800/s}}
     """
-    for publish in component.publishes if isinstance(component, Service) else ():
-        yield from _rate_below_requests(publish, analyses)
+    if isinstance(component, Service):
+        for publish in component.publishes:
+            yield from _rate_below_requests(publish, analyses)
     for field, derived in _loads_from_callers(component, analyses):
         stated_load = stated(component.spec, field)
         if not isinstance(stated_load, int | float) or not stated_load:

@@ -194,7 +194,7 @@ def _producer_buffer_finding(publish: Publish, topic: Topic, endurance: Lasting,
 
 
 def _relay_backlog_findings(publish: Publish, topic: Topic, analyses: Analyses) -> Iterator[Finding]:
-    """Yield a finding if the store of a relayed publish cannot keep its messages for an outage of the broker."""
+    """Yield a finding if a datastore's outbox or change log can't hold its messages through a broker outage."""
     backlog = backlog_of(publish, analyses.load)
     outages = outages_of(topic.broker)
     if backlog is None or not outages:

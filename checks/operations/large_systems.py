@@ -371,33 +371,33 @@ def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Find
     target = edge.topic if isinstance(edge, Publish) else next(map(served_at, edge.targets), None)
     if target is None:
         raise NotApplicable
-    free = _free_capacity(edge, target, analyses)
+    spare = _free_capacity(edge, target, analyses)
     allowed = _allowed_busy_time(edge, target, analyses)
-    if isinstance(free, Unknown) or isinstance(allowed, Unknown):
-        raise Unknown(*(field for value in (free, allowed) if isinstance(value, Unknown) for field in value.fields))
-    time = float(fan_out) / free.value if free.value > 0 else float("inf")
+    if isinstance(spare, Unknown) or isinstance(allowed, Unknown):
+        raise Unknown(*(field for value in (spare, allowed) if isinstance(value, Unknown) for field in value.fields))
+    time = float(fan_out) / spare.value if spare.value > 0 else float("inf")
     if not exceeds(time, allowed.value) and isinstance(load := _target_load(edge, target, analyses), Unknown):
         raise Unknown(*load.fields)
-    if free.value <= 0 or not exceeds(time, allowed.value):
-        return  # without free capacity, the load of every day is the problem, and other checks report it
-    largest_fan_out = at_most(free.value * allowed.value)
+    if spare.value <= 0 or not exceeds(time, allowed.value):
+        return  # without free capacity, the everyday load is the problem, and other checks report it
+    largest_fan_out = at_most(spare.value * allowed.value)
     noun = "messages" if isinstance(edge, Publish) else "calls"
     exposure = time / allowed.value if allowed.value else None
     nominal = _free_capacity(edge, target, analyses, is_nominal=True)
-    share_of_nominal = free.value / nominal.value if isinstance(nominal, Known) else 1.0
+    share_of_nominal = spare.value / nominal.value if isinstance(nominal, Known) else 1.0
     yield Finding(
         at=edge,
         field="per_request_max",
         message=(
             f"A single request to '{edge.owner.label}' sends up to {show(fan_out)} {noun} to '{target.label}'. "
-            f"Processing them takes {show(time, 's')} with {show(free.value, '/s')} of spare capacity, but the time "
+            f"Processing them takes {show(time, 's')} with {show(spare.value, '/s')} of spare capacity, but the time "
             f"limit is {show(allowed.value, 's')}"
         ),
         summary=f"fan-out keeps '{target.label}' busy for {show(time, 's')}",
         exposure=exposure,
         evidence=(
             Evidence(f"{noun} of one request", fan_out),
-            Evidence("free capacity", free.value, "/s"),
+            Evidence("free capacity", spare.value, "/s"),
             Evidence("time", time, "s"),
             Evidence("allowed", allowed.value, "s"),
             *(nominal_evidence(exposure * share_of_nominal, exposure) if exposure else ()),

@@ -264,7 +264,7 @@ def _shared_zone_finding(place: Element, zone: str, component: Component) -> Fin
 
 
 def _in_band_finding(place: Element) -> Finding:
-    """Return the finding for monitoring that states `out_of_band: false`."""
+    """Return the finding for monitoring that sets `out_of_band: false`."""
     return Finding(
         at=place,
         field="out_of_band",

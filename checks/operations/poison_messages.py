@@ -77,7 +77,7 @@ def _may_give_up(consume: Consume) -> bool:
 
 
 def _has_dead_letters(consume: Consume) -> bool:
-    """Return whether the consume or its topic states a destination for dead letters."""
+    """Return whether the consumer or its topic sets a destination for dead letters."""
     places = (consume.spec.dead_letter, None if consume.topic is None else consume.topic.spec.dead_letter)
     return any(place not in (None, NONE) for place in places)
 

@@ -49,13 +49,13 @@ SHARED_DOMAIN_KINDS = {"same-zone": "zone", "same-region": "region"}
 
 
 def states_backup(store: Component) -> bool:
-    """Return whether the component has a backup, and is no cache that a store can fill again."""
+    """Return whether the component has a backup, and isn't a cache that a datastore can refill."""
     is_copy = isinstance(store, Cache) and store.spec.backed_by != NONE
     return stated(store.spec, "backup") not in (None, NONE) and not is_copy
 
 
 def _has_any_backup(store: Component) -> bool:
-    """Return whether the store states a backup, or its settings configure one."""
+    """Return whether the store declares a backup, or its settings configure one."""
     return backup_of(store) not in (None, NONE) if isinstance(store, Datastore) else states_backup(store)
 
 
@@ -185,19 +185,25 @@ def backup_in_the_same_failure_domain(store: Datastore | Cache | Broker, analyse
         raise Unknown("backup.location")
     hosts = [edge.targets[0] for edge in store.outgoing if edge.kind == "runs_on" and len(edge.targets) == 1]
     shares = (analyses.single_failures.losses.shares(component) for component in (store, *hosts))
-    places = [domain for by_domain in shares for domain, share in by_domain.items() if share.whole]
-    if stated(store.spec, "zones") is None and all(domain.kind != "zone" for domain in places):
+    store_domains = [domain for by_domain in shares for domain, share in by_domain.items() if share.whole]
+    if stated(store.spec, "zones") is None and all(domain.kind != "zone" for domain in store_domains):
         if store.spec.nodes == 1 and not does(store, "shares-its-storage"):
-            places.append(Domain("zone", ""))  # a single node is in one zone, even if that zone isn't named
-        if not places and location == "same-zone" and domains is None and not _has_rpo_or_rto_for(store, "region"):
+            store_domains.append(Domain("zone", ""))  # a single node is in one zone, even if that zone isn't named
+        if (
+            not store_domains
+            and location == "same-zone"
+            and domains is None
+            and not _has_rpo_or_rto_for(store, "region")
+        ):
             raise Unknown("zones")
     if not analyses.geography.regions(store):
-        places.append(Domain("region", ""))
-    shared = [place for place in places if _holds_backup(place, location, domains)]
+        store_domains.append(Domain("region", ""))
+    shared = [place for place in store_domains if _holds_backup(place, location, domains)]
     from archlint.analysis.operations.recovery_times import has_copy_far_away
 
     if has_copy_far_away(store, analyses.geography):
         shared = [place for place in shared if place.kind in ("account", "provider")]
+    # Sharing a wide domain, such as a region, is only certainly wrong if an RPO or RTO covers its loss.
     certain = [place for place in shared if place.kind not in WIDE or _has_rpo_or_rto_for(store, place.kind)]
     # Moving a backup to another site leaves it in the same account, and vice versa.
     first_by_fix: dict[bool, Domain] = {}

@@ -188,7 +188,9 @@ def same_window_everywhere(system: System, analyses: Analyses) -> Iterator[Findi
     shared = {
         name: spec for name, spec in windows.items() if spec.same_window_everywhere and spec.steps in (None, NONE)
     }
-    for finding in _unstaged_change_findings(system, shared, analyses) if shared else ():
+    if not shared:
+        return
+    for finding in _unstaged_change_findings(system, shared, analyses):
         yield replace(
             finding,
             field="same_window_everywhere",

@@ -33,7 +33,7 @@ def command() -> int:
     from archlint.editing.server import server_for
 
     gc.enable()  # it's off for other commands, which are too short-lived to benefit
-    # A plug-in that prints must not write into the protocol. The server closes what it is given.
+    # A plugin that prints must not write into the protocol. The server closes what it is given.
     with open(os.dup(sys.stdout.fileno()), "wb") as protocol, redirect_stdout(sys.stderr):
         server_for(_request_for).start_io(sys.stdin.buffer, protocol)
     return exit_codes.CLEAN

@@ -114,7 +114,9 @@ class Folder:
     def _reject_other_manifests(self) -> None:
         """Raise UsageError if the folder's index was written from a manifest that this run does not read."""
         mark = mark_of(_read_text(self.index))
-        for name in () if mark is None else mark.manifests:
+        if mark is None:
+            return
+        for name in mark.manifests:
             if os.path.normpath(name) not in self._manifests and os.path.isfile(os.path.join(self._root, name)):
                 raise UsageError(
                     f"nothing was written: {self.path} has files generated from {name}, which isn't part of this run. "

@@ -354,13 +354,15 @@ class Corrector:
             if meant_step != written_step:
                 break
             shared_length += 1
+        # The field is on items of another collection, and there is no telling which of them.
         if ANY_NAME in route[shared_length:] and shared_length < len(holder.meant):
             return None
         path = holder.meant[:shared_length]
         for step in (*route[shared_length:], *meaning.route):
-            # Put a reference on the first of several items, so that this run can validate it too.
-            first_will_do = meaning.slot.is_reference or not shared_length
-            item = self._item_key(path, holder, first_will_do) if step == ANY_NAME else step
+            item: str | int | None = step
+            if step == ANY_NAME:
+                # Put a reference on the first of several items, so that this run can validate it too.
+                item = self._item_key(path, holder, first_will_do=meaning.slot.is_reference or not shared_length)
             if item is None:
                 return None
             path = (*path, item)

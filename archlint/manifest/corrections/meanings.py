@@ -61,7 +61,7 @@ _VAGUE_KEYS = (
     "scope", "owner", "tags", "provider", "region", "timeout", "then", "answer", "after", "consumers", "product",
     "type", "any_of",
 )  # fmt: skip
-"""Fields whose name says too little to tell that they stand one level too high or too low."""
+"""Field names that are too generic to suggest that the field is nested one level too high or too low."""
 _VAGUE_CHOICES = (
     "none", "any", "all", "full", "manual", "default", "own", "only", "some", "always", "data", "application",
     "partial", "unlimited", "reject", "session", "snapshot", "startup", "deploy", "region", "required", "preferred",
@@ -151,14 +151,15 @@ def _names_its_target(item: Slot, mapping: dict[str, object]) -> bool:
 
 def can_look_into(slot: Slot, value: object) -> bool:
     """Return whether the value is a mapping or list whose items can be corrected one by one for this field."""
-    takes_mapping = bool(slot.fields or slot.named_item)
     if isinstance(value, dict):
-        return takes_mapping or bool(slot.list_item and slot.list_item.fields)
+        takes_list_of_mappings = slot.list_item and slot.list_item.fields
+        return bool(slot.fields or slot.named_item or takes_list_of_mappings)
     if not isinstance(value, list):
         return False
     if slot.list_item:
         required_length = slot.plan[2] if slot.plan[0] == "list" else 0
         return not required_length or len(value) == required_length
+    takes_mapping = bool(slot.fields or slot.named_item)
     return takes_mapping and any(isinstance(item, dict) for item in value)
 
 

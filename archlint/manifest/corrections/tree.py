@@ -1,4 +1,4 @@
-"""A manifest as it would be after its corrections, and where each part of it stands in the text."""
+"""A manifest as it would be after its corrections, and where each part of it is in the text."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ class CorrectedTree:
 
     def __init__(self, document: Document) -> None:
         self.document = document
-        self.examples: set[Path] = set()  # where a value stands that the user did not give
+        self.examples: set[Path] = set()  # paths of placeholder values that the user didn't write
         self.doubts: set[Path] = set()  # where a value rests on a guess, or two statements disagree
         self._tree = TreeCopy({})
         self._written: dict[Path, Path] = {}
@@ -128,5 +128,5 @@ def _as_mapping(slot: Slot, value: object) -> dict[str, object] | None:
     if value in slot.choices:
         return None
     keys = [key for key, field in slot.fields.items() if field.accepts(value)]
-    # `rto: 1h` holds for each class of failure, so it is no single field.
+    # `rto: 1h` applies to every kind of failure, so it doesn't map to a single field.
     return {keys[0]: value} if len(keys) == 1 or keys[:1] == ["min"] else None

@@ -262,7 +262,8 @@ def _needs_quotes(path: Path, manifest: Document) -> bool:
 def _reject_shared(path: Path, manifest: Document) -> None:
     """Reject a path that leads into an anchor in use, because its aliases would get the answer too."""
     anchors = set(manifest.spans.nodes.targets.values())
-    for holder in (path[:length] for length in range(1, len(path) + 1)):
+    for length in range(1, len(path) + 1):
+        holder = path[:length]
         if manifest.spans.node(holder) in anchors:
             reason = f"`{format_route(holder, manifest.data)}` has a YAML anchor, so its aliases would change too"
             hint = "Set the field by hand, or move the anchor to an `x-` block and run `archlint check --fix`."

@@ -60,7 +60,7 @@ class Problem:
 
     `on` says what of `path` is meant: its key, its value, or just `place`. Where `place` is None, the
     reader's SpanIndex turns path and `on` into one. `known` are the names that a reference may have meant.
-    `lacks_mapping` marks a file that is empty, or whose top level is no mapping.
+    `lacks_mapping` marks a file that is empty, or whose top level isn't a mapping.
     `advises_removal` marks a hint that offers to remove the entry from its mapping.
     """
 

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 class Document:
     """One manifest as read: `data` is None where it cannot be read at all.
 
-    With `layers`, `data` also holds what deployment files state, and `text` only a part of it.
+    With `layers`, `data` also holds what deployment files set, and `text` only a part of it.
     """
 
     name: str

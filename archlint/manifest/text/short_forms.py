@@ -1,6 +1,6 @@
 """Short forms, such as `calls: [ledger]`, `pool: 5` and `slo: 99.9%`, spelled out on the tree.
 
-The models declare them (`SHORT`, `SHORT_WORDS`). Routes, defaults, checks and plug-ins know the long form only.
+The models declare them (`SHORT`, `SHORT_WORDS`). Routes, defaults, checks and plugins know the long form only.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ def spelled_out(data: dict[str, Any]) -> dict[str, Any]:
 
 
 def long_form_at(path: Path, value: Any) -> Any:
-    """Return the long form of a value that stands at `path`."""
+    """Return the long form of the value at `path`."""
     if path[0] not in SECTIONS:
         return value
     section = SECTIONS[str(path[0])]

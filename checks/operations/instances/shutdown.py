@@ -222,8 +222,8 @@ def stop_signal_does_not_arrive(service: Service, analyses: Analyses) -> Iterato
     if arrives is None:
         raise NotApplicable
     if not arrives:
-        is_drained = is_scheduled(service, analyses.knowledge) and is_called(service) and not service.outgoing
-        is_drained = is_drained and not (
+        is_kubernetes_leaf = is_scheduled(service, analyses.knowledge) and is_called(service) and not service.outgoing
+        is_drained = is_kubernetes_leaf and not (
             stated(service.spec, "deploy.stop_delay") or analyses.promises.concern(service)
         )
         consequence = " after the full grace period" if is_drained else ", interrupting in-flight work"

@@ -109,7 +109,7 @@ def _is_managed_primary(store: Datastore) -> bool:
 
 
 def _is_like_a_database(store: Datastore) -> bool:
-    """Return whether the store has a leader and is no lock service or memory store. Buckets and indexes have none."""
+    """Return whether the store has a leader, unlike a bucket or index, and isn't a lock service or in-memory store."""
     has_a_leader = behaves(store, "has-one-leader") or behaves(store, "commits-by-majority")
     return has_a_leader and not behaves(store, "coordinates") and not behaves(store, "keeps-in-memory")
 
