@@ -70,7 +70,7 @@ class Assignment:
 
 @dataclass(frozen=True, slots=True)
 class Overrides:
-    """The assumptions of a run. Loads are scaled first: what `--set` sets is the value that is checked."""
+    """The assumptions of a run. Loads are scaled first, so a value from `--set` is checked as given."""
 
     assignments: tuple[Assignment, ...] = ()
     scale_load: Decimal | None = None
