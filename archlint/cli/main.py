@@ -85,7 +85,7 @@ def _suggestion(name: str) -> str:
 
 
 def _show_version(context: click.Context, option: click.Parameter, is_requested: bool) -> None:
-    """Print the versions of archlint and its plug-ins, without importing any plug-in, and exit."""
+    """Print the versions of archlint and its plugins, without importing any plugin, and exit."""
     if not is_requested or context.resilient_parsing:
         return
     from archlint.engine.registry.plugins import find_entry_points
@@ -154,7 +154,7 @@ def _report_usage_error(error: UsageError, arguments: Sequence[str]) -> int:
 
 
 def _redact_error(line: str, arguments: Sequence[str]) -> str:
-    """Return an error line without credentials. The path in "error: auth: no such file" is no name of a secret."""
+    """Return an error line without credentials. The path in "error: auth: no such file" isn't a secret's key."""
     from archlint.manifest.text.credentials import without_credentials
 
     labels = {f"error: {argument}: " for argument in arguments}

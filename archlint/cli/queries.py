@@ -61,7 +61,7 @@ _OPTIONS = (
 )  # fmt: skip
 
 
-def _refuse_links_out(context: click.Context, option: click.Parameter, files: tuple[str, ...]) -> tuple[str, ...]:
+def _reject_links_out(context: click.Context, option: click.Parameter, files: tuple[str, ...]) -> tuple[str, ...]:
     """Return the files unchanged. Raises UsageError if one is a link that leads out of its repository."""
     for file in files:
         refuse_link_out(file)
@@ -71,7 +71,7 @@ def _refuse_links_out(context: click.Context, option: click.Parameter, files: tu
 prices_option = click.option(
     "--prices",
     multiple=True,
-    callback=_refuse_links_out,
+    callback=_reject_links_out,
     metavar="FILE",
     help="Use custom prices and capacities from FILE (repeatable).",
 )
@@ -97,7 +97,7 @@ def answer_exit_code(
     *,
     faults: tuple[Fault, ...] = (),
 ) -> int:
-    """Return the exit code of an answer whose severity is `worst`, and print the checks and plug-ins that failed.
+    """Return the exit code of an answer whose severity is `worst`, and print the checks and plugins that failed.
 
     `faults` are the checks that failed while the answer was computed.
     """

@@ -33,7 +33,7 @@ def span_of_word(word: str, document: Document, path: Path, on: On = "value") ->
     None if the text there is not exactly `word`, as with escapes.
     """
     spans = document.spans
-    # A short form, `calls: [ledger]`, stands where its item does.
+    # A short form, `calls: [ledger]`, is written at the item's own path.
     place = spans.written_place(path, on) or spans.written_place(path[:-1], on)
     if place is None:
         return None
@@ -44,7 +44,7 @@ def span_of_word(word: str, document: Document, path: Path, on: On = "value") ->
 
 
 def edited(text: str, edits: Iterable[Edit]) -> str:
-    """Return the text with the edits applied. Of edits that overlap, the first counts."""
+    """Return the text with the edits applied. If edits overlap, the first one wins."""
     parts, position = [], 0
     for edit in sorted(set(edits)):
         if edit.start >= position:

@@ -53,8 +53,9 @@ def definitions(document: Document) -> Iterator[tuple[Symbol, Path]]:
     for section, kind in _SECTIONS.items():
         for name in _keys(document, (section,)):
             yield Symbol(system, kind, name), (section, name)
-            for topic in _keys(document, (section, name, "topics")) if section == "brokers" else ():
-                yield Symbol(system, kind, f"{name}/{topic}"), (section, name, "topics", topic)
+            if section == "brokers":
+                for topic in _keys(document, (section, name, "topics")):
+                    yield Symbol(system, kind, f"{name}/{topic}"), (section, name, "topics", topic)
 
 
 def _keys(document: Document, path: Path) -> list[str]:
@@ -65,10 +66,10 @@ def _keys(document: Document, path: Path) -> list[str]:
 
 def occurrences(document: Document) -> list[Occurrence]:
     """Return every definition and use of a name in the document, with its position."""
-    return list(dict.fromkeys(_Finder(document).all()))
+    return list(dict.fromkeys(_OccurrenceFinder(document).all()))
 
 
-class _Finder:
+class _OccurrenceFinder:
     def __init__(self, document: Document) -> None:
         self._document = document
         self._system = system_of(document)
@@ -77,10 +78,12 @@ class _Finder:
     def all(self) -> Iterator[Occurrence]:
         """Yield every definition and use of a name: in keys, in references and in routes."""
         if span := self._span(("system", "name"), self._system):
-            yield Occurrence(Symbol(self._system, "system", self._system), self._document.name, *span, True)
+            yield Occurrence(
+                Symbol(self._system, "system", self._system), self._document.name, *span, is_definition=True
+            )
         for symbol, path in self._defined.items():
             if span := self._span(path, str(path[-1]), "key"):
-                yield Occurrence(symbol, self._document.name, *span, True)
+                yield Occurrence(symbol, self._document.name, *span, is_definition=True)
         for kind, path, text in references(self._document.data or {}):
             if span := self._span(path, text):
                 yield from self._names_in_reference(kind, text, span[0])
@@ -101,6 +104,7 @@ class _Finder:
         system = self._system
         parts = text.split("/")
         is_local = Symbol(system, kind, text) in self._defined
+        # `a/b` is a topic if `a` is a local component. Otherwise, as in `a/b/c`, it starts with a system's name.
         if len(parts) > 1 and not is_local and (len(parts) > 2 or Symbol(system, kind, parts[0]) not in self._defined):
             system = parts.pop(0)
             yield Occurrence(Symbol(system, "system", system), self._document.name, start, start + len(system))
@@ -113,23 +117,26 @@ class _Finder:
     def _routes(self) -> Iterator[tuple[str, int]]:
         """Yield each route in waivers, `origins` and `misread`, with the index at which it begins."""
         waivers = value_at(self._document.data, ("waivers",))
-        for index in range(len(waivers)) if isinstance(waivers, list) else ():
-            route = value_at(waivers, (index, "path"))
-            if isinstance(route, str) and (span := self._span(("waivers", index, "path"), route)):
-                yield route, span[0]
+        if isinstance(waivers, list):
+            for index in range(len(waivers)):
+                route = value_at(waivers, (index, "path"))
+                if isinstance(route, str) and (span := self._span(("waivers", index, "path"), route)):
+                    yield route, span[0]
         for path in self._defined.values():
             for route in _keys(self._document, (*path, ORIGINS)):
                 if span := self._span((*path, ORIGINS, route), route, "key"):
                     yield route, span[0]
             misread = value_at(self._document.data, (*path, MISREAD))
-            for index, route in enumerate(misread) if isinstance(misread, list) else ():
-                if span := self._span((*path, MISREAD, index), str(route)):
-                    yield str(route), span[0]
+            if isinstance(misread, list):
+                for index, route in enumerate(misread):
+                    if span := self._span((*path, MISREAD, index), str(route)):
+                        yield str(route), span[0]
 
     def _names_in_route(self, route: str, start: int) -> Iterator[Occurrence]:
         """Yield an occurrence for each name in a route, such as `services.api.calls[db]`."""
         head = _START_OF_ROUTE.match(route)
         if head and head[1] in _SECTIONS:
+            # The pattern's groups are the section (1), the element (2) and an optional topic (3).
             for group, name in ((2, head[2]), (3, f"{head[2]}/{head[3]}")):
                 if (symbol := Symbol(self._system, _SECTIONS[head[1]], name)) in self._defined:
                     yield Occurrence(symbol, self._document.name, start + head.start(group), start + head.end(group))

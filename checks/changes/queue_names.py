@@ -39,7 +39,9 @@ def half_renames(revisions: Revisions) -> Iterator[HalfRename]:
     for old, new in paired(before.queue_names, after.queue_names, revisions):
         added = new.queues - old.queues
         dropped = old.queues - queues_by_user[new.user]
-        for name in sorted(dropped) if added else ():
+        if not added:
+            continue
+        for name in sorted(dropped):
             users_of_old_name = [
                 user for user, queues in queues_by_user.items() if name in queues and queues.isdisjoint(added)
             ]
@@ -71,7 +73,8 @@ def abandoned_queues(revisions: Revisions) -> Iterator[AbandonedQueue]:
     new_users = _running_users(after)
     for name, old_users in _running_users(before).items():
         remaining = new_users.get(name, {})
-        if name in renamed | drafted or len(remaining) >= min(2, len(old_users)):
+        is_still_connected = len(remaining) >= 2 or len(remaining) >= len(old_users)
+        if is_still_connected or name in renamed or name in drafted:
             continue
         former = next(setting for user, setting in old_users.items() if revisions.new_address(user) not in remaining)
         # The code of an application may still enqueue jobs that no worker's command names now.
@@ -83,6 +86,8 @@ def _running_users(links: Links) -> dict[str, dict[Address, QueueNames]]:
     """Return the settings of running workloads, by the queue that they name and then by workload."""
     users: dict[str, dict[Address, QueueNames]] = {}
     for setting in links.queue_names:
-        for name in sorted(setting.queues) if links.is_running(setting.user) else ():
+        if not links.is_running(setting.user):
+            continue
+        for name in sorted(setting.queues):
             users.setdefault(name, {}).setdefault(setting.user, setting)
     return users
