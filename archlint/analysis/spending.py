@@ -9,7 +9,7 @@ from typing import Literal
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.changes import Change
-from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.domains import Domain, label_parts
 from archlint.analysis.availability.flow_availability import TIGHT, Contribution, FlowAvailability
 from archlint.analysis.availability.losses import Instance
 from archlint.analysis.availability.measurements import measured_availability
@@ -73,12 +73,17 @@ class Payer:
     `itself`: the share of what it loses that is its own, where it states both `own` and `measured`.
     """
 
-    __slots__ = ("around", "element", "itself", "kind", "name", "repair", "repair_field", "title", "works")
+    __slots__ = ("around", "element", "itself", "kind", "label", "name", "repair", "repair_field", "title", "works")
 
     def __init__(self, analyses: Analyses, fates: SharedFate, part: FalliblePart) -> None:
         parts = analyses.availability.parts
         subject = getattr(part, "of", part)
         self.name = Contribution(part, 0.0).label
+        self.label = ("", self.name)
+        if isinstance(part, Domain):
+            self.label = label_parts(part)
+        elif isinstance(part, Change):
+            self.label = ("changes of ", part.name)
         self.kind = _kind(part)
         self.title = f"{part.name} changes" if isinstance(part, Change) else self.name
         self.element = fates.of(subject) if isinstance(subject, Component | Domain) else None

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.domains import Domain, LabelParts, label_parts
 from archlint.analysis.availability.losses import Instance
 from archlint.analysis.cascades.limits import Use, use_at_peak
 from archlint.analysis.cascades.lost_time import LostTimes
@@ -58,6 +58,11 @@ class Overloading:
 
     lost: str
     component: str
+    _lost_label: LabelParts = ("", "")
+
+    @property
+    def lost_label(self) -> LabelParts:
+        return self._lost_label
 
 
 class UncountedRisks:
@@ -143,9 +148,12 @@ class UncountedRisks:
 
     def overloading(self, flow: Flow, needed: Needs) -> tuple[Overloading, ...]:
         """Return the losses that harm the flow only because the load that they move overloads a component."""
-        moved = [Overloading(lost.label, overloaded) for lost, overloaded in self._moving_losses(flow, needed)]
+        moved = [
+            Overloading(lost.label, overloaded, label_parts(lost))
+            for lost, overloaded in self._moving_losses(flow, needed)
+        ]
         tight = (component.label for component in self._tight if component in needed)
-        return (*moved, *(Overloading(f"one instance of {name}", name) for name in tight))
+        return (*moved, *(Overloading(f"one instance of {name}", name, ("one instance of ", name)) for name in tight))
 
 
 def _has_open_expiry(cache: Cache) -> bool:

@@ -37,6 +37,17 @@ class Unanswered:
     ends: tuple[End, ...]
 
 
+@dataclass(frozen=True, slots=True)
+class RequirementQuestion:
+    """A question that the user answers by setting `keys` in the requirements."""
+
+    keys: tuple[str, ...]
+    text: str
+
+    def __str__(self) -> str:
+        return f"{', '.join(self.keys)}: {self.text}"
+
+
 _QUESTIONS = {
     "reads": "how many requests are read-only?",
     "searches": "how many of the reads are searches?",
@@ -71,37 +82,46 @@ def open_assumptions(plan: Plan) -> list[Assumption]:
     return [assumption for assumption in plan.load.assumptions if used.get(assumption.of, True)]
 
 
-def question_of(assumption: Assumption) -> str:
-    """Return the question that asks for an assumed figure, with its key and the assumed value."""
+def question_of(assumption: Assumption) -> RequirementQuestion:
+    """Return the question that asks the user to replace an assumed value."""
     if assumption.of in MEASUREMENTS:
-        return f"{assumption.of}: {MEASUREMENTS[assumption.of].question} Sized for {assumption.value}"
-    return f"{assumption.of}: {_QUESTIONS[assumption.of]} Assumed {assumption.value}"
+        return RequirementQuestion(
+            (assumption.of,), f"{MEASUREMENTS[assumption.of].question} Sized for {assumption.value}"
+        )
+    return RequirementQuestion((assumption.of,), f"{_QUESTIONS[assumption.of]} Assumed {assumption.value}")
 
 
-def questions_of(plan: Plan) -> Iterator[str]:
+def questions_of(plan: Plan) -> Iterator[RequirementQuestion]:
     """Yield the questions for the owners about all that the plan had to assume."""
     if objective_of(plan.asked) is None:
-        yield "objective: what is your availability SLO? At 99.9% or above, the design survives a zone outage"
+        yield RequirementQuestion(
+            ("objective",), "what is your availability SLO? At 99.9% or above, the design survives a zone outage"
+        )
     yield from map(question_of, open_assumptions(plan))
     yield from questions_on_kinds(plan.asked, plan.load)
     load = plan.load
     added = load.writes * load.mean_share * load.record * MONTH
     growth = load.data * (load.grown - 1) / GROWTH_MONTHS
     if added > max(3 * growth, load.data / 4):
-        yield (
-            f"data: are records overwritten or expired? Assumed yes. Otherwise, writes add {written(added, 'bytes')} "
-            f"per month and reach the size in `data` after {written(load.data / added * MONTH, 'duration')}"
+        yield RequirementQuestion(
+            ("data",),
+            f"are records overwritten or expired? Assumed yes. Otherwise, writes add {written(added, 'bytes')} "
+            f"per month and reach the size in `data` after {written(load.data / added * MONTH, 'duration')}",
         )
 
 
-def questions_on_kinds(requirements: Requirements, load: Workload) -> Iterator[str]:
+def questions_on_kinds(requirements: Requirements, load: Workload) -> Iterator[RequirementQuestion]:
     """Yield the questions whose answers may change the kind of design, not only its size."""
     if load.data > LARGE_DATA and not (load.files or load.cold):
-        yield "files, cold: how much data is files, or is never read? Object storage costs 90% less. Assumed none"
+        yield RequirementQuestion(
+            ("files", "cold"), "how much data is files, or is never read? Object storage costs 90% less. Assumed none"
+        )
     if not load.words & KNOWN_DOMAINS:
         unknown = "" if requirements.domain is None else f"`{requirements.domain}` isn't recognised, so "
         examples = "payments, saas, news, feed, chat or iot"
-        yield f"domain: {unknown}which is closest: {examples}? Assumed queries need joins and reads may be stale"
+        yield RequirementQuestion(
+            ("domain",), f"{unknown}which is closest: {examples}? Assumed queries need joins and reads may be stale"
+        )
 
 
 def unanswered_of(plan: Plan, cost: float) -> Iterator[Unanswered]:

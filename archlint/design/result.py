@@ -21,6 +21,7 @@ from archlint.design.offers import Offers
 from archlint.design.plan import Plan
 from archlint.design.practices import ToBuild, to_build
 from archlint.design.questions import (
+    RequirementQuestion,
     Unanswered,
     open_assumptions,
     question_of,
@@ -40,7 +41,7 @@ from archlint.engine.findings.priority import is_single_point
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.request import Request
 from archlint.engine.session import run
-from archlint.manifest.field_paths import format_route
+from archlint.manifest.field_paths import format_route, split_route
 from archlint.plugin import ERROR, WARNING, Trait
 from archlint.queries.cost_change import Bill, bill_of
 from archlint.queries.slo import objectives
@@ -100,6 +101,11 @@ class Conflict:
     asked: str
     gives: str
 
+    @property
+    def key(self) -> str:
+        """Return the requirement's key. Each required capability has the key `requires`."""
+        return split_route(self.constraint)[0]
+
 
 @dataclass(frozen=True, slots=True)
 class Billed:
@@ -151,6 +157,13 @@ class Design:
     near_miss: NearMiss | None = None
     busiest_key: BusiestKey | None = None
     build: tuple[ToBuild, ...] = ()
+    _questions: tuple[RequirementQuestion, ...] = ()
+
+    @property
+    def questions_without_measurements(self) -> list[RequirementQuestion]:
+        """Return the questions other than those in `unanswered`, which need a measurement."""
+        measured_keys = {measurement.key for measurement in self.unanswered}
+        return [question for question in self._questions if measured_keys.isdisjoint(question.keys)]
 
 
 _HEADING = (
@@ -208,11 +221,12 @@ def _answer_with_design(
     unpriced = (*(f"{gap.name} ({gap.reason})" for gap in bill.gaps), *unpriced_of(plan))
     key = _busiest_key(plan, sections, search.scorer)
     verdicts = (*verdicts_of(plan, best.figures, report, analyses, weakest, is_priced=not unpriced), *key_verdicts(key))
-    others = (
-        [other for other in search.alternatives(alternatives + 1) if other.plan is not plan][:alternatives]
-        if alternatives
-        else []
-    )
+    others = []
+    if alternatives:
+        # Ask for one extra, because the chosen plan may be among them.
+        candidates = search.alternatives(alternatives + 1)
+        others = [candidate for candidate in candidates if candidate.plan is not plan][:alternatives]
+    questions = tuple(questions_of(plan))
     return Design(
         outcome="designed",
         manifest=manifest_text(with_origins(sections), _HEADING),
@@ -225,7 +239,8 @@ def _answer_with_design(
         obligations=(*obligations_of(plan), *unproven_requirements(plan).values(), *_open_figures(verdicts)),
         conflict=(),
         beside=(),
-        questions=tuple(questions_of(plan)),
+        questions=tuple(map(str, questions)),
+        _questions=questions,
         kept=min((flow.kept[0] for flow in objectives(analyses).flows if flow.kept), default=None),
         egress=egress_cost(plan),
         unanswered=tuple(unanswered_of(plan, best.figures.usd)),
@@ -316,11 +331,11 @@ def _answer_without_design(failed: Search) -> Design:
     constraints += ["data"] * ((requirements.data or 0.0) > USUAL_DATA)
     clash = smallest_clash(requirements, constraints if len(failed.refused) < MAX_REFUSED_DESIGNS else (), search)
     depends_on_sizes = failed.plans and ("budget" in clash.named or clash.named == ("latency_p99",))
-    unmeasured = (
-        [assumption for assumption in open_assumptions(failed.plans[0]) if assumption.of in MEASUREMENTS]
-        if depends_on_sizes
-        else []
-    )
+    unmeasured = []
+    questions: tuple[RequirementQuestion, ...] = ()
+    if depends_on_sizes:
+        unmeasured = [assumption for assumption in open_assumptions(failed.plans[0]) if assumption.of in MEASUREMENTS]
+        questions = (*questions_on_kinds(requirements, failed.load), *map(question_of, unmeasured))
     return Design(
         outcome="impossible",
         manifest="",
@@ -339,10 +354,8 @@ def _answer_without_design(failed: Search) -> Design:
         ),
         beside=clash.others,
         further=clash.further,
-        questions=(
-            *(questions_on_kinds(requirements, failed.load) if depends_on_sizes else ()),
-            *map(question_of, unmeasured),
-        ),
+        questions=tuple(map(str, questions)),
+        _questions=questions,
         not_tried=tuple(not_tried(requirements, failed.load, failed.offers)),
         forbidden=why_impossible(requirements, failed.load, failed.offers),
     )

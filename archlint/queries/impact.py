@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 from typing import Literal
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.availability.domains import LabelParts, label_parts
 from archlint.analysis.cascades.cascade import Cascade, Loss, if_hanging
 from archlint.analysis.cascades.occupancy import FullPool
 from archlint.analysis.cascades.paths import SLIGHT
@@ -82,6 +83,11 @@ class Impact:
     _contacts: tuple[str, ...] = ()
     _containment: tuple[str, ...] = ()
     _runbooks: tuple[str, ...] = ()
+    _lost_labels: tuple[LabelParts, ...] = ()
+
+    @property
+    def lost_labels(self) -> tuple[LabelParts, ...]:
+        return self._lost_labels
 
     @property
     def contacts(self) -> dict[str, str]:
@@ -141,8 +147,9 @@ def _impact_of_timeline(analyses: Analyses, loss: Loss, course: Timeline, trials
     steps = outage_steps(analyses, course, to_restore)
     recovery = [step_text(component, step, trials) for component in steps for step in steps[component]]
     contacts = owners(analyses, cascade)
+    labels = _loss_labels(loss)
     return Impact(
-        lost=loss_labels(loss),
+        lost=tuple(map("".join, labels)),
         slow=loss.slow,
         flows=_worst_first(by_entry.values()),
         failed=tuple(_secondary_failures(cascade)),
@@ -159,6 +166,7 @@ def _impact_of_timeline(analyses: Analyses, loss: Loss, course: Timeline, trials
         messages=tuple(unhandled),
         lost_messages=() if loss.slow else tuple(lost_messages(stopped)),
         idle_consumers=tuple(idle_consumers(stopped, cascade.answers)),
+        _lost_labels=labels,
         _contacts=tuple(contacts.values()),
         _containment=containment,
         _runbooks=tuple(component.label for component in steps if has_runbook(component)),
@@ -212,11 +220,11 @@ def _component_states(end: Cascade) -> dict[str, str]:
     return by_label
 
 
-def loss_labels(loss: Loss) -> tuple[str, ...]:
+def _loss_labels(loss: Loss) -> tuple[LabelParts, ...]:
     """Return a label for each lost component, group of instances and domain."""
     domains = sorted(loss.domains, key=lambda domain: (domain.kind, domain.name))
-    instances = (f"{show(count, 'instances')} of {part.label}" for part, count in loss.instances)
-    return (*(part.label for part in loss.components), *instances, *(domain.label for domain in domains))
+    instances = ((f"{show(count, 'instances')} of ", component.label) for component, count in loss.instances)
+    return (*map(label_parts, loss.components), *instances, *map(label_parts, domains))
 
 
 def _secondary_failures(cascade: Cascade) -> Iterator[Failed]:

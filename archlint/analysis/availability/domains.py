@@ -48,6 +48,19 @@ class Domain:
         return "power feed" if self.kind == "power" else self.kind.replace("_", " ").replace("-", " ")
 
 
+LabelParts = tuple[str, str]
+"""A label as the words before the name, and the name: ("zone ", "a"), or ("", "db") for a component."""
+
+
+def label_parts(element: Component | Domain) -> LabelParts:
+    """Return the element's `label` with the name kept separate, so that a report can quote it."""
+    if not isinstance(element, Domain):
+        return "", element.label
+    if element.kind == "zone" and element.name.startswith("of-"):
+        return "the zone of ", element.name.removeprefix("of-")
+    return f"{element.kind.replace('_', ' ').replace('-', ' ')} ", element.name
+
+
 @dataclass(frozen=True, slots=True)
 class Share:
     """The part of a component that is in a domain.

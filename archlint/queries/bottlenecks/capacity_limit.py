@@ -60,11 +60,20 @@ class CapacityLimit:
     quota: str = ""
     _target: str = ""
     """What a call goes to, or which of its service's topics a consumer reads."""
+    _resource_name: str = ""
+    """The resource in words, if `resource` contains the ID of a documented limit."""
     _forecast: Forecast | None = None
     _peak_share: float | None = None
     """The usage of consumers at peak, if a queue lets them handle less than the peak."""
     _is_sized_by_check: bool = False
     _is_of_busiest: bool = False
+    _amount: str = ""
+    """The available amount alone, if `limit` also explains how it is used."""
+
+    @property
+    def amount(self) -> str:
+        """Return `limit` without its explanation: "197" for "197 (web 7 x 20 + 50)"."""
+        return self._amount or self.limit
 
     def with_note(self, note: str) -> CapacityLimit:
         return replace(self, note=". ".join(filter(None, (self.note, note))))
@@ -100,8 +109,7 @@ class CapacityLimit:
         """
         if self.resource in ("bulkhead", "pool") and self._target:
             return f"{self.resource} for {self._target}"
-        limit, space, rest = self.resource.partition(" ")
-        return limit.rpartition("/")[2].replace("_", " ") + space + rest
+        return self._resource_name or self.resource
 
     @property
     def resource_title(self) -> str:

@@ -54,7 +54,8 @@ def limits_of_checks(sweep: Sweep, builder: LimitBuilder, known: Iterable[Key]) 
         finding = crossing.raised.finding
         code = crossing.raised.check.code
         key = finding.field if code == "LIM170" else finding.key  # of its limits in one field, the first counts
-        limit = crossing_limit(crossing, _resource_of(crossing), sweep, builder)
+        resource, name = _resource_of(crossing)
+        limit = crossing_limit(crossing, resource, sweep, builder, resource_name=name)
         limits.setdefault((place_of(finding.at), RESOURCES[code], key), limit)
     return limits
 
@@ -89,16 +90,25 @@ def _explains(cause: Crossing, other: Crossing, sweep: Sweep) -> bool:
     return any(not raised.finding.explains or not key or key in raised.finding.explains for raised in reported)
 
 
-def _resource_of(crossing: Crossing) -> str:
+def _resource_of(crossing: Crossing) -> tuple[str, str]:
+    """Return the resource as JSON names it and in words, such as "dynamodb/table_rate quota" and "table rate quota"."""
     finding = crossing.raised.finding
     code = crossing.raised.check.code
-    resource = f"{finding.key} {RESOURCES[code]}" if finding.key and code.startswith("LIM00") else RESOURCES[code]
-    if code == "LIM170" and finding.at.component is not crossing.raised.subject:  # its publisher has the field
+    resource = RESOURCES[code]
+    if finding.key and code.startswith("LIM00"):
+        # The key is a catalogue ID, or the name of a ceiling, which may have several words.
+        identifier, *words = finding.key.split(" ")
+        limit_name = identifier.rpartition("/")[2].replace("_", " ")
+        return f"{finding.key} {resource}", " ".join((limit_name, *words, resource))
+    if code == "LIM170" and finding.at.component is not crossing.raised.subject:
+        # The finding points at a publisher, so name the topic too.
         resource += f" of {crossing.raised.subject.name}"
-    return resource
+    return resource, resource
 
 
-def crossing_limit(crossing: Crossing, resource: str, sweep: Sweep, builder: LimitBuilder) -> CapacityLimit:
+def crossing_limit(
+    crossing: Crossing, resource: str, sweep: Sweep, builder: LimitBuilder, *, resource_name: str = ""
+) -> CapacityLimit:
     """Return the capacity limit of a crossing, with today's use, the limit, and the value that would be enough."""
     finding = crossing.raised.finding
     code = crossing.raised.check.code
@@ -115,6 +125,7 @@ def crossing_limit(crossing: Crossing, resource: str, sweep: Sweep, builder: Lim
         enough=enough,
         quota=next(quotas, ""),
         note=note,
+        _resource_name=resource_name,
         _is_sized_by_check=bool(enough),
     )
 

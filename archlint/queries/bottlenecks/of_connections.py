@@ -81,33 +81,62 @@ def _measured_peak_limit(server: Component, sweep: Sweep, builder: LimitBuilder)
 def _pool_limit(store: Component, sweep: Sweep, builder: LimitBuilder) -> CapacityLimit | None:
     """Return the load at which the pools of all callers exceed a store's connections, or None."""
     today = crowded(store, sweep.today.load, sweep.end, sweep.today.measures)
-    first = None if today is None else _first_crowding(store, today, sweep)
-    if today is None or first is None:
+    if today is None:
         return None
-    multiple, full = first
-    caller = full.caller.call.caller
-    others = f" + {full.others}" if full.others else ""
-    pooler = pooler_of(full.caller.call)
-    is_stated = stated(store.spec, "connections.max") is not None
-    limit = builder.build(store, "", "connections", multiple, "LAW022" if full.by_load or is_stated else "LIM002")
-    fits = replace(today, caller=_caller_today(full, today)).size_that_fits if multiple.at < 1 and pooler is None else 0
-    note = f"'{store.label}' allows {full.most} connections, enough for {full.replicas} '{caller.label}' replicas"
-    if any(other is not full.caller and other.each and other.replicas(full.at) > other.most for other in full.callers):
-        note += " once other callers have been scaled beyond their declared replicas for that load"
+    crowding = _first_crowding(store, today, sweep)
+    if crowding is None:
+        return None
+    multiple, at_limit = crowding
+    is_exceeded = multiple.at < 1
+    declares_limit = stated(store.spec, "connections.max") is not None
+    code = "LAW022" if at_limit.by_load or declares_limit else "LIM002"
+    limit = builder.build(store, "", "connections", multiple, code)
+
+    call = at_limit.caller.call
+    pooler = pooler_of(call)
+    note = limit.note
+    sufficient_pool_size = 0
+    if pooler is not None:
+        field = route_of(pooler, "connections.max")
+    else:
+        field = route_of(call, "pool.size")
+        if is_exceeded:
+            sufficient_pool_size = replace(today, caller=_caller_today(at_limit, today)).size_that_fits
+        if at_limit.replicas > 1:
+            note = _replica_limit_note(store, at_limit)
+
+    breakdown = f"{(pooler or call.caller).label} {at_limit.replicas} x {at_limit.caller.size}"
+    if at_limit.others:
+        breakdown += f" + {at_limit.others}"
+    # `opened` counts all replicas that today's load needs, and `held` only those that can run.
+    connections = today.opened if is_exceeded else today.held
     return replace(
         limit,
-        used=(today.opened if multiple.at < 1 else today.held) / full.most if full.most else None,
-        field=route_of(full.caller.call, "pool.size") if pooler is None else route_of(pooler, "connections.max"),
-        limit=f"{full.most} ({(pooler or caller).label} {full.replicas} x {full.caller.size}{others})",
-        enough=str(fits or ""),
+        used=connections / at_limit.most if at_limit.most else None,
+        field=field,
+        limit=f"{at_limit.most} ({breakdown})",
+        enough=str(sufficient_pool_size or ""),
         by_replicas=True,
-        note=note if pooler is None and full.replicas > 1 else limit.note,
+        note=note,
+        _amount=str(at_limit.most),
     )
 
 
-def _caller_today(full: Crowded, today: Crowded) -> Caller:
-    """Return the caller that fills the store, with its figures at today's load."""
-    return next((caller for caller in today.callers if caller.call is full.caller.call), today.caller)
+def _replica_limit_note(store: Component, at_limit: Crowded) -> str:
+    """Return a note on how many replicas of the deciding caller fit within the store's connection limit."""
+    caller = at_limit.caller.call.caller
+    note = (
+        f"'{store.label}' allows {at_limit.most} connections, enough for {at_limit.replicas} '{caller.label}' replicas"
+    )
+    for other in at_limit.callers:
+        if other is not at_limit.caller and other.each and other.replicas(at_limit.at) > other.most:
+            return f"{note} once other callers have been scaled beyond their declared replicas for that load"
+    return note
+
+
+def _caller_today(at_limit: Crowded, today: Crowded) -> Caller:
+    """Return the caller that exhausts the connections, as it is at today's load."""
+    return next((caller for caller in today.callers if caller.call is at_limit.caller.call), today.caller)
 
 
 def _first_crowding(store: Component, today: Crowded, sweep: Sweep) -> tuple[Multiple, Crowded] | None:
@@ -122,10 +151,16 @@ def _first_crowding(store: Component, today: Crowded, sweep: Sweep) -> tuple[Mul
         # Add half a connection, because exactly as many as the store accepts still fit.
         return sweep.read(multiple, lambda analyses: opened_at_peak(store, analyses.load)) / (today.most + 0.5)
 
-    if not today.by_load or (today.at and is_over(use(today.at * ABOVE)) and not is_over(use(today.at * BELOW))):
-        return Multiple(today.at, today.by_load), today
+    if not today.by_load:  # even the minimum replicas open too many
+        return Multiple(today.at, by_load=False), today
+    # Skip the search if the limit is crossed exactly where proportional growth predicts.
+    if today.at and is_over(use(today.at * ABOVE)) and not is_over(use(today.at * BELOW)):
+        return Multiple(today.at), today
     start = multiple_of(use, sweep.end)
-    if start is None or not start.by_load:
-        return None if start is None else (Multiple(today.most / today.opened, by_load=False), today)
-    full = sweep.read(start.at, lambda analyses: crowded(store, analyses.load, ABOVE, analyses.measures))
-    return start, full or today
+    if start is None:
+        return None
+    if not start.by_load:
+        share_that_fits = today.most / today.opened
+        return Multiple(share_that_fits, by_load=False), today
+    at_limit = sweep.read(start.at, lambda analyses: crowded(store, analyses.load, ABOVE, analyses.measures))
+    return start, at_limit or today

@@ -11,7 +11,7 @@ from typing import Any
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.files.errors import UsageError
 from archlint.files.git import repository_around
-from archlint.manifest.field_paths import FieldPathError, format_route, parse_route, resolve
+from archlint.manifest.field_paths import FieldPathError, field_keys, format_route, parse_route, resolve
 from archlint.manifest.loading import load
 from archlint.manifest.text.tree import value_at
 from archlint.queries.obligations.model import Obligation
@@ -75,7 +75,7 @@ def _changes(claim: Obligation, before: Any) -> Iterator[str]:
     parts: list[Element] = [claim.at]
     if isinstance(claim.at, Flow) and claim.at.entry is not None:
         parts += [part for part in RequestGraph().needed_by([claim.at]) if part.system is claim.at.system]
-    fields = {*RESTS_ON.get(claim.trial.name, ()), claim.field.partition(".")[0]}
+    fields = {*RESTS_ON.get(claim.trial.name, ()), field_keys(claim.field)[0]}
     if claim.evidence.by == "verification.load_test" and stated(
         claim.at.system.manifest.verification, "load_test.peak"
     ):

@@ -11,6 +11,7 @@ from archlint.analysis.evidence import latest, of_control, of_rehearsals
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.values import Known
 from archlint.engine.findings.priority import reach
+from archlint.manifest.field_paths import field_keys, key_route
 from archlint.plugin import show
 from archlint.queries.obligations.criteria import user_condition
 from archlint.queries.obligations.methods import interrupt
@@ -43,9 +44,10 @@ def _claim(trial: str, at: Element, field: str, *, that: str, do: str, passes: s
     """Return an obligation with its past tests. `field` ends in `proven` if the control has its own dates."""
     claim = Obligation(that, do, passes, TRIALS[trial], target or at.name, at, field, 1)
     rehearsed = latest(*of_rehearsals(at.system, trial, at.component))
-    control, _, last = field.rpartition(".")
-    if last != "proven":
+    *control_keys, last_key = field_keys(field)
+    if last_key != "proven":
         return with_experiment_dates(replace(claim, evidence=rehearsed))
+    control = key_route(*control_keys)
     of_field = of_control(stated(at.spec, control) if control else at.spec, control)
     return replace(claim, evidence=latest(of_field, rehearsed))
 

@@ -48,7 +48,18 @@ def impact_of_losing(component: Component, analyses: Analyses, *, followed: bool
     flows = tuple(_failing_flow(hit.flow, hit.share) for hit in hits if hit.flow is not None and hit.share)
     consumes = component.consumes if isinstance(component, Caller) else ()
     messages = tuple(unhandled(analyses, consume, consume.topic) for consume in consumes if consume.topic)
-    return Impact((component.label,), False, flows, (), (), (), (), (_NOT_FOLLOWED,), messages=messages)
+    return Impact(
+        lost=(component.label,),
+        slow=False,
+        flows=flows,
+        failed=(),
+        call=(),
+        first=(),
+        leave=(),
+        notes=(_NOT_FOLLOWED,),
+        messages=messages,
+        _lost_labels=(("", component.label),),
+    )
 
 
 def _failing_flow(flow: Flow, share: float) -> Affected:

@@ -92,27 +92,48 @@ def _signal_looks(series: Series, known: Technology, analyses: Analyses) -> Iter
 
 
 def _signal_look(signal: Signal, series: Series, known: Technology, analyses: Analyses) -> Look | None:
-    """Return the look for a signal of a technology, or None if its reference figure is not stated."""
-    share, word = (signal.above, "above") if signal.above is not None else (signal.below, "below")
-    whole = (1.0, "") if signal.of is None else _reference_figure(series.component, signal.of, known)
-    if share is None or whole is None:
+    """Return the diagnostic query for a technology's signal, or None if its threshold is unknown."""
+    component = series.component
+    threshold = _signal_threshold(signal, component, known, analyses)
+    if threshold is None:
         return None
-    figure = share * whole[0]
-    reference = whole[1]
-    why = "" if not reference else f" ({share:.0%} of {reference})" if share != 1 else f" ({reference})"
-    if signal.of == "rpo" and not figure:  # a lag is never measured as 0
-        figure, why = 1.0, " (rpo is 0s)"
-    if signal.of == "connections.max" and figure <= (held := held_at_peak(series.component, analyses.load)) < whole[0]:
-        # The usual threshold would be exceeded at every peak.
-        figure = (held + whole[0]) // 2
-        why = f" (halfway between the {show(held)} that pools hold at peak and {reference})"
-    wrong = f"{word} {show(figure, signal.unit)}{why}"
-    look = _look(signal.shows, series.watched(signal.query), wrong, figure, known=not why, is_above=word == "above")
-    may_have_no_copy = signal.of == "rpo" and stated(series.component.spec, "nodes") is None
-    look = replace(
-        look, is_optional=signal.optional or may_have_no_copy, _unit=signal.unit, _is_status=signal.is_status
-    )
-    return _without_alert(look) if series.component.kind in signal.normal_in else look
+    limit, basis = threshold
+    is_above = signal.above is not None
+    condition = f"{'above' if is_above else 'below'} {show(limit, signal.unit)}"
+    if basis:
+        condition += f" ({basis})"
+    look = _look(signal.shows, series.watched(signal.query), condition, limit, known=not basis, is_above=is_above)
+    # Replication lag has no data without a replica.
+    may_have_no_replica = signal.of == "rpo" and stated(component.spec, "nodes") is None
+    is_optional = signal.optional or may_have_no_replica
+    look = replace(look, is_optional=is_optional, _unit=signal.unit, _is_status=signal.is_status)
+    return _without_alert(look) if component.kind in signal.normal_in else look
+
+
+def _signal_threshold(
+    signal: Signal, component: Component, known: Technology, analyses: Analyses
+) -> tuple[float, str] | None:
+    """Return a signal's threshold and its basis, such as "80% of connections.max", or None if it is unknown.
+
+    If `signal.of` names a field, the signal's level is a share of that field. Otherwise it is absolute, with no basis.
+    """
+    level = signal.below if signal.above is None else signal.above
+    if level is None:
+        return None
+    if signal.of is None:
+        return float(level), ""
+    reference = _reference_figure(component, signal.of, known)
+    if reference is None:
+        return None
+    value, name = reference
+    threshold = level * value
+    if signal.of == "rpo" and not threshold:  # a lag is never measured as 0
+        return 1.0, "rpo is 0s"
+    if signal.of == "connections.max":
+        held = held_at_peak(component, analyses.load)
+        if threshold <= held < value:  # the typical threshold would be exceeded at every peak
+            return (held + value) // 2, f"halfway between the {show(held)} that pools hold at peak and {name}"
+    return threshold, name if level == 1 else f"{level:.0%} of {name}"
 
 
 def _reference_figure(component: Component, field: str, known: Technology) -> tuple[float, str] | None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.usage.model import resource_title
-from archlint.manifest.field_paths import route_below
+from archlint.manifest.field_paths import route_below, split_route
 from archlint.phrases import counted, listed, listed_names
 from archlint.queries.cost import OTHERS, ComponentPrice, Cost, FlowPrice, PricedRegion, SystemPrice
 from archlint.report import RenderOptions
@@ -147,7 +147,10 @@ def _gap_table(system: SystemPrice, options: RenderOptions) -> list[str]:
     """Return the costs that the total excludes, with one row for components that lack the same thing."""
     groups: dict[tuple[str, str], list[str]] = {}
     for component, missing, path in _gaps(system):
-        groups.setdefault((missing, route_below(path, 2) or path.rpartition(".")[2]), []).append(component)
+        field = route_below(path, 2)  # without the section and the component's name
+        if path and not field:
+            field = split_route(path)[-1]
+        groups.setdefault((missing, field), []).append(component)
     rows = [(listed(names, most=TRUNCATED_ROWS), *gap) for gap, names in groups.items()]
     rows += [(_TRANSFER, "traffic between zones or regions", field) for field in system.transfer_needs[:1]]
     return table(_GAP_COLUMNS, shown(rows), options) + omitted_lines(rows, options)

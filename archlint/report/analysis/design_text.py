@@ -175,9 +175,8 @@ def _section_lines(heading: str, items: Sequence[str]) -> Iterator[str]:
 
 def _question_lines(design: Design) -> Iterator[str]:
     """Yield the questions that the user can answer without measuring."""
-    keys = {unanswered.key for unanswered in design.unanswered}
-    others = [text for text in design.questions if text.partition(":")[0] not in keys]
-    yield from _section_lines("Missing information (add these keys to your requirements)", others)
+    questions = [str(question) for question in design.questions_without_measurements]
+    yield from _section_lines("Missing information (add these keys to your requirements)", questions)
 
 
 def _measurement_lines(design: Design) -> Iterator[str]:
@@ -246,9 +245,8 @@ def _rejections(design: Design) -> Iterator[str]:
 def _conflict_sections(design: Design) -> Iterator[Iterable[str]]:
     """Yield the sections for requirements that no design meets: the conflict and the closest designs."""
     yield wrapped(_conflict_verdict(design))
-    if rows := [
-        (conflict.constraint.partition(".")[0], conflict.asked, conflict.gives) for conflict in design.conflict
-    ]:
+    if design.conflict:
+        rows = [(conflict.key, conflict.asked, conflict.gives) for conflict in design.conflict]
         yield _table(("Requirement", "Value", "Alternative"), rows)
     if design.further:
         yield wrapped(f"This isn't the only conflict. You also need to relax {listed_fields(design.further)}.")

@@ -211,7 +211,7 @@ def _differences_from_check(headroom: Headroom, walls: Sequence[CapacityLimit]) 
         yield from _margins_of_suggestions([wall for wall in walls if wall.enough])
     elif any(wall.enough and wall.resource in ("capacity", "consumers") for wall in walls):
         yield "Suggested values cover today's peak. `archlint check` may advise more, to survive a zone loss"
-    if any(limit.loaded and limit.field.endswith(".hottest") for limit in headroom.open):
+    if any(limit.loaded and split_route(limit.field)[-1] == "hottest" for limit in headroom.open):
         yield "`archlint check` may warn about a hot key at a lower share, before its partition is saturated"
 
 
@@ -265,13 +265,13 @@ def full_at_text(wall: CapacityLimit, *, below: str = "<") -> str:
 
 def usage_text(wall: CapacityLimit, percent_width: int = 0) -> str:
     """Return how much of a limit is used today, such as "40% of 100"."""
-    limit = wall.limit.partition(" (")[0]
     if wall.used is None:
         return "the limit is 0"
-    if wall.is_of_busiest:
-        limit = ""  # it is that of the whole group
     peak = _format_percent(wall.used_at_peak or 0.0)
-    text = peak.rjust(percent_width) + (f" of {limit}" if limit else "")
+    text = peak.rjust(percent_width)
+    # The amount is the whole group's, so the busiest consumer's usage isn't a share of it.
+    if wall.amount and not wall.is_of_busiest:
+        text += f" of {wall.amount}"
     sustained = _format_percent(wall.used)
     return text if sustained == peak else f"{text} ({sustained} sustained)"
 

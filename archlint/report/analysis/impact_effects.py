@@ -48,7 +48,7 @@ def heading(impact: Impact) -> tuple[str, ...]:
 
 def _failure(impact: Impact) -> str:
     """Return the subject of the verdict, such as "Losing 'db'"."""
-    return f"{'A slowdown of' if impact.slow else 'Losing'} {listed([quoted(label) for label in impact.lost])}"
+    return f"{'A slowdown of' if impact.slow else 'Losing'} {listed([quoted(label) for label in impact.lost_labels])}"
 
 
 def verdict(impact: Impact) -> str:

@@ -49,7 +49,7 @@ def _worst_failure_text(loss: RankedSet) -> str:
     flows = listed_names((flow.flow for flow in fully_down or loss.flows), most=3)
     extent = "partial or full" if any(flow.failing >= 1 for flow in loss.flows) else "partial"
     verb = "takes down" if fully_down else f"causes a {extent} outage of"
-    effect = f"{listed([quoted(label) for label in loss.lost])} {verb} {flows}"
+    effect = f"{listed([quoted(label) for label in loss.lost_labels])} {verb} {flows}"
     if loss.down is None:
         return f"Losing {effect}. The expected downtime is unknown."
     return f"Biggest known risk: losing {effect}, for {yearly_downtime_text(loss)}."
@@ -107,7 +107,7 @@ def _notes(ranking: Ranking, losses: Sequence[RankedSet]) -> Iterator[str]:
     yield from ranking.notes
     yield from assumption_notes(ranking.assumptions)
     worst = (ranking.singles or ranking.sets)[0]
-    names = f"{worst.instance_of}:1" if worst.instance_of else ",".join(label.split()[-1] for label in worst.lost)
+    names = f"{worst.instance_of}:1" if worst.instance_of else ",".join(name for _, name in worst.lost_labels)
     yield f"To see the blast radius of one failure, run `archlint impact --down {names}`"
 
 

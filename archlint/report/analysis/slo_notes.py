@@ -84,7 +84,7 @@ def _uncounted_risks(flow: Promised) -> Iterator[str]:
         yield f"timeouts on {listed(flow.timing_out, most=3)}"
     if flow.overloading:
         first, *others = flow.overloading
-        risk = f"losing {quoted(first.lost)} overloads '{first.component}'"
+        risk = f"losing {quoted(first.lost_label)} overloads '{first.component}'"
         if others:
             risk += f", and {counted(len(others), 'other failure')} would also cause an overload"
         if flow.met:
@@ -121,7 +121,7 @@ def _missing_data_notes(flow: Promised) -> Iterator[str]:
         yield f"To estimate how often outages happen, set the recovery time in {listed_fields(fields, most=6)}"
     if flow.overlapping and nines(flow.expected[0]) != nines(flow.expected[1]):
         yield (
-            f"Several calls with a `share` depend on {quoted(flow.overlapping[0])}. "
+            f"Several calls with a `share` depend on {quoted(flow.overlapping_labels[0])}. "
             "To narrow the estimate, list each call's flows with `in`"
         )
     if flow.cut:

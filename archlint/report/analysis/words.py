@@ -30,10 +30,10 @@ def rough_share(value: float) -> str:
     return show(float(f"{value:.2g}"), "fraction")
 
 
-def quoted(label: str) -> str:
-    """Return the label of a component, its instances or a failure domain with the name quoted: "zone 'a'"."""
-    kind, space, name = label.rpartition(" ")
-    return f"{kind}{space}'{name}'"
+def quoted(label: tuple[str, str]) -> str:
+    """Join a label's prefix and name, with the name in quotes: "zone 'a'"."""
+    prefix, name = label
+    return f"{prefix}'{name}'"
 
 
 def wrapped(text: str, first: str = "", indent: str = "") -> Iterator[str]:
