@@ -157,7 +157,7 @@ def _analyse_side(request: Request, sources: Sequence[Source], cut_off: Containe
     flows = {}
     for promised in objectives(analyses).flows:
         system, _, name = promised.flow.partition("/") if len(systems) > 1 else (systems[0], "", promised.flow)
-        walls = (wall for wall in room.walls if promised.flow in wall.flows)
+        walls = (wall for wall in room.limits if promised.flow in wall.flows)
         wall = next((replace(wall, component=wall.component.removeprefix(f"{system}/")) for wall in walls), None)
         flows[system, name] = FlowSummary(promised, wall, costs.get((system, name)), promised.flow in room.measured)
     for linked_system in analyses.systems.values():

@@ -159,19 +159,19 @@ def cost(analyses: Analyses) -> Cost:
     return Cost(tuple(_system_price(analyses, analyses.costs.of(system)) for system in analyses.own_systems))
 
 
-def with_full_resources(answer: Cost, analyses: Analyses, limits: Headroom) -> Cost:
+def with_full_resources(result: Cost, analyses: Analyses, headroom: Headroom) -> Cost:
     """Return the cost with what `headroom` finds full at this load. Requests that fail there get no price."""
-    walls = [wall for wall in limits.walls if wall.at < 1 and wall.by_load]
+    exceeded = [limit for limit in headroom.limits if limit.at < 1 and limit.by_load]
     owners = {part.label: system.name for system in analyses.own_systems for part in system.components.values()}
     systems = (
-        _with_walls(system, [wall for wall in walls if owners.get(wall.component) == system.system])
-        for system in answer.systems
+        _with_exceeded_limits(system, [limit for limit in exceeded if owners.get(limit.component) == system.system])
+        for system in result.systems
     )
-    return replace(answer, systems=tuple(systems))
+    return replace(result, systems=tuple(systems))
 
 
-def _with_walls(system: SystemPrice, walls: list[CapacityLimit]) -> SystemPrice:
-    full = tuple(FullResource(wall.component, wall.resource_name, wall.used, wall.flows) for wall in walls)
+def _with_exceeded_limits(system: SystemPrice, limits: list[CapacityLimit]) -> SystemPrice:
+    full = tuple(FullResource(limit.component, limit.resource_name, limit.used, limit.flows) for limit in limits)
     system = replace(system, full=full)
     overloaded = system.overloaded_flows
     flows = (replace(flow, million=None) if flow.flow in overloaded else flow for flow in system.flows)

@@ -92,7 +92,7 @@ class Headroom:
     """
 
     to: float
-    walls: tuple[CapacityLimit, ...]
+    limits: tuple[CapacityLimit, ...]
     disks: tuple[Filling, ...]
     missing: tuple[str, ...]
     assumptions: tuple[str, ...] = ()
@@ -135,9 +135,9 @@ class Headroom:
     def limits_by_component(self, labels: Container[str]) -> dict[str, list[CapacityLimit]]:
         """Return the limits by component label. A topic that isn't in `labels` counts as its broker."""
         limits: dict[str, list[CapacityLimit]] = {}
-        for wall in self.walls:
-            label = wall.component if wall.component in labels else wall.component.rpartition("/")[0]
-            limits.setdefault(label, []).append(wall)
+        for limit in self.limits:
+            label = limit.component if limit.component in labels else limit.component.rpartition("/")[0]
+            limits.setdefault(label, []).append(limit)
         return limits
 
     @property
@@ -157,23 +157,25 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
     assumed = _with_assumed_load(opened, analyses)
     moved = list(moved_loads(sweep)) if loss else []
     uncounted = (f"{load.description}, which no row includes" for load in moved if load.use_today is None)
-    walls = all_limits(sweep, builder, zone_loss=loss is not None, moved=moved)
-    walls = [replace(wall, estimated=wall.component in assumed) for wall in walls if _concerns_own(wall, analyses)]
-    walls = list(_with_omitted_work(walls, analyses.load))
+    limits = all_limits(sweep, builder, zone_loss=loss is not None, moved=moved)
+    limits = [
+        replace(limit, estimated=limit.component in assumed) for limit in limits if _concerns_own(limit, analyses)
+    ]
+    limits = list(_with_omitted_work(limits, analyses.load))
     busy = [part for part in analyses.load.solution.handled if analyses.load.at_least(part)]
-    limited = {wall.component for wall in walls}
+    limited = {limit.component for limit in limits}
     at_maximum = {
-        wall.component for wall in walls if wall.resource in ("capacity", "consumers") and wall.code != "LAW125"
+        limit.component for limit in limits if limit.resource in ("capacity", "consumers") and limit.code != "LAW125"
     }
     known = dict.fromkeys(part for part in busy if part.label in limited or use_at_peak(part, analyses.load))
     without_row = [part for part in busy if part not in known and _is_sized(part)]
     assumed_rates = dict(_assumed_consumer_rates(without_row, analyses.load))
-    exceeded_today, at_full_scale = _other_limits(sweep, walls)
+    exceeded_today, at_full_scale = _other_limits(sweep, limits)
     behind = _falling_behind(analyses.load, LARGEST_ZONE if loss else None)
     failed = (f"Check {fault.name} failed, so its limits may be missing" for fault in sweep.faults)
     return Headroom(
         to,
-        tuple(wall for wall in walls if not exceeds(wall.at, to)),
+        tuple(limit for limit in limits if not exceeds(limit.at, to)),
         tuple(sorted(_filling_disks(analyses), key=lambda disk: disk.month)),
         tuple(sweep.missing)[:10],
         loaded=bool(busy),
@@ -227,7 +229,7 @@ def _usage(component: Component, analyses: Analyses) -> float:
     return 0.0 if use is None else use.total_share
 
 
-def _with_omitted_work(walls: Iterable[CapacityLimit], load: Load) -> Iterator[CapacityLimit]:
+def _with_omitted_work(limits: Iterable[CapacityLimit], load: Load) -> Iterator[CapacityLimit]:
     """Yield the limits, with a note on the first of each service whose rows count only part of its work."""
     notes = {}
     for service in (service for system in load.systems.values() for service in system.services.values()):
@@ -236,14 +238,14 @@ def _with_omitted_work(walls: Iterable[CapacityLimit], load: Load) -> Iterator[C
             notes[name] = f"Rows of '{name}' count either its requests or its messages, but both share its replicas"
         elif len(service.consumes) > 1:
             notes[name] = f"Each consumer row of '{name}' counts only one topic, but all share its replicas"
-    for wall in walls:
-        is_partial = wall.resource in ("capacity", "consumers", "slots")
-        yield wall.with_note(notes.pop(wall.component, "")) if is_partial else wall
+    for limit in limits:
+        is_partial = limit.resource in ("capacity", "consumers", "slots")
+        yield limit.with_note(notes.pop(limit.component, "")) if is_partial else limit
 
 
-def _other_limits(sweep: Sweep, walls: Iterable[CapacityLimit]) -> tuple[list[str], list[str]]:
+def _other_limits(sweep: Sweep, limits: Iterable[CapacityLimit]) -> tuple[list[str], list[str]]:
     """Return the exceeded limits that no row shows as exceeded: those of today, and those at full scale."""
-    connections = {wall.component: wall for wall in walls if wall.resource == "connections"}
+    connections = {limit.component: limit for limit in limits if limit.resource == "connections"}
     today, at_full_scale = [], []
     for raised in (*sweep.other_limits, *pools_over_limit(sweep), *measured_lags(sweep)):
         text = f"{raised.finding.summary} ({raised.check.code})"
@@ -258,9 +260,9 @@ def _other_limits(sweep: Sweep, walls: Iterable[CapacityLimit]) -> tuple[list[st
     return today, at_full_scale
 
 
-def _concerns_own(wall: CapacityLimit, analyses: Analyses) -> bool:
+def _concerns_own(limit: CapacityLimit, analyses: Analyses) -> bool:
     """Return whether the limit is in an own system, or loaded by an own flow."""
-    systems = (analyses.systems.get(label.partition("/")[0]) for label in (wall.component, *wall.flows))
+    systems = (analyses.systems.get(label.partition("/")[0]) for label in (limit.component, *limit.flows))
     return any(system is None or not system.is_other for system in systems)
 
 
@@ -287,24 +289,24 @@ def _is_sized(component: Component) -> bool:
 
 def with_tried_values(room: Headroom, trials: OverrideTrials) -> Headroom:
     """Return the headroom without advised values that cause an error: more replicas may fill a store."""
-    return replace(room, walls=tuple(_try_advice(wall, trials) if wall.enough else wall for wall in room.walls))
+    return replace(room, limits=tuple(_try_advice(limit, trials) if limit.enough else limit for limit in room.limits))
 
 
-def _try_advice(wall: CapacityLimit, trials: OverrideTrials) -> CapacityLimit:
+def _try_advice(limit: CapacityLimit, trials: OverrideTrials) -> CapacityLimit:
     """Return the limit without its advised value if that cannot be tried or causes an error, which is then noted."""
-    system = wall.component.rpartition("/")[0]
-    harms = trials.harms(f"{system}{':' * bool(system)}{wall.field}={wall.enough}")
+    system = limit.component.rpartition("/")[0]
+    harms = trials.harms(f"{system}{':' * bool(system)}{limit.field}={limit.enough}")
     if harms is None:
-        return replace(wall, enough="")
+        return replace(limit, enough="")
     # Where something was raised, a finding of the same component is its next shortage, and no harm.
-    own_paths = () if wall.by_replicas else (key_route(*split_route(wall.field)[:2]) + ".",)
+    own_paths = () if limit.by_replicas else (key_route(*split_route(limit.field)[:2]) + ".",)
     harm = next(
         (finding for finding in harms if finding.severity == ERROR and not finding.path.startswith(own_paths)), None
     )
     if harm is None:
-        return wall
-    note = f"Changing only `{wall.field}` causes or worsens an error: {harm.summary or harm.message} ({harm.code})"
-    return replace(wall, enough="").with_note(note)
+        return limit
+    note = f"Changing only `{limit.field}` causes or worsens an error: {harm.summary or harm.message} ({harm.code})"
+    return replace(limit, enough="").with_note(note)
 
 
 def _is_load_partial(component: Component, analyses: Analyses) -> bool:

@@ -64,11 +64,11 @@ def _is_at_risk(flow: Promised) -> bool:
 
 def headroom_severity(headroom: Headroom, needed: float = 1.0) -> Severity | None:
     """Return an error if `needed` times the load does not fit, a warning if a limit is near, else at most an info."""
-    first = min((wall.at for wall in headroom.walls), default=float("inf"))
-    too_low = [wall for wall in headroom.walls if wall.at < needed * (1 - 1e-6)]
-    is_proven = any(not wall.estimated for wall in too_low)  # an assumed load makes at most a warning, as in `check`
+    first = min((limit.at for limit in headroom.limits), default=float("inf"))
+    too_low = [limit for limit in headroom.limits if limit.at < needed * (1 - 1e-6)]
+    is_proven = any(not limit.estimated for limit in too_low)  # an assumed load makes at most a warning, as in `check`
     return _worst(
-        error=is_proven or bool(headroom.stopped), warning=bool(too_low) or first * BUSY < 1, info=bool(headroom.walls)
+        error=is_proven or bool(headroom.stopped), warning=bool(too_low) or first * BUSY < 1, info=bool(headroom.limits)
     )
 
 

@@ -48,7 +48,7 @@ def test_connections_give_where_another_replica_finds_none(
 ) -> None:
     file = tmp_path / "shop.archlint.yaml"
     file.write_text(POOLS.replace("REPLICAS", replicas))
-    (wall,) = (one for one in asked(file).walls if one.resource == "connections")
+    (wall,) = (one for one in asked(file).limits if one.resource == "connections")
     assert (wall.at, wall.limit, wall.enough) == (pytest.approx(at), limit, enough)
     assert wall.field == "services.web.calls[db].pool.size"
 
@@ -69,7 +69,7 @@ def test_measured_connections_grow_unless_pools_bound_them(tmp_path, call, store
         "archlint: 1\nsystem: {name: shop}\n"
         f"services: {{web: {{replicas: 2, load: {{peak: 9/s}}, calls: [{call}]}}}}\ndatastores: {{db: {{{store}}}}}"
     )
-    assert [(wall.at, wall.code) for wall in asked(file).walls] == walls
+    assert [(wall.at, wall.code) for wall in asked(file).limits] == walls
 
 
 BOOKSTORE = """
@@ -90,7 +90,7 @@ def test_a_bookstore_that_was_simulated(tmp_path: Path) -> None:
     """
     file = tmp_path / "bookstore.archlint.yaml"
     file.write_text(BOOKSTORE)
-    first = asked(file, to=50).walls[0]
+    first = asked(file, to=50).limits[0]
     assert first.component == "InventoryMgr"
     assert first.at * 11.5 / 3600 == pytest.approx(0.015824, rel=0.1)
 
@@ -102,12 +102,12 @@ def test_growth_tells_the_month(tmp_path: Path) -> None:
         "archlint: 1\nas_of: 2026-11-15\nsystem: {name: shop, growth: 5%/month}\n"
         "services:\n  web: {replicas: 4, load: {peak: 200/s}, capacity: {per_replica: 100/s}}\n"
     )
-    (wall,) = asked(file).walls
+    (wall,) = asked(file).limits
     assert (round(wall.at, 6), round(wall.used, 6), wall.month) == (2, 0.5, "2028-01")
     assert wall.field == "services.web.replicas"
-    (now,) = asked(file, scale_load="4x").walls
+    (now,) = asked(file, scale_load="4x").limits
     assert (round(now.at, 6), now.month) == (0.5, None)
-    (assumed,) = asked(file, overrides=("services.web.load.peak=100/s",)).walls
+    (assumed,) = asked(file, overrides=("services.web.load.peak=100/s",)).limits
     assert assumed.at == pytest.approx(4)
 
 
@@ -120,7 +120,7 @@ def test_consumers_beyond_the_partitions_do_not_help(tmp_path: Path, partitions:
         "  mailer: {consumes: [{from: bus/orders, instances: 4, per_instance: 50/s}]}\n"
         f"brokers:\n  bus: {{topics: {{orders: {{partitions: {partitions}}}}}}}\n"
     )
-    (wall,) = asked(file).walls
+    (wall,) = asked(file).limits
     assert (wall.at, wall.limit) == (pytest.approx(2), "4 x 50/s")
     assert wall.field == f"services.mailer.consumes[bus/orders].{field}"
 
@@ -128,7 +128,7 @@ def test_consumers_beyond_the_partitions_do_not_help(tmp_path: Path, partitions:
 def walls_of(tmp_path: Path, text: str, after: str | None = None):
     file = tmp_path / "shop.archlint.yaml"
     file.write_text(f"archlint: 1\nsystem: {{name: shop}}\n{text}")
-    return asked(file, after=after).walls
+    return asked(file, after=after).limits
 
 
 def test_a_limit_and_a_job_bend_the_way_to_a_wall(tmp_path: Path) -> None:
@@ -205,7 +205,7 @@ def test_the_system_that_sends_the_load_sets_the_month(tmp_path: Path) -> None:
         head % ("a", 10) + "{web: {calls: [b/api]}}\nflows: {f: {entry: web, peak: 100/s}}"
     )
     (tmp_path / "b.archlint.yaml").write_text(head % ("b", 1) + "{api: {replicas: 2, capacity: {per_replica: 100/s}}}")
-    assert [wall.month for wall in asked(tmp_path).walls] == ["2027-07"]
+    assert [wall.month for wall in asked(tmp_path).limits] == ["2027-07"]
 
 
 @pytest.mark.parametrize(

@@ -78,15 +78,15 @@ def command(context: click.Context, /, to: float, after: str | None, format: str
         if (
             walls.loaded
             and walls.is_complete
-            and not walls.walls
+            and not walls.limits
             and format == "text"
             and not show_all
             and fail_on is None
         ):
             wider_search = headroom(workspace.analyses, request, _MAX_FACTOR, after)  # people ask for the first limit
             walls = (
-                replace(wider_search, walls=wider_search.walls[:1])
-                if wider_search.faults or (wider_search.walls and wider_search.is_complete)
+                replace(wider_search, limits=wider_search.limits[:1])
+                if wider_search.faults or (wider_search.limits and wider_search.is_complete)
                 else replace(walls, open=wider_search.open)
             )
         answer = replace(

@@ -71,10 +71,10 @@ def _loss_alerts(series: Series, analyses: Analyses, *, is_entry: bool) -> Itera
 
 def _diagnosis_alerts(page: RunbookPage) -> Iterator[Alert]:
     """Yield an alert for each diagnostic query of a page that has a firing condition."""
-    for look in page.looks:
-        if look.fires:
-            summary = f"{page.name}: {look.title} {look.wrong}"
-            yield Alert(_alert_name(page, look.shows), look.fires, "5m", "ticket", summary, {})
+    for diagnostic in page.diagnostics:
+        if diagnostic.fires:
+            summary = f"{page.name}: {diagnostic.title} {diagnostic.wrong}"
+            yield Alert(_alert_name(page, diagnostic.shows), diagnostic.fires, "5m", "ticket", summary, {})
 
 
 def _missing_metrics_alert(page: RunbookPage, series: Series, lasts: str) -> Iterator[Alert]:
@@ -83,16 +83,16 @@ def _missing_metrics_alert(page: RunbookPage, series: Series, lasts: str) -> Ite
     Each query of the usual metrics must have data. If a page has none of these, one of the others must. An exporter
     counts as measured as long as it delivers its series.
     """
-    usual = [look for look in page.looks if not look.is_optional]
+    usual = [diagnostic for diagnostic in page.diagnostics if not diagnostic.is_optional]
     if usual:
-        query = first_of(f"absent({look.measured})" for look in usual)
+        query = first_of(f"absent({diagnostic.measured})" for diagnostic in usual)
     else:
-        query = f"absent({first_of(look.measured for look in page.looks)})"
+        query = f"absent({first_of(diagnostic.measured for diagnostic in page.diagnostics)})"
     if delivered := series.delivered():
         query = f"({query}) unless on () ({first_of(delivered)})"
-    shown = ", ".join(look.title for look in usual or page.looks)
+    shown = ", ".join(diagnostic.title for diagnostic in usual or page.diagnostics)
     summary = f"{page.name}: at least one of these metrics is missing, so it can't be alerted on: {shown}"
-    if page.looks:
+    if page.diagnostics:
         yield Alert(_alert_name(page, "is not measured"), query, lasts, "ticket", summary, {})
 
 

@@ -72,7 +72,7 @@ class RunbookPage:
     line: int
     meaning: tuple[Line, ...]
     impact: tuple[Line, ...]
-    looks: tuple[Look, ...]
+    diagnostics: tuple[Look, ...]
     steps: tuple[Step, ...]
     avoid: tuple[Line, ...]
     limits: tuple[Line, ...]

@@ -34,7 +34,7 @@ from archlint.queries.runbook.meaning import meaning
 from archlint.queries.runbook.model import Line, RunbookPage
 from archlint.queries.runbook.risks import with_risks
 from archlint.queries.runbook.scaling import Growth, growth
-from archlint.queries.runbook.signals import looks
+from archlint.queries.runbook.signals import diagnostic_queries
 from archlint.queries.runbook.steps import steps
 from archlint.queries.trials import advice_trials
 from archlint.records import replace
@@ -45,7 +45,7 @@ WORK = 200 * 200
 
 A cascade visits all these components.
 """
-MOST_FOR_WALLS = 100
+MAX_COMPONENTS_FOR_HEADROOM = 100
 """With more components, the search of `headroom` takes longer than the page that someone waits for."""
 LIMITS = 4
 _ASSUMED = " (assumed load)"
@@ -89,12 +89,12 @@ def pages(
     scaling = growth(components, request, trials)
     impacts = _impacts(components, analyses)
     ranks = {part: rank for rank, part in enumerate(_worst_first(impacts, analyses))}
-    walls = _walls_by_component(components, analyses, request)
+    limits = _limits_by_component(components, analyses, request)
     assumed = analyses.under(with_defaults(analyses.load))
     without_risks = [
         replace(
             _page(Series(part, mapping), analyses, tuple(drills.get(part, ())), scaling, impacts[part]),
-            limits=_limits(part, analyses, assumed, walls.get(part.label, ())),
+            limits=_limits(part, analyses, assumed, limits.get(part.label, ())),
             rank=ranks[part],
         )
         for part in components
@@ -102,11 +102,11 @@ def pages(
     return with_risks(without_risks, trials.findings(())) if without_risks else []
 
 
-def _walls_by_component(
+def _limits_by_component(
     components: list[Component], analyses: Analyses, request: Request
 ) -> dict[str, list[CapacityLimit]]:
     """Return the limits that `headroom` finds for each component, by label; none in a large run."""
-    if sum(len(system.components) for system in analyses.systems.values()) > MOST_FOR_WALLS:
+    if sum(len(system.components) for system in analyses.systems.values()) > MAX_COMPONENTS_FOR_HEADROOM:
         return {}
     return headroom(analyses, request, MAX_MULTIPLE).limits_by_component({part.label for part in components})
 
@@ -173,7 +173,7 @@ def _page(series: Series, analyses: Analyses, drills: tuple[Line, ...], scaling:
         line=line,
         meaning=tuple(meaning(component)),
         impact=impact(component, lost, analyses),
-        looks=looks(series, known, analyses),
+        diagnostics=diagnostic_queries(series, known, analyses),
         steps=steps(component, analyses, scaling.safe.get(component), lost),
         avoid=warnings
         or (NO_HASTE if known else Line("Set its technology to see which actions to avoid", field="technology"),),
@@ -187,33 +187,33 @@ def _page(series: Series, analyses: Analyses, drills: tuple[Line, ...], scaling:
 
 
 def _limits(
-    component: Component, analyses: Analyses, assumed: Analyses, walls: Sequence[CapacityLimit]
+    component: Component, analyses: Analyses, assumed: Analyses, limits: Sequence[CapacityLimit]
 ) -> tuple[Line, ...]:
-    """Return the lines on a component's limits, or else ask for one. `walls` are its rows in `headroom`."""
+    """Return the lines on a component's limits, or else ask for one. `limits` are its rows in `headroom`."""
     question = Line("Set its limit to see the headroom", field=_LIMITED_BY.get(component.kind, "capacity"))
-    lines = [_usage_line(component, wall) for wall in walls[:LIMITS] if wall.used is not None]
+    lines = [_usage_line(component, limit) for limit in limits[:LIMITS] if limit.used is not None]
     share = share_used(component, assumed.load, analyses.latencies)
-    if share is not None and all(round(share, 2) > round(wall.used_at_peak or 0.0, 2) for wall in walls):
+    if share is not None and all(round(share, 2) > round(limit.used_at_peak or 0.0, 2) for limit in limits):
         qualifier = _ASSUMED if is_assumed(component, assumed.load, analyses.load) else ""
         lines.append(Line(f"capacity: {share:.0%} used at peak{qualifier}"))
     return (*lines, *_limit_lines(component, assumed)) or (question,)
 
 
-def _usage_line(component: Component, wall: CapacityLimit) -> Line:
+def _usage_line(component: Component, limit: CapacityLimit) -> Line:
     """Return a resource's usage at peak, and the load that saturates it unless today's does."""
-    topic = "" if wall.component == component.label else f"{wall.component} "
-    text = f"{topic}{wall.resource_title}: {wall.used_at_peak:.0%} used at peak"
-    if wall.used_at_peak != wall.used:
-        text += f" ({wall.used:.0%} sustained)"
-    if wall.resource in ("capacity", "consumers") and (most := stated(component.spec, "replicas.max")):
+    topic = "" if limit.component == component.label else f"{limit.component} "
+    text = f"{topic}{limit.resource_title}: {limit.used_at_peak:.0%} used at peak"
+    if limit.used_at_peak != limit.used:
+        text += f" ({limit.used:.0%} sustained)"
+    if limit.resource in ("capacity", "consumers") and (most := stated(component.spec, "replicas.max")):
         text += f" with {most} replicas (`replicas.max`)"
-    if wall.estimated:
+    if limit.estimated:
         text += _ASSUMED
-    if wall.at <= 1:
+    if limit.at <= 1:
         return Line(text)
-    bound = "under " if wall.by_replicas else ""
-    reason = "" if wall.used_at_peak == wall.used else ", because messages can queue"
-    return Line(f"{text}, saturated at {bound}{format_multiple(wall.at)} peak load{reason}")
+    bound = "under " if limit.by_replicas else ""
+    reason = "" if limit.used_at_peak == limit.used else ", because messages can queue"
+    return Line(f"{text}, saturated at {bound}{format_multiple(limit.at)} peak load{reason}")
 
 
 def _limit_lines(component: Component, analyses: Analyses) -> Iterator[Line]:

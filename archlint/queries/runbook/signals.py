@@ -19,26 +19,32 @@ from archlint.queries.runbook.titles import TITLES
 from archlint.records import replace
 from archlint.system.elements import Broker, Component, Consume, Element, Job, Service, given, stated
 
-LOOKS = 3
+MAX_DIAGNOSTICS = 3
 ANSWERS = "whether each node answers"
 USUAL_LAG = 300.0
 KINDS = ("instance", "zone")
 """The kinds of failure whose target counts, where a field states a target for each kind."""
 
 
-def looks(series: Series, known: Technology | None, analyses: Analyses) -> tuple[Look, ...]:
+def diagnostic_queries(series: Series, known: Technology | None, analyses: Analyses) -> tuple[Look, ...]:
     """Return the first three diagnostic queries: what users see, the technology's signals, instances and callers."""
     component = series.component
     platform = platform_of(component)
-    signals = list(_signal_looks(series, known, analyses)) if known else []
+    signals = list(_signal_diagnostics(series, known, analyses)) if known else []
     if answers := series.answers():  # its alert does not depend on a place among the three
-        look = _without_alert(_look(ANSWERS, answers, "below 1", 1, is_above=False))
-        look = replace(look, query=series.node_states(), _is_status=True)
-        signals.append(_as_optional(look) if signals else look)
-    served = [] if platform in ("lambda", "provider") else list(_request_looks(series, analyses))
-    waiting = [look for consume in _consumes(component) for look in _lag_looks(consume, series, analyses)]
-    of_job = list(_job_looks(component, series, platform)) if isinstance(component, Job) else []
-    others = [] if of_job else [*_instance_looks(series, platform), *_caller_looks(series), *_probe_looks(series)]
+        diagnostic = _without_alert(_diagnostic(ANSWERS, answers, "below 1", 1, is_above=False))
+        diagnostic = replace(diagnostic, query=series.node_states(), _is_status=True)
+        signals.append(_as_optional(diagnostic) if signals else diagnostic)
+    served = [] if platform in ("lambda", "provider") else list(_request_diagnostics(series, analyses))
+    waiting = [
+        diagnostic for consume in _consumes(component) for diagnostic in _lag_diagnostics(consume, series, analyses)
+    ]
+    of_job = list(_job_diagnostics(component, series, platform)) if isinstance(component, Job) else []
+    others = (
+        []
+        if of_job
+        else [*_instance_diagnostics(series, platform), *_caller_diagnostics(series), *_probe_diagnostics(series)]
+    )
     candidates = [
         *(map(_as_optional, served) if signals else served),
         *waiting[:2],
@@ -46,10 +52,10 @@ def looks(series: Series, known: Technology | None, analyses: Analyses) -> tuple
         *of_job,
         *map(_as_optional, others),
     ]
-    return tuple(candidates[:LOOKS])
+    return tuple(candidates[:MAX_DIAGNOSTICS])
 
 
-def _look(
+def _diagnostic(
     shows: str,
     queries: Sequence[str],
     wrong: str,
@@ -68,13 +74,13 @@ def _look(
     )
 
 
-def _as_optional(look: Look) -> Look:
+def _as_optional(diagnostic: Look) -> Look:
     """Return the look marked as one that may have no data."""
-    return replace(look, is_optional=True)
+    return replace(diagnostic, is_optional=True)
 
 
-def _without_alert(look: Look) -> Look:
-    return replace(look, fires="")
+def _without_alert(diagnostic: Look) -> Look:
+    return replace(diagnostic, fires="")
 
 
 def _consumes(component: Component) -> list[Consume]:
@@ -84,14 +90,16 @@ def _consumes(component: Component) -> list[Consume]:
     return list(getattr(component, "consumes", ()))
 
 
-def _signal_looks(series: Series, known: Technology, analyses: Analyses) -> Iterator[Look]:
+def _signal_diagnostics(series: Series, known: Technology, analyses: Analyses) -> Iterator[Look]:
     """Yield a look for each signal of the technology that the component offers."""
     for signal in known.signals:
-        if offers(series.component, signal.needs) and (look := _signal_look(signal, series, known, analyses)):
-            yield look
+        if offers(series.component, signal.needs) and (
+            diagnostic := _signal_diagnostic(signal, series, known, analyses)
+        ):
+            yield diagnostic
 
 
-def _signal_look(signal: Signal, series: Series, known: Technology, analyses: Analyses) -> Look | None:
+def _signal_diagnostic(signal: Signal, series: Series, known: Technology, analyses: Analyses) -> Look | None:
     """Return the diagnostic query for a technology's signal, or None if its threshold is unknown."""
     component = series.component
     threshold = _signal_threshold(signal, component, known, analyses)
@@ -102,12 +110,14 @@ def _signal_look(signal: Signal, series: Series, known: Technology, analyses: An
     condition = f"{'above' if is_above else 'below'} {show(limit, signal.unit)}"
     if basis:
         condition += f" ({basis})"
-    look = _look(signal.shows, series.watched(signal.query), condition, limit, known=not basis, is_above=is_above)
+    diagnostic = _diagnostic(
+        signal.shows, series.watched(signal.query), condition, limit, known=not basis, is_above=is_above
+    )
     # Replication lag has no data without a replica.
     may_have_no_replica = signal.of == "rpo" and stated(component.spec, "nodes") is None
     is_optional = signal.optional or may_have_no_replica
-    look = replace(look, is_optional=is_optional, _unit=signal.unit, _is_status=signal.is_status)
-    return _without_alert(look) if component.kind in signal.normal_in else look
+    diagnostic = replace(diagnostic, is_optional=is_optional, _unit=signal.unit, _is_status=signal.is_status)
+    return _without_alert(diagnostic) if component.kind in signal.normal_in else diagnostic
 
 
 def _signal_threshold(
@@ -155,37 +165,39 @@ def _reference_figure(component: Component, field: str, known: Technology) -> tu
     return float(whole), name
 
 
-def _probe_looks(series: Series) -> Iterator[Look]:
+def _probe_diagnostics(series: Series) -> Iterator[Look]:
     """Yield queries of blackbox_exporter on the success and time of probes. They need no help from the owner."""
-    yield _look("probes that succeed", series.named("probe-success"), "below 1", 1, is_above=False)
-    yield _look("time of a probe", series.named("probe-time"), "above 1s", 1)
+    yield _diagnostic("probes that succeed", series.named("probe-success"), "below 1", 1, is_above=False)
+    yield _diagnostic("time of a probe", series.named("probe-time"), "above 1s", 1)
 
 
-def _caller_looks(series: Series) -> Iterator[Look]:
+def _caller_diagnostics(series: Series) -> Iterator[Look]:
     """Yield queries on the failures and the p99 that a component's callers see."""
     calls = [call for call in series.component.incoming_calls if series.component in call.targets]
     if not calls:
         return
     requests = series.called()
-    yield _look("share of calls to it that fail", [source.failure_share() for source in requests], "above 1%", 0.01)
+    yield _diagnostic(
+        "share of calls to it that fail", [source.failure_share() for source in requests], "above 1%", 0.01
+    )
     waits = [(given(call.timeout), call.caller.label) for call in calls if call.has_timeout]
     if waits:
         timeout, caller = min(waits)
-        yield _latency_look(
+        yield _latency_diagnostic(
             "p99 that its callers see", requests, 0.99, 0.8 * timeout, f"80% of the timeout in '{caller}'"
         )
 
 
-def _latency_look(shows: str, requests: Sequence[Requests], q: float, limit: float, why: str) -> Look:
+def _latency_diagnostic(shows: str, requests: Sequence[Requests], q: float, limit: float, why: str) -> Look:
     """Return the look for a latency quantile above `limit`."""
     quantiles = [*(source.quantile(q) for source in requests), *zero_if_only_probes(requests, is_timed=True)]
-    look = _look(shows, quantiles, f"above {show(limit, 's')} ({why})", limit, known=False)
+    diagnostic = _diagnostic(shows, quantiles, f"above {show(limit, 's')} ({why})", limit, known=False)
     # The alert counts slow requests, because a quantile is interpolated in its bucket and can be far too high.
     slow = first_of(f"({source.slow_rate(limit)}) / {source.timed_rate()}" for source in requests)
-    return replace(look, query=requests[0].by_route().quantile(q), fires=f"({slow}) > {1 - q:.6g}")
+    return replace(diagnostic, query=requests[0].by_route().quantile(q), fires=f"({slow}) > {1 - q:.6g}")
 
 
-def _lag_looks(consume: Consume, series: Series, analyses: Analyses) -> Iterator[Look]:
+def _lag_diagnostics(consume: Consume, series: Series, analyses: Analyses) -> Iterator[Look]:
     """Yield the query on how far a consumer is behind, from the exporter of its broker."""
     topic = consume.topic
     if topic is None:
@@ -198,7 +210,7 @@ def _lag_looks(consume: Consume, series: Series, analyses: Analyses) -> Iterator
         queries = series.named(f"{broker}-age", topic=name)
         wrong = f"above {why}{show(seconds, 's')}"
         title = f"age of the oldest message in '{name}'"
-        yield _look(f"age of the oldest message of {name}", queries, wrong, seconds, known=not why, title=title)
+        yield _diagnostic(f"age of the oldest message of {name}", queries, wrong, seconds, known=not why, title=title)
         return
     group = str(consume.spec.group or "")
     broker = series.broker_with("lag", topic)
@@ -209,31 +221,35 @@ def _lag_looks(consume: Consume, series: Series, analyses: Analyses) -> Iterator
     title = f"backlog of '{name}'"
     if isinstance(rate, Known) and rate.value:
         wrong = f"above {show(seconds * rate.value)} ({why}{show(seconds, 's')} x {show(rate.value, '/s')})"
-        yield _look(f"messages of {name} that wait", queries, wrong, seconds * rate.value, known=not why, title=title)
+        yield _diagnostic(
+            f"messages of {name} that wait", queries, wrong, seconds * rate.value, known=not why, title=title
+        )
     elif lag is not None:
         queries = series.named(f"{kind}-wait", topic=name, group=group)
         wrong = f"above {why}{show(seconds, 's')}"
         title = f"time to drain the {title}"
-        yield _look(f"time that the waiting messages of {name} need", queries, wrong, seconds, known=False, title=title)
+        yield _diagnostic(
+            f"time that the waiting messages of {name} need", queries, wrong, seconds, known=False, title=title
+        )
     else:
-        yield _look(f"messages of {name} that wait", queries, "it keeps rising", None, title=title)
+        yield _diagnostic(f"messages of {name} that wait", queries, "it keeps rising", None, title=title)
 
 
-def _job_looks(job: Job, series: Series, platform: Platform) -> Iterator[Look]:
+def _job_diagnostics(job: Job, series: Series, platform: Platform) -> Iterator[Look]:
     """Yield queries on a job's last success, its failed runs and its active runs."""
     names = {"kubernetes": ["since-cronjob-success"], "unknown": ["since-cronjob-success", "since-push"]}
     queries = series.named(*names.get(platform, ["since-push"]))
     due = None if job.spec.every is None else float(job.spec.every + (job.spec.duration_max or job.spec.every))
     wrong = "above its interval" if due is None else f"above {show(due, 's')} (its interval plus one run)"
-    yield _look("time since its last success", queries, wrong, due, known=due is None)
+    yield _diagnostic("time since its last success", queries, wrong, due, known=due is None)
     if platform in names:
         # Kubernetes keeps a failed run in its history, also after later ones have succeeded.
-        yield _as_optional(_without_alert(_look("runs that failed", series.named("failed-runs"), "above 0", 0)))
-        active = _as_optional(_look("runs at work", series.named("active-runs"), "above 1", 1))
+        yield _as_optional(_without_alert(_diagnostic("runs that failed", series.named("failed-runs"), "above 0", 0)))
+        active = _as_optional(_diagnostic("runs at work", series.named("active-runs"), "above 1", 1))
         yield _without_alert(active) if job.spec.overlap is True else active
 
 
-def _request_looks(series: Series, analyses: Analyses) -> Iterator[Look]:
+def _request_diagnostics(series: Series, analyses: Analyses) -> Iterator[Look]:
     """Yield queries on a service's failures and latency, compared with the targets of its flows.
 
     At a flow's entry they have no alert, because the alerts on the error budget cover that.
@@ -250,23 +266,23 @@ def _request_looks(series: Series, analyses: Analyses) -> Iterator[Look]:
     if promise is not None:
         allowed = 1 - promise.value
         wrong = f"above {show(allowed, 'fraction')} (the '{promise.flow.name}' SLO)"
-        look = replace(_look(shows, failing, wrong, allowed, known=False), query=by_route)
-        yield _without_alert(look) if promise.flow.entry is component else look
+        diagnostic = replace(_diagnostic(shows, failing, wrong, allowed, known=False), query=by_route)
+        yield _without_alert(diagnostic) if promise.flow.entry is component else diagnostic
     elif component.incoming or component.entered_by:
-        yield replace(_look(shows, failing, "above 1%", 0.01), query=by_route)
+        yield replace(_diagnostic(shows, failing, "above 1%", 0.01), query=by_route)
     promised = analyses.objectives.latency_at(component)
     usual = stated(component.spec, "latency.p99")
     if usual and not promised:
-        yield _latency_look("p99 of its answers", requests, 0.99, 2 * usual, "twice its latency.p99")
+        yield _latency_diagnostic("p99 of its answers", requests, 0.99, 2 * usual, "twice its latency.p99")
     watched: Sequence[Element] = component.entered_by or [component]
     for limit in promised[-1:]:
         why = f"the '{limit.at.name}' SLO"
-        look = _latency_look(f"{limit.name} of its answers", requests, limit.q, limit.seconds, why)
-        look = replace(look, title=f"{limit.name} latency")
-        yield _without_alert(look) if limit.at in watched else look
+        diagnostic = _latency_diagnostic(f"{limit.name} of its answers", requests, limit.q, limit.seconds, why)
+        diagnostic = replace(diagnostic, title=f"{limit.name} latency")
+        yield _without_alert(diagnostic) if limit.at in watched else diagnostic
 
 
-def _instance_looks(series: Series, platform: Platform) -> Iterator[Look]:
+def _instance_diagnostics(series: Series, platform: Platform) -> Iterator[Look]:
     """Yield queries on ready instances, their memory and their restarts."""
     spec = series.component.spec
     count = stated(spec, "replicas.min") or stated(spec, "replicas") or stated(spec, "nodes")
@@ -278,9 +294,9 @@ def _instance_looks(series: Series, platform: Platform) -> Iterator[Look]:
         return
     ready, restarts = (series.named(*names) for names in zip(*sources, strict=True))
     if isinstance(count, int):
-        yield _look("instances that are ready", ready, f"below {count}", count, known=False, is_above=False)
+        yield _diagnostic("instances that are ready", ready, f"below {count}", count, known=False, is_above=False)
     limit = stated(spec, "memory.limit")
     if on_kubernetes and isinstance(limit, float | int):
         wrong = f"above {show(0.9 * limit, 'B')} (90% of memory.limit)"
-        yield _look("memory of an instance", series.named("container-memory"), wrong, 0.9 * limit, known=False)
-    yield _look("restarts in the last 10 minutes", restarts, "above 0", 0)
+        yield _diagnostic("memory of an instance", series.named("container-memory"), wrong, 0.9 * limit, known=False)
+    yield _diagnostic("restarts in the last 10 minutes", restarts, "above 0", 0)

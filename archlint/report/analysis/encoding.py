@@ -16,6 +16,9 @@ from archlint.version import VERSION
 
 DIGITS = 12
 
+_RELEASED_KEYS = {("Headroom", "limits"): "walls"}
+"""The JSON keys that differ from their field's name, by record and field."""
+
 MAX_JOINED_LENGTH = 2_000
 """A piece with more characters stays separate, so that it is not copied again at each depth."""
 
@@ -23,7 +26,7 @@ MAX_JOINED_LENGTH = 2_000
 def as_json(kind: str, answer: object) -> str:
     """Return an answer as a JSON document. `kind` names the command."""
     head = {"version": 1, "kind": kind, "tool": {"name": "archlint", "version": VERSION}}
-    return "".join((*_JsonWriter("\n").pieces(head | _fields_by_name(answer)), "\n"))
+    return "".join((*_JsonWriter("\n").pieces(head | _values_by_key(answer)), "\n"))
 
 
 class _JsonWriter:
@@ -48,7 +51,7 @@ class _JsonWriter:
         elif isinstance(value, (tuple, list)):
             pieces = self._container_pieces("[", repeat((f",{self._inner._indent}",)), value, "]")
         else:
-            members = value if isinstance(value, dict) else _fields_by_name(value)
+            members = value if isinstance(value, dict) else _values_by_key(value)
             pieces = self._container_pieces("{", _key_prefixes(self._inner._indent, *members), members.values(), "}")
         self._pieces_by_id[id(value)] = pieces
         return pieces
@@ -81,15 +84,16 @@ def _encode_scalar(value: str | float | None) -> str:
     return encode_basestring(value) if isinstance(value, str) else json.dumps(value)
 
 
-def _fields_by_name(record: Any) -> dict[str, Any]:
+def _values_by_key(record: Any) -> dict[str, Any]:
     kind: type = type(record)
-    return {name: getattr(record, name) for name in _field_names(kind)}
+    return {key: getattr(record, name) for key, name in _field_names(kind).items()}
 
 
 @cache
-def _field_names(record: type) -> tuple[str, ...]:
-    """Return the fields that are keys of the JSON: all but the private ones."""
-    return tuple(field.name for field in fields(record) if not field.name.startswith("_"))
+def _field_names(record: type) -> dict[str, str]:
+    """Return the name of each public field, by its JSON key."""
+    names = [field.name for field in fields(record) if not field.name.startswith("_")]
+    return {_RELEASED_KEYS.get((record.__name__, name), name): name for name in names}
 
 
 def schema_of(kinds: dict[str, type]) -> dict[str, Any]:
@@ -112,12 +116,12 @@ def _document_schema(kind: str, record: type) -> dict[str, Any]:
 
 def _record_schema(record: type) -> dict[str, Any]:
     hints = get_type_hints(record)
-    names = list(_field_names(record))
+    names = _field_names(record)
     return {
         "type": "object",
         "description": " ".join((record.__doc__ or "").split()),
-        "properties": {name: _type_schema(hints[name]) for name in names},
-        "required": names,
+        "properties": {key: _type_schema(hints[name]) for key, name in names.items()},
+        "required": list(names),
         "additionalProperties": False,
     }
 

@@ -43,17 +43,17 @@ _COLUMNS = (
 def headroom_text(headroom: Headroom, options: RenderOptions = PLAIN, *, every: bool = False) -> str:
     """Return the first bottleneck, a table of the limits, and notes. With `every`, a long table isn't truncated."""
     result, others = _headline(headroom, options)
-    walls = headroom.walls if every else shown(headroom.walls)
+    limits = headroom.limits if every else shown(headroom.limits)
     disks = headroom.disks if every else shown(headroom.disks)
-    lines = table(_COLUMNS, _rows(walls, disks, headroom), options)
+    lines = table(_COLUMNS, _rows(limits, disks, headroom), options)
     if not every:
-        lines += omitted_lines(headroom.walls, options) + omitted_lines(headroom.disks, options)
+        lines += omitted_lines(headroom.limits, options) + omitted_lines(headroom.disks, options)
     return screen(
         paragraph(result, options, _result_role(headroom)),
         lines,
         section("Also", bullets(others, options), options),
         section("Not checked (these may saturate earlier)", bullets(_unchecked_limits(headroom), options), options),
-        section("Notes", bullets(_notes(headroom, walls), options), options),
+        section("Notes", bullets(_notes(headroom, limits), options), options),
     )
 
 
@@ -61,10 +61,10 @@ def _headline(headroom: Headroom, options: RenderOptions) -> tuple[str, list[str
     """Return as much of the verdict as fits on two lines, and the sentences that it leaves out."""
     whole = list(verdict_sentences(headroom))
     choices = [(whole[:count], whole[count:]) for count in range(len(whole), 0, -1)]
-    if headroom.stopped or headroom.exceeded_today or (headroom.other_limits and not headroom.walls):
+    if headroom.stopped or headroom.exceeded_today or (headroom.other_limits and not headroom.limits):
         choices.append((["A zone loss takes down part of the system" if headroom.stopped else "Over a limit"], whole))
-    elif headroom.walls:
-        first = headroom.walls[0]
+    elif headroom.limits:
+        first = headroom.limits[0]
         zone = " without a zone" if headroom.after else ""
         choices.append(([f"'{first.component}' saturates first{zone} (max load: {full_at_text(first)})"], whole))
     texts = [(" ".join(f"{sentence}." for sentence in sentences), others) for sentences, others in choices]
@@ -74,13 +74,13 @@ def _headline(headroom: Headroom, options: RenderOptions) -> tuple[str, list[str
 def _result_role(headroom: Headroom) -> str:
     if headroom.other_limits or headroom.stopped:
         return "error"
-    return next(filter(None, map(_limit_role, headroom.walls)), "strong")
+    return next(filter(None, map(_limit_role, headroom.limits)), "strong")
 
 
-def _limit_role(wall: CapacityLimit) -> str:
-    if wall.at <= 1:
+def _limit_role(limit: CapacityLimit) -> str:
+    if limit.at <= 1:
         return "error"
-    return "warning" if wall.at * BUSY < 1 else ""
+    return "warning" if limit.at * BUSY < 1 else ""
 
 
 def verdict_sentences(headroom: Headroom) -> Iterator[str]:
@@ -89,7 +89,7 @@ def verdict_sentences(headroom: Headroom) -> Iterator[str]:
         yield f"Losing one zone takes down {listed_names(headroom.stopped, most=5)} at any load"
     if headroom.exceeded_today:
         yield f"Over a limit: {listed(headroom.exceeded_today, most=3)}"
-    if headroom.walls:
+    if headroom.limits:
         yield _first_limit_text(headroom)
     elif not headroom.loaded:
         yield "Headroom is unknown because no load is declared. Set `peak` on each flow"
@@ -104,7 +104,7 @@ def verdict_sentences(headroom: Headroom) -> Iterator[str]:
 
 def _lagging_consumers(headroom: Headroom) -> Iterator[str]:
     """Yield the first three consumers that fall behind before any limit is reached."""
-    first = min((wall.at for wall in headroom.walls), default=headroom.to)
+    first = min((limit.at for limit in headroom.limits), default=headroom.to)
     for group in [group for group in headroom.behind if group.at < max(first, 1)][:3]:
         when = "at peak" if group.at < 1 else f"from {format_multiple(group.at)} peak load"
         rates = f"it receives {show(group.peak, '/s')} at peak and can handle {show(group.handled, '/s')}"
@@ -115,10 +115,10 @@ def _lagging_consumers(headroom: Headroom) -> Iterator[str]:
 
 def _first_limit_text(headroom: Headroom) -> str:
     """Return the resources that are saturated at peak, or otherwise those that saturate first."""
-    first = headroom.walls[0]
+    first = headroom.limits[0]
     multiple = full_at_text(first)
-    walls = (wall for wall in headroom.walls if wall.at <= 1 or full_at_text(wall) == multiple)
-    names = (f"'{wall.component}' {wall.resource_title}{_while_up(wall, headroom)}" for wall in walls)
+    limits = (limit for limit in headroom.limits if limit.at <= 1 or full_at_text(limit) == multiple)
+    names = (f"'{limit.component}' {limit.resource_title}{_while_up(limit, headroom)}" for limit in limits)
     resources = listed(list(dict.fromkeys(names)), most=3)
     zone = " if each component loses its largest zone" if headroom.after else ""
     if first.at <= 1:
@@ -127,36 +127,36 @@ def _first_limit_text(headroom: Headroom) -> str:
     return f"{label}{zone}: {resources}, at {full_at_text(first, below='under ')} peak load"
 
 
-def _while_up(wall: CapacityLimit, headroom: Headroom) -> str:
+def _while_up(limit: CapacityLimit, headroom: Headroom) -> str:
     """Return a qualifier for the limit of a component that a zone loss can take down, or ""."""
-    return " (while up)" if wall.component in headroom.stopped else ""
+    return " (while up)" if limit.component in headroom.stopped else ""
 
 
-def merge_by_date(walls: Sequence[CapacityLimit], disks: Sequence[Filling]) -> Iterator[CapacityLimit | Filling]:
+def merge_by_date(limits: Sequence[CapacityLimit], disks: Sequence[Filling]) -> Iterator[CapacityLimit | Filling]:
     """Yield the capacity limits in their order, and each disk before the first limit that is reached later."""
     waiting = list(disks)
-    for wall in walls:
-        while waiting and wall.month is not None and waiting[0].month < wall.month:
+    for limit in limits:
+        while waiting and limit.month is not None and waiting[0].month < limit.month:
             yield waiting.pop(0)
-        yield wall
+        yield limit
     yield from waiting
 
 
-def _rows(walls: Sequence[CapacityLimit], disks: Sequence[Filling], headroom: Headroom) -> list[Row]:
-    limits = list(merge_by_date(walls, disks))
-    has_dates = any(limit.month for limit in limits)
-    shares = [*(wall.used_at_peak or 0 for wall in walls), *(disk.used for disk in disks)]
+def _rows(limits: Sequence[CapacityLimit], disks: Sequence[Filling], headroom: Headroom) -> list[Row]:
+    by_date = list(merge_by_date(limits, disks))
+    has_dates = any(entry.month for entry in by_date)
+    shares = [*(limit.used_at_peak or 0 for limit in limits), *(disk.used for disk in disks)]
     percent_width = len(_format_percent(max(shares, default=0)))
     rows: list[Row] = []
-    for limit in limits:
-        if isinstance(limit, Filling):
-            used = _format_percent(limit.used).rjust(percent_width)
-            rows.append((f"{limit.component} disk", "-", used, forecast_text(limit.forecast), "disk.size"))
+    for entry in by_date:
+        if isinstance(entry, Filling):
+            used = _format_percent(entry.used).rjust(percent_width)
+            rows.append((f"{entry.component} disk", "-", used, forecast_text(entry.forecast), "disk.size"))
         else:
-            resource = f"{limit.component} {limit.resource_title}{_while_up(limit, headroom)}"
-            max_load = Cell(full_at_text(limit), _limit_role(limit))
-            reached = when_passed(limit) if has_dates else ""
-            rows.append((resource, max_load, usage_text(limit, percent_width), reached, how_to_raise(limit)))
+            resource = f"{entry.component} {entry.resource_title}{_while_up(entry, headroom)}"
+            max_load = Cell(full_at_text(entry), _limit_role(entry))
+            reached = when_passed(entry) if has_dates else ""
+            rows.append((resource, max_load, usage_text(entry, percent_width), reached, how_to_raise(entry)))
     return rows
 
 
@@ -178,16 +178,16 @@ def _unchecked_limits(headroom: Headroom) -> Iterator[str]:
         yield f"Set `capacity` on {listed_names(headroom.unknown, most=TRUNCATED_ROWS)} to include {pronoun}"
 
 
-def _notes(headroom: Headroom, walls: Sequence[CapacityLimit]) -> Iterator[str]:
-    yield from wall_notes(walls)
-    yield from projection_notes((*walls, *headroom.disks))
-    if any(wall.by_replicas and wall.by_load and wall.at > 1 for wall in walls):
+def _notes(headroom: Headroom, limits: Sequence[CapacityLimit]) -> Iterator[str]:
+    yield from wall_notes(limits)
+    yield from projection_notes((*limits, *headroom.disks))
+    if any(limit.by_replicas and limit.by_load and limit.at > 1 for limit in limits):
         yield "A max load with `<` is an upper bound, because every added replica opens more connections"
-    if headroom.after and walls:
+    if headroom.after and limits:
         yield "Rows show usage after automatic failovers. For overloads until then, run `archlint impact --zone NAME`"
     if headroom.autoscaled:
         yield f"The capacity of {listed_names(headroom.autoscaled, most=4)} is counted at `replicas.max`"
-    yield from _differences_from_check(headroom, walls)
+    yield from _differences_from_check(headroom, limits)
     yield from _bottlenecks_by_flow(headroom)
     if headroom.behind:
         yield MESSAGES_CAN_WAIT
@@ -196,32 +196,34 @@ def _notes(headroom: Headroom, walls: Sequence[CapacityLimit]) -> Iterator[str]:
         yield f"{names} may saturate earlier, because only part of the peak load is known"
     yield from (f"Assumes {load}" for load in headroom.assumed_loads)
     yield from assumption_notes(headroom.assumptions)
-    if headroom.missing and not headroom.walls and not headroom.unknown:
+    if headroom.missing and not headroom.limits and not headroom.unknown:
         yield f"To check more limits, set {listed_fields(headroom.missing[:3])}"
 
 
-def _differences_from_check(headroom: Headroom, walls: Sequence[CapacityLimit]) -> Iterator[str]:
+def _differences_from_check(headroom: Headroom, limits: Sequence[CapacityLimit]) -> Iterator[str]:
     """Yield notes on the limits for which `check` warns earlier or advises more."""
     for name, used in headroom.near_limit.items():
         yield (
             f"'{name}' is at {_format_percent(used)} of its limit at peak, but its callers don't send enough "
             f"to saturate it at up to {headroom.to:g}x peak load. Check it again before you scale them"
         )
-    if headroom.after and any(wall.enough for wall in walls):
-        yield from _margins_of_suggestions([wall for wall in walls if wall.enough])
-    elif any(wall.enough and wall.resource in ("capacity", "consumers") for wall in walls):
+    if headroom.after and any(limit.enough for limit in limits):
+        yield from _margins_of_suggestions([limit for limit in limits if limit.enough])
+    elif any(limit.enough and limit.resource in ("capacity", "consumers") for limit in limits):
         yield "Suggested values cover today's peak. `archlint check` may advise more, to survive a zone loss"
-    if any(limit.loaded and split_route(limit.field)[-1] == "hottest" for limit in headroom.open):
+    if any(open_limit.loaded and split_route(open_limit.field)[-1] == "hottest" for open_limit in headroom.open):
         yield "`archlint check` may warn about a hot key at a lower share, before its partition is saturated"
 
 
-def _margins_of_suggestions(walls: Sequence[CapacityLimit]) -> Iterator[str]:
+def _margins_of_suggestions(limits: Sequence[CapacityLimit]) -> Iterator[str]:
     """Yield which suggested values come from a check, and which are the bare minimum."""
-    from_checks = dict.fromkeys(f"'{wall.component}' {wall.resource_title}" for wall in walls if wall.is_sized_by_check)
+    from_checks = dict.fromkeys(
+        f"'{limit.component}' {limit.resource_title}" for limit in limits if limit.is_sized_by_check
+    )
     if from_checks:
         resources = listed(list(from_checks), most=4)
         yield f"For {resources}, the suggested value includes any margin that `archlint check` requires"
-    if not all(wall.is_sized_by_check for wall in walls):
+    if not all(limit.is_sized_by_check for limit in limits):
         subject = "Other suggested values" if from_checks else "Suggested values"
         yield f"{subject} are the minimum, at up to 100% usage. `archlint check` may advise more, as a margin"
 
@@ -229,18 +231,20 @@ def _margins_of_suggestions(walls: Sequence[CapacityLimit]) -> Iterator[str]:
 def _bottlenecks_by_flow(headroom: Headroom) -> Iterator[str]:
     """Yield each flow's first bottleneck, unless it is the same for all flows."""
     first_limits: dict[str, CapacityLimit] = {}
-    for wall in headroom.walls:
-        for flow in wall.flows:
-            first_limits.setdefault(flow, wall)
-    if len({wall.component for wall in first_limits.values()}) > 1:
-        limits = [f"'{wall.component}' for '{flow}' ({full_at_text(wall)})" for flow, wall in first_limits.items()]
-        yield f"First {'' if headroom.is_complete else 'known '}bottleneck per flow: {listed(limits, most=5)}"
+    for limit in headroom.limits:
+        for flow in limit.flows:
+            first_limits.setdefault(flow, limit)
+    if len({limit.component for limit in first_limits.values()}) > 1:
+        descriptions = [
+            f"'{limit.component}' for '{flow}' ({full_at_text(limit)})" for flow, limit in first_limits.items()
+        ]
+        yield f"First {'' if headroom.is_complete else 'known '}bottleneck per flow: {listed(descriptions, most=5)}"
 
 
-def wall_notes(walls: Sequence[CapacityLimit]) -> list[str]:
+def wall_notes(limits: Sequence[CapacityLimit]) -> list[str]:
     """Return the notes that explain these rows."""
-    notes = list(dict.fromkeys(wall.note for wall in walls if wall.note))
-    if names := dict.fromkeys(wall.component for wall in walls if _is_nonlinear(wall)):
+    notes = list(dict.fromkeys(limit.note for limit in limits if limit.note))
+    if names := dict.fromkeys(limit.component for limit in limits if _is_nonlinear(limit)):
         notes.append(
             f"Usage of {listed_names(names, most=4)} isn't proportional to peak load, "
             "because of autoscaling, fixed usage or a limit upstream"
@@ -248,31 +252,31 @@ def wall_notes(walls: Sequence[CapacityLimit]) -> list[str]:
     return notes
 
 
-def _is_nonlinear(wall: CapacityLimit) -> bool:
+def _is_nonlinear(limit: CapacityLimit) -> bool:
     """Return whether a row's max load isn't the inverse of its usage, and no other note says why."""
-    if wall.used is None or wall.by_replicas or not wall.by_load:
+    if limit.used is None or limit.by_replicas or not limit.by_load:
         return False
-    return not math.isclose(wall.used * wall.at, 1, rel_tol=0.05)
+    return not math.isclose(limit.used * limit.at, 1, rel_tol=0.05)
 
 
-def full_at_text(wall: CapacityLimit, *, below: str = "<") -> str:
+def full_at_text(limit: CapacityLimit, *, below: str = "<") -> str:
     """Return the multiple of today's peak at which a limit is reached, such as "2.5x", or "exceeded" at any load."""
-    if not wall.by_load:
+    if not limit.by_load:
         return "exceeded"
     # Replicas are added before the old ones are full, so a resource that they fill is full earlier.
-    return (below if wall.by_replicas and wall.at > 1 else "") + format_multiple(wall.at)
+    return (below if limit.by_replicas and limit.at > 1 else "") + format_multiple(limit.at)
 
 
-def usage_text(wall: CapacityLimit, percent_width: int = 0) -> str:
+def usage_text(limit: CapacityLimit, percent_width: int = 0) -> str:
     """Return how much of a limit is used today, such as "40% of 100"."""
-    if wall.used is None:
+    if limit.used is None:
         return "the limit is 0"
-    peak = _format_percent(wall.used_at_peak or 0.0)
+    peak = _format_percent(limit.used_at_peak or 0.0)
     text = peak.rjust(percent_width)
     # The amount is the whole group's, so the busiest consumer's usage isn't a share of it.
-    if wall.amount and not wall.is_of_busiest:
-        text += f" of {wall.amount}"
-    sustained = _format_percent(wall.used)
+    if limit.amount and not limit.is_of_busiest:
+        text += f" of {limit.amount}"
+    sustained = _format_percent(limit.used)
     return text if sustained == peak else f"{text} ({sustained} sustained)"
 
 
@@ -294,27 +298,27 @@ def projection_notes(limits: Sequence[CapacityLimit | Filling]) -> Iterator[str]
         yield f"Usage is as of {listed(dates)}, and dates are projected from then at the declared growth"
 
 
-def when_passed(wall: CapacityLimit) -> str:
+def when_passed(limit: CapacityLimit) -> str:
     """Return "now", the month in which the load reaches the limit, or "" if that is unknown."""
-    if wall.at <= 1:
+    if limit.at <= 1:
         return "now"
-    return "" if wall.forecast is None else forecast_text(wall.forecast)
+    return "" if limit.forecast is None else forecast_text(limit.forecast)
 
 
-def how_to_raise(wall: CapacityLimit) -> str:
+def how_to_raise(limit: CapacityLimit) -> str:
     """Return the short name of the field that raises a limit, with a value that is enough if one is known.
 
     The field's component is named if it is not the component of the limit.
     """
-    route = wall.quota or wall.field
+    route = limit.quota or limit.field
     field = route_below(route, 2)
     if not field:
-        return wall.field
+        return limit.field
     _, component, *keys = split_route(route)
-    if keys[:2] == ["topics", wall.component.rpartition("/")[2]]:
+    if keys[:2] == ["topics", limit.component.rpartition("/")[2]]:
         field = route_below(field, 2) or field
     if not keys[0].startswith("ceilings"):
         field = field.removeprefix(f"{item_route(field)}.")
-    if component not in wall.component.split("/"):
+    if component not in limit.component.split("/"):
         field = f"{component} {field}"
-    return f"{field}: {wall.enough}" if wall.enough and not wall.quota else field
+    return f"{field}: {limit.enough}" if limit.enough and not limit.quota else field

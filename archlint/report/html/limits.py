@@ -30,7 +30,7 @@ SHOWN = 14
 
 def limits(review: Review) -> Html | str:
     """Return the section on capacity limits and filling disks, or "" if there are none."""
-    walls = review.headroom.walls
+    walls = review.headroom.limits
     disks = review.headroom.disks
     if not walls and not disks:
         return ""

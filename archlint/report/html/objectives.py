@@ -97,7 +97,7 @@ def _flow_cells(flow: Promised, stopped_by: str, headroom: Headroom) -> Iterator
 
 def _limit_cell(flow: Promised, headroom: Headroom) -> Html:
     """Return the cell with the first limit that the flow reaches as its load grows."""
-    wall = next((wall for wall in headroom.walls if flow.flow in wall.flows), None)
+    wall = next((wall for wall in headroom.limits if flow.flow in wall.flows), None)
     if wall is None:
         is_known = flow.flow in headroom.measured and headroom.is_complete
         return tag("td", f"over {MAX_MULTIPLE:g}x" if is_known else "unknown", data_head="Max load")

@@ -177,13 +177,14 @@ def _pages_by_sign(signs: Mapping[RunbookPage, Sequence[str]]) -> dict[str, list
 def _as_data(page: RunbookPage) -> dict[str, object]:
     """Return a page for JSON, which identifies a diagnostic query by `shows` alone."""
     data = asdict(page, dict_factory=_public_fields)
-    for look in data["looks"]:
-        del look["title"]
+    for diagnostic in data["looks"]:
+        del diagnostic["title"]
     return data
 
 
 def _public_fields(fields: Iterable[tuple[str, Any]]) -> dict[str, Any]:
-    return {name: value for name, value in fields if not name.startswith("_")}
+    """Return a record's public fields by JSON key. The released key of `diagnostics` is `looks`."""
+    return {"looks" if name == "diagnostics" else name: value for name, value in fields if not name.startswith("_")}
 
 
 def as_json(pages: Sequence[RunbookPage], today: datetime.date) -> str:

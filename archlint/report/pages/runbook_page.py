@@ -33,7 +33,7 @@ def page_blocks(page: RunbookPage) -> list[str]:
     return [
         *_head_blocks(page, first_steps(page), warnings_of(page)),
         *titled_list(escaped(f"Overview ({page.runs}, {page.file}:{page.line}):"), _stated_texts(about)),
-        *section("## Diagnosis", "\n".join(_diagnosis_lines(page.looks)), _NO_DATA if page.looks else ""),
+        *section("## Diagnosis", "\n".join(_diagnosis_lines(page.diagnostics)), _NO_DATA if page.diagnostics else ""),
         *titled_list("Known risks:", (escaped_with_fields(risk.text) for risk in page.risks)),
         *titled_list("Limits:", _stated_texts(page.limits)),
         *section("## Mitigation", _steps_block(_later_steps(page))),
@@ -130,21 +130,21 @@ def as_sentence(text: str) -> str:
     return f"{escaped(text if is_percentile else text[:1].upper() + text[1:])}."
 
 
-def _diagnosis_lines(looks: Sequence[Look]) -> Iterator[str]:
+def _diagnosis_lines(diagnostics: Sequence[Look]) -> Iterator[str]:
     """Yield each diagnostic query as a numbered item, in a code block so that it can be copied."""
-    for number, look in enumerate(looks, 1):
-        yield paragraph(as_sentence(_reading(look)), f"{number}. ")
-        yield query_block(look.query)
+    for number, diagnostic in enumerate(diagnostics, 1):
+        yield paragraph(as_sentence(_reading(diagnostic)), f"{number}. ")
+        yield query_block(diagnostic.query)
 
 
-def _reading(look: Look) -> str:
+def _reading(diagnostic: Look) -> str:
     """Return what a query shows, and which answer is bad."""
-    if look.is_status:
-        return f"{look.title}: unhealthy if 0 or missing"
-    if look.limit is None:
-        return f"{look.title}: unhealthy if {look.wrong}"
-    source = " (rule of thumb)" if look.is_rule_of_thumb else ""
-    return f"{look.title}: unhealthy {look.wrong}{source}"
+    if diagnostic.is_status:
+        return f"{diagnostic.title}: unhealthy if 0 or missing"
+    if diagnostic.limit is None:
+        return f"{diagnostic.title}: unhealthy if {diagnostic.wrong}"
+    source = " (rule of thumb)" if diagnostic.is_rule_of_thumb else ""
+    return f"{diagnostic.title}: unhealthy {diagnostic.wrong}{source}"
 
 
 def _step_lines(steps: Iterable[Step]) -> Iterator[str]:

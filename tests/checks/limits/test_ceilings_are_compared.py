@@ -48,7 +48,7 @@ def verdicts(request: Request) -> tuple[list[str], bool]:
     report, _ = check_linked(linked, request, settings_finder(request, REGISTRY), REGISTRY, admit_all)
     assert not report.faults
     room = headroom(linked.analyses, request, 2.0)
-    is_over = any(wall.at < 1 for wall in room.walls) or bool(room.other_limits)
+    is_over = any(wall.at < 1 for wall in room.limits) or bool(room.other_limits)
     return [f"{finding.code} {finding.severity.name.lower()}" for finding in report.findings], is_over
 
 

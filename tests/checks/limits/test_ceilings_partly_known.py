@@ -102,7 +102,7 @@ services:
 externals: {bank: {latency: {mean: 200ms}}}
 flows: {buy: {entry: web, peak: 40/s}}
 """
-    assert [(wall.code, wall.at) for wall in room_of(request_of(text)).walls] == [("PRM102", pytest.approx(1.25))]
+    assert [(wall.code, wall.at) for wall in room_of(request_of(text)).limits] == [("PRM102", pytest.approx(1.25))]
 
 
 @pytest.mark.parametrize(("of_flow", "severities"), [("", ["error"]), (", mean: 1000/s", [])])
@@ -127,7 +127,7 @@ datastores: {{db: {{}}}}
 brokers: {{bus: {{topics: {{placed: {{}}}}}}}}
 """
     room = room_of(request_of(text))
-    (wall,) = room.walls
+    (wall,) = room.limits
     assert (wall.component, wall.at, wall.estimated) == ("packer", pytest.approx(2), is_assumed)
     assert bool(room.assumed_loads) == is_assumed
     assert headroom_severity(room, needed=3).label == ("warning" if is_assumed else "error")
@@ -139,5 +139,5 @@ services: {archiver: {consumes: [{from: log/lines, batch: 100}], calls: [{to: db
 datastores: {db: {capacity: {writes: 1000/s}}}
 brokers: {log: {topics: {lines: {load: 800/s}}}}
 """
-    (wall,) = room_of(request_of(text)).walls
+    (wall,) = room_of(request_of(text)).limits
     assert (wall.component, wall.estimated, round(wall.at, 2)) == ("db", True, 1.25)

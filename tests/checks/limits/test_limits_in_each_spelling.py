@@ -28,7 +28,7 @@ def findings(text, *codes):
 
 def walls(text):
     request = request_of(text)
-    found = headroom(load_workspace(request).analyses, request, 10).walls
+    found = headroom(load_workspace(request).analyses, request, 10).limits
     return [(wall.component, wall.note) for wall in found if wall.resource == "connections"]
 
 

@@ -76,10 +76,10 @@ def verdicts(text):
     request = asking(text)
     found = load_workspace(request)
     assert not found.mistakes.findings
-    walls = list(headroom(found.analyses, request, 10).walls)
+    walls = list(headroom(found.analyses, request, 10).limits)
     # These checks assume that all zones are up. test_same_load.py works out their limits after a zone loss by hand.
     all_up = ("LAW080", "LAW130", "LIM009", "LIM010")
-    walls += (wall for wall in headroom(found.analyses, request, 10, "zone-loss").walls if wall.code not in all_up)
+    walls += (wall for wall in headroom(found.analyses, request, 10, "zone-loss").limits if wall.code not in all_up)
     for wall in dict.fromkeys(walls):
         if wall.by_load:
             below, above = (reports(request, wall, wall.at * side) for side in (1 - NEAR, 1 + NEAR))
@@ -183,7 +183,7 @@ def test_systems_with_limits_of_every_kind(seed):
 def test_a_large_system(cycles):
     """Each run of `check` takes a second here: one wall of each check, and ten more."""
     request = asking(busy(400, cycles=cycles))
-    walls = [one for one in headroom(load_workspace(request).analyses, request, 10, "zone-loss").walls if one.by_load]
+    walls = [one for one in headroom(load_workspace(request).analyses, request, 10, "zone-loss").limits if one.by_load]
     assert len(walls) > 500
     for wall in (*{one.code: one for one in walls}.values(), *random.Random(0).sample(walls, 10)):
         assert [reports(request, wall, wall.at * side) for side in (1 - NEAR, 1 + NEAR)] == [False, True], wall
@@ -192,7 +192,7 @@ def test_a_large_system(cycles):
 @pytest.mark.parametrize("services", [40, pytest.param(400, marks=pytest.mark.tier("all"))])
 def test_no_overload_is_without_a_wall(services):
     request = asking(busy(services, 3, cycles=True))
-    walls = headroom(load_workspace(request).analyses, request, 10).walls
+    walls = headroom(load_workspace(request).analyses, request, 10).limits
     for at in (1.9, 4.1, 9):
         findings = run(replace(request, select=("LAW021", "LAW130", "LIM009"), scale_load=f"{at}x")).findings
         over = {one.component for one in findings if one.severity.label == "error"}
@@ -248,14 +248,14 @@ def test_the_partition_of_a_hot_key_is_full_with_the_other_keys(hottest, of_shar
     """A shard takes 1MiB/s of 3MB/s. The busiest consumer has the key and 2 of the 10 shards."""
     request = asking(STREAM % hottest)
     room = headroom(load_workspace(request).analyses, request, 10)
-    assert (room.walls[0].code, room.walls[0].at) == ("LAW080", pytest.approx(2**20 / 3e6 / of_shard, rel=NEAR))
+    assert (room.limits[0].code, room.limits[0].at) == ("LAW080", pytest.approx(2**20 / 3e6 / of_shard, rel=NEAR))
     assert not unconfirmed(STREAM % hottest)
     (behind,) = room.behind
     assert behind.at == pytest.approx(1000 / 1500 / of_consumer)
-    assert all(behind.at <= wall.at for wall in room.walls if wall.resource == "consumers")
+    assert all(behind.at <= wall.at for wall in room.limits if wall.resource == "consumers")
     for at in (1.2, 1.3, 1.6, 2.9, 3.1):
         findings = run(replace(request, select=("LAW080", "LIM106", "LIM170"), scale_load=f"{at}x")).findings
-        assert any(one.exposure > 1 for one in findings) == (room.walls[0].at < at)
+        assert any(one.exposure > 1 for one in findings) == (room.limits[0].at < at)
 
 
 @pytest.mark.parametrize("protection", ["rate_limit: 500/s", "load: {peak: 500/s}"])
@@ -264,7 +264,7 @@ def test_a_protection_that_falls_short_hides_no_wall(protection, peak):
     """The shard of the hot key gets 28% of all that is sent, and takes 524 messages a second."""
     text = (STREAM % "20%").replace("web: {", f"web: {{{protection}, ").replace("1500/s", f"{peak}/s")
     request = asking(text)
-    walls = headroom(load_workspace(request).analyses, request, 10).walls
+    walls = headroom(load_workspace(request).analyses, request, 10).limits
     assert [wall.at for wall in walls if wall.code == "LAW080"] == [pytest.approx(524.288 / 0.28 / peak, rel=NEAR)]
     assert not unconfirmed(text)
 
@@ -284,7 +284,7 @@ brokers: {bus: {capacity: {partition_throughput: 1MB/s}, topics: {games: {partit
 
 def test_a_wall_names_the_protection_that_it_does_not_count():
     request = asking((STREAM % "20%").replace("web: {", "web: {rate_limit: 500/s, "))
-    (wall,) = (wall for wall in headroom(load_workspace(request).analyses, request, 10).walls if wall.code == "LAW080")
+    (wall,) = (wall for wall in headroom(load_workspace(request).analyses, request, 10).limits if wall.code == "LAW080")
     assert wall.note == "The load on 'stream/games' includes requests that the `rate_limit` of 'web' rejects"
 
 
@@ -297,5 +297,5 @@ flows: {read: {entry: api, peak: 500/s}, edit: {entry: editor, peak: 20/s}}
 services: {api: {rate_limit: 1200/s, calls: [{to: db, access: read}]}, editor: {calls: [{to: db, access: write}]}}
 datastores: {db: {technology: mysql, nodes: 1, capacity: {reads: 2000/s, writes: 200/s}}}
 """)
-    (wall,) = (wall for wall in headroom(load_workspace(request).analyses, request, 10).walls if wall.code == "LAW041")
+    (wall,) = (wall for wall in headroom(load_workspace(request).analyses, request, 10).limits if wall.code == "LAW041")
     assert (wall.at, wall.used) == pytest.approx((10, 0.1))

@@ -55,7 +55,7 @@ def limits_reached_in_a_year(file: Path) -> list[tuple[str, str | None]]:
     """Return the code and month of each limit that `headroom` reaches in a year. Asserts that LIM005 agrees."""
     request = Request(today=TODAY, paths=(str(file),))
     findings = run(Request(today=TODAY, paths=(str(file),), select=("LIM005",))).findings
-    walls = headroom(load_workspace(request).analyses, request, 10).walls
+    walls = headroom(load_workspace(request).analyses, request, 10).limits
     limits = [wall for wall in walls if wall.code in ("LIM001", "LIM002", "LIM170")]
     reached = [wall for wall in limits if wall.month is not None and wall.month < "2027-11"]
     for wall in reached:

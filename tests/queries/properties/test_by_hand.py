@@ -43,7 +43,7 @@ class Asked:
         return objectives(self.analyses).flows[0]
 
     def walls(self, after=None):
-        return {wall.resource: wall.at for wall in headroom(self.analyses, self.request, 10, after).walls}
+        return {wall.resource: wall.at for wall in headroom(self.analyses, self.request, 10, after).limits}
 
 
 def test_a_flow_needs_what_it_goes_through():

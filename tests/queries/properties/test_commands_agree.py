@@ -32,7 +32,7 @@ flows: {{buy: {{entry: web, peak: {peak}/s}}}}
 """
     request = request_for(text)
     room = headroom(load_workspace(request).analyses, request, 20.0)
-    walls = [wall for wall in room.walls if wall.resource == "connections"]
+    walls = [wall for wall in room.limits if wall.resource == "connections"]
     if lint(whole(text), select=("LAW022",)).findings:
         assert walls or room.other_limits
     else:

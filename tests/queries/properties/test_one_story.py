@@ -146,7 +146,7 @@ class Story:
 
     def loads(self):
         room = headroom(self.analyses, self.request, 2.0)
-        full = [wall for wall in room.walls if wall.at < 1]
+        full = [wall for wall in room.limits if wall.at < 1]
         for wall in full:
             if wall.used is not None and wall.used < 1:
                 yield f"headroom: {wall.component} {wall.resource} is full, but only partly used"
@@ -235,7 +235,7 @@ def test_design_names_the_bottleneck_that_headroom_finds(name, capsys):
     assert main(["design", str(FIXTURES / "requirements" / f"{name}.requirements.yaml"), "--format", "json"]) == 0
     design = json.loads(capsys.readouterr().out)
     request = Request(today=TODAY, paths=("-",), stdin=design["manifest"].encode())
-    walls = headroom(load_workspace(request).analyses, request, 100.0).walls
+    walls = headroom(load_workspace(request).analyses, request, 100.0).limits
     first = next(wall for wall in walls if wall.resource != "budget")
     assert design["bottleneck"] == {"part": first.component, "times": pytest.approx(first.at, rel=1e-3)}
 
@@ -271,7 +271,7 @@ brokers: {{bus: {{topics: {{jobs: {{}}}}}}}}
 """)
     shop = Story(text)
     room = headroom(shop.analyses, shop.request, 10.0)
-    assert [(wall.component, wall.at) for wall in room.walls] == [("worker", pytest.approx(80 / 30, rel=1e-3))]
+    assert [(wall.component, wall.at) for wall in room.limits] == [("worker", pytest.approx(80 / 30, rel=1e-3))]
     assert [(group.peak, group.handled) for group in room.behind] == [(120, 80)]
     assert "'worker' builds a backlog at peak" in " ".join(headroom_text(room).split())
 

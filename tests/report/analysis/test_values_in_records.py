@@ -39,7 +39,7 @@ REQUEST = Request(today=TODAY, paths=("-",), stdin=SHOP)
 
 def test_usage_does_not_depend_on_how_a_limit_is_explained():
     room = headroom(load_workspace(REQUEST).analyses, REQUEST, 10)
-    (limit,) = (limit for limit in room.walls if limit.resource == "connections")
+    (limit,) = (limit for limit in room.limits if limit.resource == "connections")
     assert limit.limit == "197 (web 9 x 20)"
     assert usage_text(replace(limit, limit="reworded")) == "41% of 197"
 

@@ -92,7 +92,7 @@ def test_headroom_collects_the_load_no_more_often_for_more_walls_behind_rate_lim
         broker = f"log: {{technology: kinesis, topics: {{{shards}}}}}"
         request = request_for(whole(f"flows: {{{flows}}}\nservices: {{{services}}}\nbrokers: {{{broker}}}"))
         calls.clear()
-        walls = headroom(load_workspace(request).analyses, request, 10.0).walls
+        walls = headroom(load_workspace(request).analyses, request, 10.0).limits
         assert sum("`rate_limit`" in wall.note for wall in walls) == topics
         return len(calls)
 

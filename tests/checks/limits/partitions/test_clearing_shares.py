@@ -72,7 +72,7 @@ def test_check_and_headroom_give_the_same_usage(name, tmp_path):
     file = tmp_path / "archlint.yaml"
     file.write_text(with_hottest(system, 60))
     request = Request(today=TODAY, paths=(str(file),))
-    (wall,) = (wall for wall in headroom(load_workspace(request).analyses, request, 10).walls if wall.code == "LAW080")
+    (wall,) = (wall for wall in headroom(load_workspace(request).analyses, request, 10).limits if wall.code == "LAW080")
     (finding,) = warnings(system, 60)
     assert [finding.exposure, wall.used, 1 / wall.at] == pytest.approx([usage] * 3, rel=1e-3)
 

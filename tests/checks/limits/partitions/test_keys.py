@@ -544,7 +544,7 @@ def test_each_technology_with_a_limit_on_the_load_of_a_partition_has_a_case():
 @pytest.mark.parametrize("body", WITH_ROOM.values(), ids=WITH_ROOM)
 def test_headroom_calls_a_partition_full_where_check_begins_to_report(body):
     request = request_for(body)
-    wall = headroom(load_workspace(request).analyses, request, 10, None).walls[0]
+    wall = headroom(load_workspace(request).analyses, request, 10, None).limits[0]
 
     def overloads(multiple):
         report = run(replace(request, select=CODES, scale_load=f"{multiple:.9f}x"))
