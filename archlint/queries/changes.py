@@ -24,10 +24,10 @@ from archlint.system.elements import System
 
 @dataclass(frozen=True, slots=True)
 class FlowSummary:
-    """A flow on one side. `wall` breaks first as load grows; `cost` is None where it is not known.
+    """A flow in one revision. `wall` is its first bottleneck, and `cost` is None if unknown.
 
-    `measured`: whether any load and capacity on its way is known. `is_cut`: the change takes away a host that it
-    calls, which its figures then leave out.
+    `measured` is true if any load and capacity along its path is known. `is_cut` means the change removes a host that
+    it calls, so its results exclude that host.
     """
 
     promised: Promised
@@ -39,7 +39,7 @@ class FlowSummary:
 
 @dataclass(frozen=True, slots=True)
 class FlowChange:
-    """None where the flow is not there on that side."""
+    """A flow before and after a change. A summary is None if that revision doesn't have the flow."""
 
     flow: str
     before: FlowSummary | None
@@ -48,48 +48,60 @@ class FlowChange:
 
 @dataclass(frozen=True, slots=True)
 class ChangedFigures:
-    """The flows of both sides, those first that are there now, and the cost of each system that is there now."""
+    """The flows of both revisions, with removed ones last, and the cost of each system in the head revision."""
 
     flows: tuple[FlowChange, ...]
     costs: tuple[CostChange, ...]
 
 
 def changed_figures(request: Request, since: Since) -> ChangedFigures:
-    """Return the figures of flows and the costs of systems, before and after a change.
+    """Return each flow's results and each system's cost, before and after a change.
 
-    Flows come only from the first production, whose load a manifest states.
+    Flows come only from the first production environment, whose load the manifest declares.
     """
-    old, new = both_sides(replace(request, productions=since.displaced))
-    before = _analyse_side(*old, ())
-    after = _analyse_side(*new, since.cut_off)
+    base, head = both_sides(replace(request, productions=since.displaced))
+    before = _analyse_revision(*base, ())
+    after = _analyse_revision(*head, since.cut_off)
     before = _with_new_names(before, since.edits)
     costs = _cost_changes(before, after)
     flows = []
     for key in dict.fromkeys((*after.flows, *before.flows)):
-        system = key[0]
+        system, _ = key
         summary = after.flows.get(key) or before.flows[key]
-        if all(side.is_whole or system in side.bills for side in (before, after)):
+        # Skip a system that couldn't be read, or its flows would look added or removed.
+        if all(revision.is_whole or system in revision.bills for revision in (before, after)):
             change = FlowChange(summary.promised.flow, before.flows.get(key), after.flows.get(key))
             flows.append(_without_false_saving(change, costs.get(system)))
-    others = (_cost_of_production(request, pair) for pair in since.other_productions)
-    return ChangedFigures(tuple(flows), (*costs.values(), *filter(None, others)))
+    other_environments = (_cost_of_production(request, pair) for pair in since.other_productions)
+    return ChangedFigures(tuple(flows), (*costs.values(), *filter(None, other_environments)))
 
 
-def _with_new_names(before: _Side, edits: Iterable[ListedEdit]) -> _Side:
-    """Return the older side with each renamed system, flow and component under its new name."""
+def _with_new_names(before: _RevisionResults, edits: Iterable[ListedEdit]) -> _RevisionResults:
+    """Return the base revision's results with each renamed system, flow and component under its new name."""
     renames = [edit for edit in edits if edit.kind == "renamed"]
     systems = {str(edit.before): edit.system for edit in renames if edit.noun == "system"}
-    names = {}
+    # Both map (system, old name) to (new system, new name).
+    flow_names = {}
+    component_names = {}
     for edit in renames:
-        system, _, name = str(edit.before).partition("/") if edit.has_moved else (edit.system, "", str(edit.before))
-        names[edit.noun == "flow", systems.get(system, system), name] = edit.system, edit.owner
+        system = edit.system
+        name = str(edit.before)
+        if edit.has_moved:  # the old name includes the system that it came from
+            system, _, name = name.partition("/")
+        old_key = systems.get(system, system), name
+        if edit.noun == "flow":
+            flow_names[old_key] = edit.system, edit.owner
+        else:
+            component_names[old_key] = edit.system, edit.owner
     flows = {}
     for (old_system, name), flow in before.flows.items():
         system = systems.get(old_system, old_system)
-        wall = flow.wall
-        if wall is not None and (new := names.get((False, system, wall.component))):
-            wall = replace(wall, component="/".join(new).removeprefix(f"{system}/"))
-        flows[names.get((True, system, name), (system, name))] = replace(flow, wall=wall)
+        bottleneck = flow.wall
+        if bottleneck is not None and (system, bottleneck.component) in component_names:
+            label = "/".join(component_names[system, bottleneck.component])
+            bottleneck = replace(bottleneck, component=label.removeprefix(f"{system}/"))
+        new_key = flow_names.get((system, name), (system, name))
+        flows[new_key] = replace(flow, wall=bottleneck)
     bills = {systems.get(system, system): bill for system, bill in before.bills.items()}
     return replace(before, flows=flows, bills=bills)
 
@@ -112,7 +124,7 @@ def _bill(request: Request, sources: Sequence[Source], manifests: Container[str]
     return None if system is None else bill_of(linked.analyses.costs.of(system), _unread_parts(linked, system))
 
 
-def _cost_changes(before: _Side, after: _Side) -> dict[str, CostChange]:
+def _cost_changes(before: _RevisionResults, after: _RevisionResults) -> dict[str, CostChange]:
     """Return the cost before and after the change for each current system."""
     changes = {}
     for system, bill in after.bills.items():
@@ -133,18 +145,23 @@ def _without_false_saving(change: FlowChange, system: CostChange | None) -> Flow
 
 
 @dataclass(frozen=True, slots=True)
-class _Side:
-    """`flows` by system and name, because labels change with the number of systems. `is_whole`: all could be read."""
+class _RevisionResults:
+    """The flows and bills of one revision. `is_whole` is true if all manifests could be read.
+
+    `flows` is keyed by system and name, because labels change with the number of systems.
+    """
 
     flows: Mapping[tuple[str, str], FlowSummary]
     bills: Mapping[str, Bill]
     is_whole: bool = True
 
 
-def _analyse_side(request: Request, sources: Sequence[Source], cut_off: Container[tuple[str, str]]) -> _Side:
+def _analyse_revision(
+    request: Request, sources: Sequence[Source], cut_off: Container[tuple[str, str]]
+) -> _RevisionResults:
     """Return the flow summaries and bills of one revision. `cut_off` has the callers of removed hosts."""
     if not sources:
-        return _Side({}, {})
+        return _RevisionResults({}, {})
     linked = load_and_link(sources, request, load_registry(deferred=True))
     analyses = linked.analyses
     room = headroom(analyses, request, MAX_MULTIPLE)
@@ -155,21 +172,25 @@ def _analyse_side(request: Request, sources: Sequence[Source], cut_off: Containe
         bills[priced.system.name] = bill_of(priced, _unread_parts(linked, priced.system))
         costs |= {(priced.system.name, cost.flow.name): cost for cost in analyses.costs.of_flows(priced) if cost.month}
     flows = {}
-    for promised in objectives(analyses).flows:
-        system, _, name = promised.flow.partition("/") if len(systems) > 1 else (systems[0], "", promised.flow)
-        walls = (wall for wall in room.limits if promised.flow in wall.flows)
-        wall = next((replace(wall, component=wall.component.removeprefix(f"{system}/")) for wall in walls), None)
-        flows[system, name] = FlowSummary(promised, wall, costs.get((system, name)), promised.flow in room.measured)
+    for result in objectives(analyses).flows:
+        system = systems[0]
+        name = result.flow
+        if len(systems) > 1:  # labels then have the form `system/name`
+            system, _, name = result.flow.partition("/")
+        bottleneck = next((limit for limit in room.limits if result.flow in limit.flows), None)
+        if bottleneck is not None:
+            bottleneck = replace(bottleneck, component=bottleneck.component.removeprefix(f"{system}/"))
+        flows[system, name] = FlowSummary(result, bottleneck, costs.get((system, name)), result.flow in room.measured)
     for linked_system in analyses.systems.values():
-        if callers := [
-            component for name, component in linked_system.components.items() if (linked_system.name, name) in cut_off
-        ]:
-            cut = (
-                (linked_system.name, flow.name)
-                for flow in analyses.requests.stopped_flows(linked_system.flows.values(), callers)
-            )
-            flows |= {key: replace(flows[key], is_cut=True) for key in cut if key in flows}
-    return _Side(flows, bills, len(systems) == len(sources))
+        system = linked_system.name
+        callers = [component for name, component in linked_system.components.items() if (system, name) in cut_off]
+        if not callers:
+            continue
+        for flow in analyses.requests.stopped_flows(linked_system.flows.values(), callers):
+            key = system, flow.name
+            if key in flows:
+                flows[key] = replace(flows[key], is_cut=True)
+    return _RevisionResults(flows, bills, is_whole=len(systems) == len(sources))
 
 
 def _unread_parts(linked: Linked, system: System) -> list[str]:

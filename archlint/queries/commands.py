@@ -29,7 +29,7 @@ def fails_over_elsewhere(component: Component) -> bool:
 
 
 def _has_standby(store: Component) -> bool:
-    """Return whether the manifest states a second node, or what needs one: a failover, or a synchronous copy."""
+    """Return whether the manifest declares a second node, or implies one with a failover or synchronous replication."""
     nodes = stated(store.spec, "nodes")
     if nodes is not None:
         return bool(nodes > 1)
@@ -38,7 +38,10 @@ def _has_standby(store: Component) -> bool:
 
 
 class Commands:
-    """The only reader of the catalogue's commands. Print each with its `target`, which holds its condition."""
+    """Selects and fills in the catalogue's commands for one component.
+
+    Always print a command with its `target`, which says when it applies.
+    """
 
     def __init__(self, component: Component, knowledge: Catalogue) -> None:
         self._component = component
@@ -57,9 +60,8 @@ class Commands:
         """Return the first command for a step that applies, with its names and counts filled in; or None."""
         for command in self._candidates(name):
             if self._fits(command.fit):
-                text, target = (self._fill(part, count, current) for part in (command.command, command.target))
-                text = text.replace(" $settings", self._options_of_settings())
-                target += self._note_on_name(command.command)
+                text = self._fill(command.command, count, current).replace(" $settings", self._options_of_settings())
+                target = self._fill(command.target, count, current) + self._note_on_name(command.command)
                 return command._replace(command=text, target=target, afterwards=self._fill(command.afterwards))
         return None
 
@@ -82,7 +84,7 @@ class Commands:
         return lost
 
     def missing_for(self, name: StepName) -> str:
-        """Return what the manifest must state to get a command for the step, or ""."""
+        """Return what the manifest must set to get a command for the step, or ""."""
         if name in _PLATFORM_STEPS:
             is_open = self._runner is None and self.platform in ("unknown", "compose", "host")
             return "its platform in `runs_on`" if is_open else ""
@@ -116,38 +118,36 @@ class Commands:
         return [loss for loss in losses if self._fits(loss.fit)]
 
     def _options_of_settings(self) -> str:
-        """Return an option for each stated setting that a restore would lose, each after a space."""
+        """Return the command-line options that preserve declared settings in a restore, each with a leading space."""
         options = filter(None, map(self._option_that_keeps, self._restore_losses()))
         return "".join(f" {option}" for option in options)
 
     def _option_that_keeps(self, loss: NotRestored) -> str | None:
-        """Return the option with the stated value of a setting, or None."""
+        """Return the restore option that preserves a setting's declared value, or None."""
         if self._technology is None or loss.setting is None or loss.kept_by is None:
             return None
         setting = StatedSettings().find(self._component, self._technology, loss.setting)
         value = "" if setting is None else str(setting.value).lower()
         if value == "true":
             return loss.kept_by
-        # No other text of a manifest may reach a shell. 0 and 1 can be the states of a switch.
+        # Only numbers from a manifest may reach a shell. 0 and 1 are skipped, because they can be booleans.
         return f"{loss.kept_by} {value}" if _WHOLE_NUMBER.fullmatch(value) and int(value) > 1 else None
 
     def _find_runner(self, knowledge: Catalogue) -> Technology | None:
-        """Return the platform that runs the component, or None. A `restart` policy or a plain host shows none."""
+        """Return the technology whose commands deploy and restart the component, or None if it is unknown."""
         component = self._component
         if is_platform(component) or self.platform == "provider":
             return None
         if self.platform in ("kubernetes", "ecs", "lambda", "cloud-run"):
             return knowledge.technology(self.platform)
         hosts = [host for edge in component.outgoing if edge.kind == "runs_on" for host in edge.targets]
-        known = filter(None, (known_technology(part) for part in (*hosts, component) if not runs(part, *PLATFORMS)))
-        return next(
-            (
-                technology
-                for technology in known
-                if any(command.step in _PLATFORM_STEPS for command in technology.commands)
-            ),
-            None,
-        )
+        for candidate in (*hosts, component):
+            if runs(candidate, *PLATFORMS):
+                continue
+            technology = known_technology(candidate)
+            if technology and any(command.step in _PLATFORM_STEPS for command in technology.commands):
+                return technology
+        return None
 
     @property
     def _setting(self) -> Setting:
@@ -159,14 +159,14 @@ class Commands:
         return setting if self._technology is None else self._technology.completed(setting)
 
     def _fits(self, fit: Fit) -> bool | None:
-        """Return whether a command applies to the component's mode and version, or None if that is not stated."""
+        """Return whether a command applies to the component's mode and version, or None if they aren't set."""
         is_too_old = fit.versions is not None and fit.versions.admits(self._setting.version) is False
         if is_too_old or self._traits().intersection(fit.not_for) or not offers(self._component, fit.needs):
             return False
         return fit.condition.holds(self._setting)
 
     def _traits(self) -> set[str | None]:
-        """Return the words by which a command can exclude this component; see `Fit`."""
+        """Return the component's traits, which are matched against a command's `not_for` list."""
         runtime = running(self._component)
         is_elsewhere = fails_over_elsewhere(self._component)
         written = (technology_of(self._component) or "").partition("@")[0]

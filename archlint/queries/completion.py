@@ -1,4 +1,4 @@
-"""Judges whether the work that a flow starts ends within its `completion`."""
+"""Checks whether the work that a flow starts finishes within its `completion` target."""
 
 from __future__ import annotations
 
@@ -35,8 +35,8 @@ class Completion:
 
 
 @dataclass(frozen=True, slots=True)
-class _Fault:
-    """Why the work misses the promise, or may miss it. A question asks for a figure that is not stated."""
+class _Delay:
+    """A reason why the target is or may be missed. With `is_question`, it asks for a missing value."""
 
     met: bool | None
     reason: str
@@ -44,31 +44,32 @@ class _Fault:
 
 
 def completion_of(flow: Flow, analyses: Analyses, overloaded: Iterable[str] = ()) -> Completion | None:
-    """Return the verdict on the flow's `completion`, or None if it promises none.
+    """Return the verdict on the flow's `completion`, or None if it has no such target.
 
     `overloaded` has the labels of the flow's components that the declared peak overloads.
     """
-    promised = stated(SloScope.objective(flow), "completion")
-    if promised is None or flow.entry is None:
+    target = stated(SloScope.objective(flow), "completion")
+    if target is None or flow.entry is None:
         return None
     work = work_started_by([(flow, flow.entry)])
     consumes = [part for part in work if isinstance(part, Consume)]
     at_peak = {consume: drain_of(consume, analyses, at_peak=True) for consume in consumes if consume.topic}
-    faults = [fault for consume in consumes for fault in _faults(consume, at_peak, promised, analyses)]
-    outages = long_outages(flow, work, promised, analyses)
-    faults += (_Fault(False if outage.is_certain else None, outage.reason) for outage in outages)
-    faults += (_Fault(None, f"'{name}' is overloaded at peak") for name in overloaded)
-    if faults:
-        worst = min(faults, key=lambda fault: (fault.met is None, fault.is_question))
-        return Completion(promised, worst.met, worst.reason)
+    delays = [delay for consume in consumes for delay in _consumer_delays(consume, at_peak, target, analyses)]
+    outages = long_outages(flow, work, target, analyses)
+    delays += (_Delay(False if outage.is_certain else None, outage.reason) for outage in outages)
+    delays += (_Delay(None, f"'{name}' is overloaded at peak") for name in overloaded)
+    if delays:
+        # A certain miss comes first, then a possible one, then a question.
+        worst = min(delays, key=lambda delay: (delay.met is None, delay.is_question))
+        return Completion(target, worst.met, worst.reason)
     if not consumes and any(reached.is_later for reached in work.values()):
-        return Completion(promised, None, "archlint can't tell how long asynchronous calls and saga steps take")
+        return Completion(target, None, "archlint can't tell how long asynchronous calls and saga steps take")
     if not consumes:
-        return Completion(promised, None, "no consumer receives its messages")
+        return Completion(target, None, "no consumer receives its messages")
     # All steps may follow each other.
     total = sum(map(_longest_step, consumes))
-    if exceeds(total, promised):
-        return Completion(promised, None, f"its steps take {show(total, 's')} if they run in sequence")
+    if exceeds(total, target):
+        return Completion(target, None, f"its steps take {show(total, 's')} if they run in sequence")
     if waits := dict(_backlog_waits(at_peak, analyses)):
         slowest = max(waits, key=waits.__getitem__)
         wait = waits[slowest]
@@ -76,8 +77,8 @@ def completion_of(flow: Flow, analyses: Analyses, overloaded: Iterable[str] = ()
             f"'{slowest.consumer.label}' builds a backlog at peak, "
             f"so messages wait up to {show(wait, 's')} if the peak lasts an hour"
         )
-        return Completion(promised, None if exceeds(wait, promised) else True, reason)
-    return Completion(promised, True, "consumers keep up at peak")
+        return Completion(target, None if exceeds(wait, target) else True, reason)
+    return Completion(target, True, "consumers keep up at peak")
 
 
 def _backlog_waits(at_peak: Mapping[Consume, Drain], analyses: Analyses) -> Iterator[tuple[Consume, float]]:
@@ -87,21 +88,22 @@ def _backlog_waits(at_peak: Mapping[Consume, Drain], analyses: Analyses) -> Iter
             yield consume, longest_wait(given(consume.topic), analyses.load, drain.rate)
 
 
-def _faults(
-    consume: Consume, at_peak: Mapping[Consume, Drain], promised: float, analyses: Analyses
-) -> Iterator[_Fault]:
-    """Yield why the consumer misses the promise, or may miss it."""
+def _consumer_delays(
+    consume: Consume, at_peak: Mapping[Consume, Drain], target: float, analyses: Analyses
+) -> Iterator[_Delay]:
+    """Yield why the consumer misses the completion target, or may miss it."""
     name = consume.consumer.label
-    if exceeds(step := _longest_step(consume), promised):
-        yield _Fault(False, f"a message takes up to {show(step, 's')} in '{name}'")
+    if exceeds(step := _longest_step(consume), target):
+        yield _Delay(False, f"a message takes up to {show(step, 's')} in '{name}'")
     elif consume.topic is not None:
-        yield from _faults_of_pace(consume, at_peak[consume], promised, analyses)
+        yield from _throughput_delays(consume, at_peak[consume], target, analyses)
         use = use_at_peak(consume.topic, analyses.load)
         if analyses.measures.is_throttled(consume.topic) or (use is not None and exceeds(use.share, 1.0)):
-            yield _Fault(None, f"'{consume.topic.label}' can't accept all messages at peak")
+            yield _Delay(None, f"'{consume.topic.label}' can't accept all messages at peak")
 
 
-def _faults_of_pace(consume: Consume, peak: Drain, promised: float, analyses: Analyses) -> Iterator[_Fault]:
+def _throughput_delays(consume: Consume, peak: Drain, target: float, analyses: Analyses) -> Iterator[_Delay]:
+    """Yield the first reason why the consumer's throughput is, or may be, too low to finish within `target` seconds."""
     topic = given(consume.topic)
     group = consumer_usage(consume, analyses.load)
     is_known = group is not None and group.basis.proves_room
@@ -109,21 +111,21 @@ def _faults_of_pace(consume: Consume, peak: Drain, promised: float, analyses: An
     if mean.arriving and not mean.keeps_up and (is_known or mean.limited_by):
         met = None if exceeds(mean.best_rate, mean.arriving) else False
         average = show(mean.arriving, "/s")
-        yield _Fault(met, f"{_rate_text(consume, mean, analyses)}, so it never catches up with an average of {average}")
+        yield _Delay(met, f"{_rate_text(consume, mean, analyses)}, so it never catches up with an average of {average}")
     elif not is_known:
-        yield _Fault(None, f"set `per_instance` and the instance count of '{consume.consumer.label}'", is_question=True)
+        yield _Delay(None, f"set `per_instance` and the instance count of '{consume.consumer.label}'", is_question=True)
     elif not isinstance(analyses.load.of_topic(topic), Known):
-        yield _Fault(None, f"set `rate` on each publisher to '{topic.label}'", is_question=True)
-    elif exceeds(needed := rate_within_lag(topic, analyses.load, promised), peak.rate):
+        yield _Delay(None, f"set `rate` on each publisher to '{topic.label}'", is_question=True)
+    elif exceeds(needed := rate_within_lag(topic, analyses.load, target), peak.rate):
         reason = f"{_rate_text(consume, peak, analyses)}, but a one-hour peak needs {show(needed, '/s')}"
         if peak.rate and given(group).is_uneven:  # the group's rates hide how late its busiest consumer is
             reason += f", so messages wait up to {show(longest_wait(topic, analyses.load, peak.rate), 's')}"
-        yield _Fault(None, reason)
+        yield _Delay(None, reason)
     elif peak.limited_by not in (None, consume.consumer) and exceeds(peak.arriving, peak.rate):
         # A dependency rejects the excess, so those messages fail instead of waiting.
-        yield _Fault(None, f"'{given(peak.limited_by).label}' is overloaded at peak")
+        yield _Delay(None, f"'{given(peak.limited_by).label}' is overloaded at peak")
     elif not isinstance(analyses.load.mean_of_topic(topic), Known) and given(group).is_overloaded:
-        yield _Fault(None, f"{_rate_text(consume, peak, analyses)}, less than its peak. Set `mean` on the flow")
+        yield _Delay(None, f"{_rate_text(consume, peak, analyses)}, less than its peak. Set `mean` on the flow")
 
 
 def _rate_text(consume: Consume, drain: Drain, analyses: Analyses) -> str:
@@ -139,6 +141,6 @@ def _rate_text(consume: Consume, drain: Drain, analyses: Analyses) -> str:
 
 
 def _longest_step(consume: Consume) -> float:
-    """Return the longest stated seconds from the arrival of a message to the end of its work; 0 without any."""
+    """Return the consumer's declared processing time or peak lag in seconds, whichever is longer; 0 if unset."""
     _, processing = slowest_statistic(consume.spec.processing) or ("", 0.0)
     return max(processing, float(consume.spec.peak_lag or 0.0))

@@ -48,7 +48,7 @@ def long_outages(flow: Flow, work: Collection[Element], target: float, analyses:
 
 
 def _needed_in_background(work: Collection[Element], analyses: Analyses) -> list[Component]:
-    """Return the topics and workers that no request waits for, and what they can't do without."""
+    """Return the components that the flow's background work needs: topics, workers and their hard dependencies."""
     graph = analyses.promises.graph
     needed: list[Component] = []
     for part in work:
@@ -65,6 +65,7 @@ def _needed_in_background(work: Collection[Element], analyses: Analyses) -> list
 
 
 def _long_recoveries(component: Component, target: float, analyses: Analyses) -> Iterator[LongOutage]:
+    """Yield the instance failures, domain failures and failovers that stop a component for over `target` seconds."""
     name = f"'{component.label}'"
     for lost in analyses.single_failures.losses.own.get(component, ()):
         if not isinstance(lost, Instance | Domain) or (isinstance(lost, Domain) and is_wide(lost)):
@@ -90,7 +91,10 @@ def _long_repair(component: Component, flow: Flow, target: float) -> Iterator[Lo
     if repair is None or not exceeds(repair, target):
         return
     availability = stated(component.spec, "own.availability")
-    outages = 1.0 if availability is None else max(1.0, (1 - availability) * window_of(flow) / repair)
+    outages = 1.0  # per SLO window
+    if availability is not None:
+        downtime = (1 - availability) * window_of(flow)
+        outages = max(1.0, downtime / repair)
     if exceeds(outages * (repair - target), tolerated_downtime(flow)):
         yield LongOutage(f"an outage of '{component.label}' lasts {show(repair, 's')} on average")
 
@@ -101,7 +105,9 @@ def _long_backlog(consume: Consume, flow: Flow, target: float, analyses: Analyse
         return
     group = consumer_usage(consume, analyses.load)
     arriving = arrival_rate(consume.topic, analyses)
-    if group is None or not group.basis.proves_room or not isinstance(arriving, Known) or group.limit <= arriving.value:
+    if group is None or not group.basis.proves_room or not isinstance(arriving, Known):
+        return
+    if group.limit <= arriving.value:  # it never catches up, so there is no catch-up time
         return
     catch_up, _ = catch_up_after_outage(consume, group, analyses)
     if exceeds(catch_up.later_than(target), tolerated_downtime(flow)):

@@ -1,4 +1,4 @@
-"""Advises how a caller keeps free slots while a dependency hangs: a shorter timeout, or a bulkhead.
+"""Advises how a caller keeps workers free while a dependency hangs: a shorter timeout, or a bulkhead.
 
 Both stay in place when the dependency recovers, so a value must not cut off healthy calls.
 """
@@ -34,30 +34,35 @@ class Advice(NamedTuple):
     text: str
 
 
-def slot_advice(analyses: Analyses, shortage: OutOfSlots, loss: Loss, trials: OverrideTrials | None) -> str | None:
-    """Return advice that keeps a hanging call from using all slots of its caller, or None if figures are missing.
+def concurrency_advice(
+    analyses: Analyses, shortage: OutOfSlots, loss: Loss, trials: OverrideTrials | None
+) -> str | None:
+    """Return advice that stops a hanging call from using all of its caller's workers, or None if values are missing.
 
-    The advice has a number only if the healthy latency is stated, and a trial shows that it works and does no harm.
+    The advice has a number only if the healthy latency is declared, and a trial shows that it works and is harmless.
     """
     (call,) = shortage.calls
     rate = analyses.load.of_call(call)
-    tries = tries_of_slow(call)
-    if not isinstance(rate, Known) or not isinstance(tries, Known) or call.timeout is None or not rate.value:
+    attempts = tries_of_slow(call)
+    if not isinstance(rate, Known) or not isinstance(attempts, Known) or call.timeout is None or not rate.value:
         return None
     caller = call.caller.label
     healthy = [analyses.latencies.as_promised.quantiles(target) for target in call.targets]
     healthy = [_latency_or_hold_time(quantiles, call) for quantiles in healthy]
     if not healthy or not all(latency.points or latency.mean for latency in healthy):
         return _timeout_advice_without_number(call)
-    calls = requests_making(call, rate.value) * rounds(call)
-    first = (
-        _acquire_timeout_advice(shortage, healthy)
-        if shortage.pools
-        else _timeout_advice(call, _slots_for_waiting(shortage), calls * tries.value, healthy)
-    )
-    for advice in (*first, *_bulkhead_advice(call, shortage, calls, healthy)):
-        value = f"{call.system.name}:{route_of(call, advice.field)}={advice.value}"
-        if trials is not None and trials.harms(value) == [] and _has_slots(trials.analyses(value), call, loss):
+    call_rate = requests_making(call, rate.value) * rounds(call)
+    if shortage.pools:
+        timeouts = _acquire_timeout_advice(shortage, healthy)
+    else:
+        timeouts = _timeout_advice(call, _workers_for_waiting(shortage), call_rate * attempts.value, healthy)
+    for advice in (*timeouts, *_bulkhead_advice(call, shortage, call_rate, healthy)):
+        override = f"{call.system.name}:{route_of(call, advice.field)}={advice.value}"
+        if (
+            trials is not None
+            and trials.harms(override) == []
+            and _has_free_workers(trials.analyses(override), call, loss)
+        ):
             return advice.text
     return (
         f"make calls from '{caller}' to {name_targets(call)} fail fast (`circuit_breaker`). "
@@ -72,25 +77,28 @@ def _timeout_advice_without_number(call: Call) -> str:
     return f"{change} to just above its normal latency. For a suggested value, set `latency` on {name_targets(call)}"
 
 
-def _slots_for_waiting(shortage: OutOfSlots, share: float = FEW) -> float:
-    """Return how many slots waiting calls may hold: a share of all, and few enough to leave room for bursts."""
+def _workers_for_waiting(shortage: OutOfSlots, share: float = FEW) -> float:
+    """Return how many workers waiting calls may hold: at most `share` of them, leaving room for bursts."""
     return min(share * shortage.slots, HEADROOM * shortage.slots - shortage.other)
 
 
 def _latency_or_hold_time(latency: Quantiles, call: Call) -> Quantiles:
-    """Return the latency, or if none is stated the time for which the call holds its connection, as an upper bound."""
+    """Return the declared latency, or otherwise the connection hold time as an upper bound."""
     hold = present(stated(call.spec, "pool.hold"))
     return latency if latency.points or latency.mean or not hold else replace(latency, mean=float(hold))
 
 
 def _acquire_timeout_advice(shortage: OutOfSlots, healthy: list[Quantiles]) -> Iterator[Advice]:
-    """Yield an acquire timeout of one digit that leaves enough slots, if it is above the healthy wait (Erlang C)."""
+    """Yield a pool acquire timeout that leaves enough workers free, rounded to one significant digit.
+
+    Yield nothing if healthy calls wait longer than that for a connection (Erlang C).
+    """
     pool = shortage.pools[0]
     per_replica = stated(shortage.component.spec, "capacity.concurrency")
-    most = (_slots_for_waiting(shortage) - pool.size) / pool.rate
+    max_wait = (_workers_for_waiting(shortage) - pool.size) / pool.rate
     instances = shortage.slots / per_replica
-    if 0 < most < pool.wait:
-        limit = rounded_down(most, 1)
+    if 0 < max_wait < pool.wait:
+        limit = rounded_down(max_wait, 1)
         queue = MMc(pool.rate / instances, _mean_latency(healthy), round(pool.size / instances))
         if queue.utilisation < 1 and queue.wait_quantile(1 - CUT) <= limit:
             text = f"limit the connection wait on {name_element(pool.call)} to {show(limit, 's')}"
@@ -98,45 +106,52 @@ def _acquire_timeout_advice(shortage: OutOfSlots, healthy: list[Quantiles]) -> I
 
 
 def _mean_latency(healthy: list[Quantiles]) -> float:
-    """Return the largest mean latency of the targets in seconds, estimated from a quantile where none is stated."""
-    return max(latency.mean or latency.points[-1][1] / math.log(2) for latency in healthy)
+    """Return the largest mean latency among the targets, in seconds."""
+    means = []
+    for latency in healthy:
+        if latency.mean:
+            means.append(latency.mean)
+        else:
+            # Treat the last declared quantile as the median of an exponential distribution.
+            _, seconds = latency.points[-1]
+            means.append(seconds / math.log(2))
+    return max(means)
 
 
-def _timeout_advice(call: Call, room: float, tries: float, healthy: list[Quantiles]) -> Iterator[Advice]:
-    """Yield a timeout of one digit at which `tries` a second hold at most `room` slots, if healthy calls fit."""
-    most = room / tries
-    now = call.timeout or math.inf
-    if not 0 < most < now:
+def _timeout_advice(call: Call, max_workers: float, attempt_rate: float, healthy: list[Quantiles]) -> Iterator[Advice]:
+    """Yield a rounded timeout at which hanging attempts hold at most `max_workers`, unless healthy calls are slower."""
+    max_timeout = max_workers / attempt_rate
+    current = call.timeout or math.inf
+    if not 0 < max_timeout < current:
         return
-    limit = rounded_down(most, 1)
+    limit = rounded_down(max_timeout, 1)
     if limit >= max(map(slowest_healthy, healthy)):
         subject = name_element(call)
-        new_value = f"{show(limit, 's')} (which ties up {show(tries * limit, 'workers')})"
+        new_value = f"{show(limit, 's')} (which ties up {show(attempt_rate * limit, 'workers')})"
         change = (
             f"set the timeout on {subject}"
-            if now == math.inf
-            else f"lower the timeout on {subject} from {show(now, 's')}"
+            if current == math.inf
+            else f"lower the timeout on {subject} from {show(current, 's')}"
         )
         yield Advice(call.timeout_field, f"{limit * 1000:f}ms", f"{change} to {new_value}")
 
 
-def _bulkhead_advice(call: Call, shortage: OutOfSlots, calls: float, healthy: list[Quantiles]) -> Iterator[Advice]:
-    """Yield the smallest bulkhead, from half of a replica's slots, that healthy calls hardly ever fill (Erlang B)."""
+def _bulkhead_advice(call: Call, shortage: OutOfSlots, call_rate: float, healthy: list[Quantiles]) -> Iterator[Advice]:
+    """Yield a bulkhead size that healthy calls almost never fill (Erlang B). Half the workers is tried first."""
     per_replica = stated(call.caller.spec, "capacity.concurrency")
     if not isinstance(per_replica, float | int) or not shortage.slots:
         return
-    busy = calls * _mean_latency(healthy) * per_replica / shortage.slots
-    sizes = (
-        max(0, int(_slots_for_waiting(shortage, share) / shortage.slots * per_replica + 1e-9))
-        for share in (FEW, HEADROOM)
-    )
-    if size := next((size for size in sizes if size and erlang_b(size, busy) <= CUT), 0):
-        text = f"limit {name_element(call)} to {size} concurrent requests per replica (`bulkhead`)"
-        yield Advice("bulkhead", f"{{max_concurrent: {size}}}", text)
+    in_flight_per_replica = call_rate * _mean_latency(healthy) * per_replica / shortage.slots
+    for share in (FEW, HEADROOM):
+        size = int(_workers_for_waiting(shortage, share) / shortage.slots * per_replica + 1e-9)
+        if size > 0 and erlang_b(size, in_flight_per_replica) <= CUT:
+            text = f"limit {name_element(call)} to {size} concurrent requests per replica (`bulkhead`)"
+            yield Advice("bulkhead", f"{{max_concurrent: {size}}}", text)
+            return
 
 
-def _has_slots(changed: Analyses, call: Call, loss: Loss) -> bool:
-    """Return whether the caller keeps free slots in the same failure, in the changed system."""
+def _has_free_workers(changed: Analyses, call: Call, loss: Loss) -> bool:
+    """Return whether the caller still has free workers when the changed system has the same failure."""
 
     def counterpart(component: Component) -> Component:
         """Return the component of the same name in the changed system."""

@@ -160,7 +160,7 @@ def cost(analyses: Analyses) -> Cost:
 
 
 def with_full_resources(result: Cost, analyses: Analyses, headroom: Headroom) -> Cost:
-    """Return the cost with what `headroom` finds full at this load. Requests that fail there get no price."""
+    """Return the cost with the resources that this load saturates. Flows that need them get no price per request."""
     exceeded = [limit for limit in headroom.limits if limit.at < 1 and limit.by_load]
     owners = {part.label: system.name for system in analyses.own_systems for part in system.components.values()}
     systems = (
@@ -213,7 +213,7 @@ def _component_prices(costs: SystemCost) -> Iterator[ComponentPrice]:
 
 
 def _open_prices(costs: SystemCost) -> Iterator[OpenPrice]:
-    """Yield each component or part that has no price, with the field to state."""
+    """Yield each component or part that has no price, with the field to set."""
     for priced in costs.components:
         for part in priced.unpriced:
             yield OpenPrice(
@@ -241,7 +241,7 @@ def _transfer_part(transfer: Transfer) -> PricedItem:
 
 
 def _usage_costs(costs: ComponentCost) -> Iterator[Usage]:
-    """Yield the costs of a component that depend on usage that the manifest does not state."""
+    """Yield the costs of a component that depend on usage that the manifest doesn't declare."""
     for part in costs.dependent:
         fields = tuple(f"{route_of(costs.component)}.{field}" for field in part.fields)
         yield Usage(costs.component.label, part.what, part.usd, part.unit, fields)

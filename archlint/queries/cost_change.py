@@ -83,6 +83,7 @@ def _added_gaps(old: Bill, new: Bill) -> list[PriceGap]:
     """Return the gaps that only `new` has. A renamed component keeps its gap, and adds none."""
     old_gaps = set(old.gaps)
     new_gaps = set(new.gaps)
+    # A new component whose gap has the same reason as a removed component's is treated as a rename.
     removed = Counter(gap.reason for gap in old.gaps if gap not in new_gaps and gap.name not in new.parts)
     added = []
     for gap in new.gaps:

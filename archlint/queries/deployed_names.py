@@ -37,7 +37,7 @@ def names_in_commands(component: Component) -> dict[str, str]:
 
 
 def workload_traits(component: Component) -> set[str]:
-    """Return the words for the controller and autoscaler of a workload, by which `not_for` can exclude it."""
+    """Return the traits of a workload's controller and autoscaler, which a command's `not_for` list can exclude."""
     deployment = _kubernetes_deployment(component)
     if deployment is None:
         return set()

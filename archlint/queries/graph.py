@@ -72,7 +72,9 @@ class Line:
     @property
     def style(self) -> str:
         """Return how the line is drawn: `async`, `optional`, or else its kind."""
-        return "async" if self.asynchronous else "optional" if self.optional else self.kind
+        if self.asynchronous:
+            return "async"
+        return "optional" if self.optional else self.kind
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,12 +106,12 @@ def graph(analyses: Analyses, by: By = "team", around: Component | None = None) 
         components = [component for component in components if component.label in nearby]
         lines = tuple(line for line in lines if line.source in nearby and line.target in nearby)
     load = with_defaults(analyses.load)
-    parts = [_part(analyses, load, component, by) for component in components]
-    parts.sort(key=lambda part: (part.group != USERS) + (part.group == OUTSIDE))
+    parts = [_node(analyses, load, component, by) for component in components]
+    parts.sort(key=lambda part: (part.group != USERS, part.group == OUTSIDE))  # users first, outside last
     return Graph(" and ".join(analyses.systems), tuple(parts), lines)
 
 
-def _part(analyses: Analyses, load: Load, component: Component, by: By) -> GraphNode:
+def _node(analyses: Analyses, load: Load, component: Component, by: By) -> GraphNode:
     """Return a component as a node of the graph, without its counts of findings. `load` includes defaults."""
     layers = component.system.document.layers
     group = _group(analyses, component, by)
@@ -131,11 +133,16 @@ def _part(analyses: Analyses, load: Load, component: Component, by: By) -> Graph
 def subgraph_of_group(whole: Graph, group: str) -> Graph:
     """Return the graph of a group's members, their lines, and the components at the other ends."""
     members = {part.name for part in whole.parts if part.group == group}
-    lines = tuple(line for line in whole.lines if line.source in members or line.target in members)
-    others = {end for line in lines for end in (line.source, line.target)} - members
-    parts = [part for part in whole.parts if part.name in members]
-    parts += (replace(part, group="other groups") for part in whole.parts if part.name in others)
-    return replace(whole, title=group, parts=tuple(parts), lines=lines)
+    lines = []
+    connected: set[str] = set()
+    for line in whole.lines:
+        if line.source in members or line.target in members:
+            lines.append(line)
+            connected.update((line.source, line.target))
+    neighbours = connected - members
+    member_nodes = [node for node in whole.parts if node.name in members]
+    neighbour_nodes = [replace(node, group="other groups") for node in whole.parts if node.name in neighbours]
+    return replace(whole, title=group, parts=(*member_nodes, *neighbour_nodes), lines=tuple(lines))
 
 
 def with_finding_counts(drawn: Graph, report: Report) -> Graph:
@@ -154,7 +161,7 @@ def with_finding_counts(drawn: Graph, report: Report) -> Graph:
 
 
 def with_usage_of_limits(drawn: Graph, headroom: Headroom) -> Graph:
-    """Return the graph in which each part is at least as full as the fullest of its limits in `headroom`."""
+    """Return the graph with each node's usage raised to that of its most used limit in `headroom`."""
     limits = headroom.limits_by_component({part.name for part in drawn.parts})
     return replace(drawn, parts=tuple(_with_usage(part, limits.get(part.name, ())) for part in drawn.parts))
 
@@ -216,7 +223,7 @@ def _other_lines(components: Iterable[Component]) -> Iterator[Line]:
 
 def _dependency_lines(edge: Dependency) -> Iterator[Line]:
     """Yield the lines from a dependency's source to its targets and fallbacks."""
-    # Messages are drawn from the producer to the broker, and from there to the consumer. A host is a place.
+    # Messages are drawn from the producer to the broker, and from there to the consumer. Hosts get no lines.
     if edge.kind in ("consume", "dead_letter", "topic", "runs_on"):
         return
     kinds: dict[str, Kind] = {"call": "call", "publish": "message", "backed_by": "fallback"}
@@ -231,13 +238,12 @@ def _dependency_lines(edge: Dependency) -> Iterator[Line]:
 
 
 def _with_flags(line: Line, edge: Dependency) -> Line:
-    """Return the line marked optional or asynchronous, as its dependency states."""
+    """Return the line marked optional or asynchronous, as its dependency declares."""
     item = edge.item
     if not isinstance(item, Call | DependsOn):
         return line
-    return Line(
-        line.source, line.target, line.kind, not item.spec.required, isinstance(item, Call) and item.spec.asynchronous
-    )
+    is_async = isinstance(item, Call) and item.spec.asynchronous
+    return Line(line.source, line.target, line.kind, optional=not item.spec.required, asynchronous=is_async)
 
 
 def _line_between(source: Component, target: Component, kind: Kind) -> Iterator[Line]:
@@ -272,11 +278,15 @@ def _rate(load: Load, component: Component) -> float | None:
         sent = [load.of_call(call) for call in component.calls]
         known = [rate.value for rate in sent if isinstance(rate, Known)]
         return sum(known) if known and len(known) == len(sent) else None
-    amounts = (load.solution.handled.get(receiver) for receiver in _receivers(component))
-    totals = [amount.total for amount in amounts if amount is not None and amount.total.value]
-    if totals and all(total.complete for total in totals):
-        return sum(total.value for total in totals)
-    return None
+    rates = []
+    for receiver in _receivers(component):
+        handled = load.solution.handled.get(receiver)
+        if handled is None or not handled.total.value:
+            continue
+        if not handled.total.complete:
+            return None
+        rates.append(handled.total.value)
+    return sum(rates) if rates else None
 
 
 def _receivers(component: Component) -> tuple[Component, ...]:

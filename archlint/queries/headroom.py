@@ -154,37 +154,45 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
     sweep = Sweep(opened, request, RESOURCES, to)
     analyses = sweep.today
     builder = LimitBuilder(sweep.today)
-    assumed = _with_assumed_load(opened, analyses)
+    with_assumed_load = _with_assumed_load(opened, analyses)
     moved = list(moved_loads(sweep)) if loss else []
     uncounted = (f"{load.description}, which no row includes" for load in moved if load.use_today is None)
     limits = all_limits(sweep, builder, zone_loss=loss is not None, moved=moved)
     limits = [
-        replace(limit, estimated=limit.component in assumed) for limit in limits if _concerns_own(limit, analyses)
+        replace(limit, estimated=limit.component in with_assumed_load)
+        for limit in limits
+        if _concerns_own(limit, analyses)
     ]
     limits = list(_with_omitted_work(limits, analyses.load))
-    busy = [part for part in analyses.load.solution.handled if analyses.load.at_least(part)]
-    limited = {limit.component for limit in limits}
-    at_maximum = {
+    with_load = [component for component in analyses.load.solution.handled if analyses.load.at_least(component)]
+    with_limit = {limit.component for limit in limits}
+    counted_at_max_replicas = {
         limit.component for limit in limits if limit.resource in ("capacity", "consumers") and limit.code != "LAW125"
     }
-    known = dict.fromkeys(part for part in busy if part.label in limited or use_at_peak(part, analyses.load))
-    without_row = [part for part in busy if part not in known and _is_sized(part)]
+    with_capacity = dict.fromkeys(
+        component for component in with_load if component.label in with_limit or use_at_peak(component, analyses.load)
+    )
+    without_row = [component for component in with_load if component not in with_capacity and _is_sized(component)]
     assumed_rates = dict(_assumed_consumer_rates(without_row, analyses.load))
     exceeded_today, at_full_scale = _other_limits(sweep, limits)
     behind = _falling_behind(analyses.load, LARGEST_ZONE if loss else None)
     failed = (f"Check {fault.name} failed, so its limits may be missing" for fault in sweep.faults)
     return Headroom(
-        to,
-        tuple(limit for limit in limits if not exceeds(limit.at, to)),
-        tuple(sorted(_filling_disks(analyses), key=lambda disk: disk.month)),
-        tuple(sweep.missing)[:10],
-        loaded=bool(busy),
-        measured=tuple(sorted(set[str]().union(*{builder.flows.loading(part) for part in known}))),
-        unknown=tuple(sorted(part.label for part in without_row if part not in assumed_rates)),
+        to=to,
+        limits=tuple(limit for limit in limits if not exceeds(limit.at, to)),
+        disks=tuple(sorted(_filling_disks(analyses), key=lambda disk: disk.month)),
+        missing=tuple(sweep.missing)[:10],
+        loaded=bool(with_load),
+        measured=tuple(sorted(set[str]().union(*{builder.flows.loading(component) for component in with_capacity}))),
+        unknown=tuple(sorted(component.label for component in without_row if component not in assumed_rates)),
         stopped=tuple(_stopped_by_a_zone(analyses)) if loss else (),
         after=loss,
         partly_known=tuple(
-            sorted(part.label for part in known if part.label in limited and _is_load_partial(part, analyses))
+            sorted(
+                component.label
+                for component in with_capacity
+                if component.label in with_limit and _is_load_partial(component, analyses)
+            )
         ),
         other_limits=(*exceeded_today, *at_full_scale),
         open=tuple(open_limits(opened, to, zone_loss=loss is not None)),
@@ -193,8 +201,14 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
         behind=tuple(sorted((group for group in behind if group.at <= to), key=lambda group: group.at)),
         faults=sweep.faults,
         _at_full_scale=tuple(at_full_scale),
-        _autoscaled=tuple(part.label for part in busy if part.label in at_maximum and _autoscales(part)),
-        _near_limit=() if loss else tuple(_near_limit((part for part in known if part.label not in limited), sweep)),
+        _autoscaled=tuple(
+            component.label
+            for component in with_load
+            if component.label in counted_at_max_replicas and _autoscales(component)
+        ),
+        _near_limit=()
+        if loss
+        else tuple(_near_limit((component for component in with_capacity if component.label not in with_limit), sweep)),
     )
 
 
@@ -230,7 +244,7 @@ def _usage(component: Component, analyses: Analyses) -> float:
 
 
 def _with_omitted_work(limits: Iterable[CapacityLimit], load: Load) -> Iterator[CapacityLimit]:
-    """Yield the limits, with a note on the first of each service whose rows count only part of its work."""
+    """Yield the limits. If a service's rows each count only part of its work, its first row gets a note."""
     notes = {}
     for service in (service for system in load.systems.values() for service in system.services.values()):
         name = service.label
@@ -261,14 +275,14 @@ def _other_limits(sweep: Sweep, limits: Iterable[CapacityLimit]) -> tuple[list[s
 
 
 def _concerns_own(limit: CapacityLimit, analyses: Analyses) -> bool:
-    """Return whether the limit is in an own system, or loaded by an own flow."""
+    """Return whether the limit is in one of the user's systems, or one of the user's flows loads it."""
     systems = (analyses.systems.get(label.partition("/")[0]) for label in (limit.component, *limit.flows))
     return any(system is None or not system.is_other for system in systems)
 
 
-def _with_assumed_load(stated_only: Analyses, assumed: Analyses) -> set[str]:
+def _with_assumed_load(declared: Analyses, assumed: Analyses) -> set[str]:
     """Return the labels of the components whose load is higher with the assumed loads."""
-    loads = {component.label: stated_only.load.at_least(component) for component in stated_only.load.solution.handled}
+    loads = {component.label: declared.load.at_least(component) for component in declared.load.solution.handled}
     busier = (
         component
         for component in assumed.load.solution.handled
@@ -288,20 +302,24 @@ def _is_sized(component: Component) -> bool:
 
 
 def with_tried_values(room: Headroom, trials: OverrideTrials) -> Headroom:
-    """Return the headroom without advised values that cause an error: more replicas may fill a store."""
+    """Return the headroom without the suggested values that cause an error, such as too many connections."""
     return replace(room, limits=tuple(_try_advice(limit, trials) if limit.enough else limit for limit in room.limits))
 
 
 def _try_advice(limit: CapacityLimit, trials: OverrideTrials) -> CapacityLimit:
-    """Return the limit without its advised value if that cannot be tried or causes an error, which is then noted."""
+    """Test the limit's suggested value, and remove it if it can't be tested or causes an error."""
     system = limit.component.rpartition("/")[0]
-    harms = trials.harms(f"{system}{':' * bool(system)}{limit.field}={limit.enough}")
+    system_prefix = f"{system}:" if system else ""
+    harms = trials.harms(f"{system_prefix}{limit.field}={limit.enough}")
     if harms is None:
         return replace(limit, enough="")
-    # Where something was raised, a finding of the same component is its next shortage, and no harm.
-    own_paths = () if limit.by_replicas else (key_route(*split_route(limit.field)[:2]) + ".",)
+    ignored_paths: tuple[str, ...] = ()
+    if not limit.by_replicas:
+        # After a limit is raised, an error in the same component is just its next bottleneck.
+        section_and_name = split_route(limit.field)[:2]
+        ignored_paths = (key_route(*section_and_name) + ".",)
     harm = next(
-        (finding for finding in harms if finding.severity == ERROR and not finding.path.startswith(own_paths)), None
+        (finding for finding in harms if finding.severity == ERROR and not finding.path.startswith(ignored_paths)), None
     )
     if harm is None:
         return limit
@@ -317,22 +335,23 @@ def _is_load_partial(component: Component, analyses: Analyses) -> bool:
 def _stopped_by_a_zone(analyses: Analyses) -> list[str]:
     """Return the labels of the components that the loss of one zone stops."""
     losses = analyses.single_failures.losses
-    placements = (
-        (component, domain) for domain, users in losses.users.items() if domain.kind == "zone" for component in users
-    )
     stopped = set()
-    for component, domain in placements:
-        # The keys of a cache's lost nodes become misses, which the row of its datastore includes.
-        is_backed = isinstance(component, Cache) and component.backed_by is not None
-        if losses.is_stopped(component, domain) and not (
-            is_backed and lost_shards(component, {domain}, losses.topologies)
-        ):
+    for domain, components in losses.users.items():
+        if domain.kind != "zone":
+            continue
+        for component in components:
+            if not losses.is_stopped(component, domain):
+                continue
+            # The keys of a cache's lost nodes become misses, which the row of its datastore includes.
+            is_backed = isinstance(component, Cache) and component.backed_by is not None
+            if is_backed and lost_shards(component, {domain}, losses.topologies):
+                continue
             stopped.add(component.label)
     return sorted(stopped)
 
 
 def _filling_disks(analyses: Analyses) -> Iterator[Filling]:
-    """Yield the disks that fill up within ten years, for stores that state their disk and growth (OPS041)."""
+    """Yield the disks that fill up within ten years, for stores that declare their disk and growth (OPS041)."""
     for system in analyses.own_systems:
         for store in system.datastores.values():
             if is_enlarged(store):

@@ -120,30 +120,30 @@ class Impact:
 
 
 def impact(analyses: Analyses, loss: Loss, trials: OverrideTrials | None = None) -> Impact:
-    """Return the effect of losing components and domains. Without `trials`, advice has no tried numbers."""
+    """Return the effect of losing components and domains. Without `trials`, advice suggests no values."""
     return _impact_of_timeline(analyses, loss, timeline(analyses.outages, loss), trials)
 
 
 def _impact_of_timeline(analyses: Analyses, loss: Loss, course: Timeline, trials: OverrideTrials | None) -> Impact:
     """Return the impact of a loss from its computed timeline."""
     cascade = course.lasting
-    waiting = if_hanging(analyses.outages, cascade)
-    lasting = _flow_states(analyses, cascade, waiting)
+    if_calls_hang = if_hanging(analyses.outages, cascade)
+    settled_states = _flow_states(analyses, cascade, if_calls_hang)
     moments = [
-        (moment, lasting if moment.end is cascade else _flow_states(analyses, moment.end, moment.end))
+        (moment, settled_states if moment.end is cascade else _flow_states(analyses, moment.end, moment.end))
         for moment in course.moments
     ]
-    before_people = [(moment, by_entry) for moment, by_entry in moments if moment.by != "person"]
+    before_intervention = [(moment, by_entry) for moment, by_entry in moments if moment.by != "person"]
     by_entry = {
-        entry: overall_state(flow, [(moment, flows[entry]) for moment, flows in before_people], course.events)
-        for entry, flow in lasting.items()
+        entry: overall_state(flow, [(moment, flows[entry]) for moment, flows in before_intervention], course.events)
+        for entry, flow in settled_states.items()
     }
-    at_risk = any(flow.state == "at risk" or flow.risk for flow in lasting.values())
+    at_risk = any(flow.state == "at risk" or flow.risk for flow in settled_states.values())
     unhandled = unhandled_in(analyses, course)
     stopped = [*loss.components, *(component for component, _ in loss.instances)]
-    cause_by_component = dict(causes(analyses, cascade, lasting))
+    cause_by_component = dict(causes(analyses, cascade, settled_states))
     to_restore = [*cause_by_component, *_awaited_components(cascade, by_entry.values())]
-    containment = tuple(containment_steps(analyses, cascade, waiting, trials, at_risk=at_risk))
+    containment = tuple(containment_steps(analyses, cascade, if_calls_hang, trials, at_risk=at_risk))
     steps = outage_steps(analyses, course, to_restore)
     recovery = [step_text(component, step, trials) for component in steps for step in steps[component]]
     contacts = owners(analyses, cascade)
@@ -228,12 +228,13 @@ def _loss_labels(loss: Loss) -> tuple[LabelParts, ...]:
 
 
 def _secondary_failures(cascade: Cascade) -> Iterator[Failed]:
-    """Yield the components that fail in turn: by overload, a full pool, ejection, or lack of slots."""
+    """Yield the components that the failure cascades to, by overload, a full pool, ejection or worker exhaustion."""
     for overload in cascade.overloaded.values():
         use = overload.final.use
         text = overload_text(overload)
         yield Failed(overload.component.label, "overload", use.load, use.capacity, overload.refused, text)
     pools = (pool for pool in cascade.full_pools.values() if _stops_healthy_calls(pool, cascade))
+    # Report a pooler once, even if several calls share it.
     for pool in {pool.server or pool.call: pool for pool in pools}.values():
         demand = pool.size if pool.demand == math.inf else pool.demand
         yield Failed((pool.server or pool.call.caller).label, "pool", demand, pool.size, pool.refused, pool_text(pool))
@@ -264,18 +265,16 @@ def _failing_clients(analyses: Analyses, cascade: Cascade) -> Iterator[HitClient
 
 
 def _failing_share_of_client(client: Client, analyses: Analyses, cascade: Cascade) -> float:
-    """Return the share of a client's requests that fail. Each call with a rate of its own is a request of its own."""
+    """Return the share of a client's requests that fail, weighting its calls by rate if all rates are known."""
     answers = cascade.answers
     rates = {call: rate.value for call in client.calls if isinstance(rate := analyses.load.of_call(call), Known)}
     if len(rates) < max(2, len(client.calls)) or not sum(rates.values()):
         return answers.failing(client)
-    working = dict.fromkeys(rates, 1.0)
+    success_shares = dict.fromkeys(rates, 1.0)
     for edge in client.outgoing:
-        if (
-            edge.item in working
-            and edge.fails_requests
-            and (providers := analyses.outages.losses.provider_components(edge))
-        ):
-            working[edge.item] *= 1 - answers.none_of(providers)
-    failing = sum(rate * (1 - working[call]) for call, rate in rates.items())
+        if edge.item not in success_shares or not edge.fails_requests:
+            continue
+        if providers := analyses.outages.losses.provider_components(edge):
+            success_shares[edge.item] *= 1 - answers.none_of(providers)
+    failing = sum(rate * (1 - success_shares[call]) for call, rate in rates.items())
     return min(failing / sum(rates.values()), answers.failing(client))

@@ -5,7 +5,6 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator
 from functools import cache, cached_property, partial
-from itertools import chain
 from operator import attrgetter
 from typing import Literal, TypeAlias, get_args
 
@@ -28,7 +27,7 @@ from archlint.analysis.unhandled_messages import Unhandled, unhandled_after
 from archlint.analysis.values import Known
 from archlint.checks.findings.counts import show_all
 from archlint.plugin import show
-from archlint.queries.impact_notes import overload_text, unjudged_components
+from archlint.queries.impact_notes import components_in_doubt, overload_text
 from archlint.queries.impact_shortages import shortages
 from archlint.queries.ranking import entries
 from archlint.records import dataclass
@@ -78,41 +77,44 @@ class Affected:
 
     @property
     def budget_lasts(self) -> float | None:
-        """Return the seconds until the error budget is gone at worst, a mere `risk` aside; None if not known."""
+        """Return the seconds that the error budget lasts at the `failing_bound` failure rate, or None if unknown."""
         if self.budget_gone is None or self.risk:
             return self.budget_gone
         return self.budget_gone * self.failing / self.at_most
 
 
 class FlowStates:
-    """`waiting`: the end of the cascade if more calls hang than is certain."""
+    """Computes each flow's state after a cascade. `waiting` is the cascade if all calls that may hang do hang."""
 
     def __init__(self, analyses: Analyses, cascade: Cascade, waiting: Cascade) -> None:
         self._analyses = analyses
         self._cascade = cascade
-        self._waiting = waiting
-        figures = analyses.outages
+        self._if_hanging = waiting
+        outages = analyses.outages
         losses = analyses.outages.losses
         answers = cascade.answers
         self._shortages = shortages(analyses, cascade)
         providers = losses.providers
-        self._full = answers
+        self._full_responses = answers
+        # Non-degraded responses need their own failure rates only if a fallback or cache can hide a failure.
         edges = (edge for part in answers.touched for edge in part.incoming)
         if any(edge.kind == "backed_by" or providers(edge, fully=True) != providers(edge) for edge in edges):
-            self._full = answers_after(figures, cascade.loss, cascade.refused, fully=True, pools=cascade.full_pools)
+            self._full_responses = answers_after(
+                outages, cascade.loss, cascade.refused, fully=True, pools=cascade.full_pools
+            )
         self._paths = FailingPaths(answers)
         self._paths_if_hanging = FailingPaths(waiting.answers)
-        self._paths_of_reduced = FailingPaths(self._full)
+        self._paths_of_reduced = FailingPaths(self._full_responses)
         self._units = units_of(next(iter(analyses.systems.values())))
         self._unhandled = cache(partial(unhandled_after, analyses, answers))
         self._needed = Needed(losses.graph)
-        self._unjudged = unjudged_components(analyses, cascade)
-        self._unknown = Needed(losses.graph, among=self._unjudged)
+        self._doubts = components_in_doubt(analyses, cascade)
+        self._behind_doubts = Needed(losses.graph, among=self._doubts)
         self._probed = _failing_probes(cascade)
         self._behind_probes = Needed(losses.graph, among=self._probed)
         self._pools = {call.caller: pool for call, pool in cascade.full_pools.items()}
         down: list[Component | Domain] = [part for part, share in cascade.refused.items() if share >= 1]
-        self._failing_range = partial(failing_between, figures, elements=[*down, *cascade.loss.domains], shared={})
+        self._failing_range = partial(failing_between, outages, elements=[*down, *cascade.loss.domains], shared={})
         self._label = cache(attrgetter("label"))
 
     @cached_property
@@ -123,7 +125,7 @@ class FlowStates:
     @cached_property
     def _timely_if_hanging(self) -> Timely:
         """Return the analysis of missed deadlines for the case that more calls hang."""
-        return self._timely_of(self._waiting)
+        return self._timely_of(self._if_hanging)
 
     def _timely_of(self, end: Cascade) -> Timely:
         """Return the analysis of missed deadlines for the entries that a cascade affects."""
@@ -138,20 +140,29 @@ class FlowStates:
     def of(self, entry: Flow | Component) -> Affected:
         """Return the effect of the loss on a flow or entry: state, failing share, cause and use of error budget."""
         answers = self._cascade.answers
-        full = self._full
-        if (expired := self._timely.first.get(entry) if self._cascade.loss.slow else None) is not None:
+        full = self._full_responses
+        expired = self._timely.first.get(entry) if self._cascade.loss.slow else None
+        if expired is not None:  # requests that miss their deadline fail too
             answers = self._timely.answers()
             full = self._timely.answers(fully=True)
         failing = answers.failing(entry)
         reduced = full.failing(entry) if failing < 1 else 1.0
-        worst, risk = self._risk(entry, failing)
+        failing_if_hanging, risk = self._risk(entry, failing)
         state, path, reason = self._state(entry, failing, reduced, risk)
         if expired is not None and failing > self._cascade.answers.failing(entry) + SLIGHT:
-            path = self._labels(self._slowest(entry)[1])
+            _, slow_path = self._slowest(entry)
+            path = self._labels(slow_path)
             reason = _timeout_text(expired)
         budget = allowance_of(entry) if isinstance(entry, Flow) else None
         rate = _peak_rate(self._analyses, entry)
-        most = max(failing, self._failing_range(entry).high) if SLIGHT < failing < 1 - SLIGHT else failing
+        at_most = failing
+        if SLIGHT < failing < 1 - SLIGHT:
+            at_most = max(failing, self._failing_range(entry).high)
+        if state in FAILING and self._cascade.loss.slow:
+            at_most = max(at_most, failing_if_hanging)
+        risk_reason = ""
+        if state in FAILING and risk is not None:
+            _, _, risk_reason = risk
         return Affected(
             flow=entry.label,
             state=state,
@@ -162,27 +173,34 @@ class FlowStates:
             reason=reason,
             budget_used=None if budget is None else 3600 * failing,
             budget_gone=None if budget is None or failing <= SLIGHT else budget.allowed / failing,
-            at_most=max(most, worst) if self._cascade.loss.slow and state in FAILING else most,
-            risk=risk[2] if risk is not None and state in FAILING else "",
+            at_most=at_most,
+            risk=risk_reason,
         )
 
     def _risk(self, entry: Entry, failing: float) -> tuple[float, _Effect | None]:
         """Return the share that fails if more calls hang, and why. Return `failing` and None if it is no larger."""
-        waiting = self._waiting
+        waiting = self._if_hanging
         if waiting is self._cascade:
             return failing, None
         condition = "without a timeout" if waiting.unstated else "if they hang"
-        if (worst := waiting.answers.failing(entry)) > failing + SLIGHT:
+        worst = waiting.answers.failing(entry)
+        if worst > failing + SLIGHT:
             path = self._paths_if_hanging.of(entry)
             shortage = next(filter(None, map(waiting.out_of_slots.get, path)), None)
             pool = next((full for call, full in waiting.full_pools.items() if call.caller in path), None)
-            why = (
-                self._slots_reason(shortage, waiting) if shortage else pool_text(pool) if pool else "more requests fail"
-            )
+            if shortage:
+                why = self._worker_shortage_reason(shortage, waiting)
+            elif pool:
+                why = pool_text(pool)
+            else:
+                why = "more requests fail"
             return worst, ("at risk", self._labels(path), f"{condition}, {why}")
         expired = self._timely_if_hanging.first.get(entry) if waiting.unstated else None
-        if expired is not None and (worst := self._timely_if_hanging.answers().failing(entry)) > failing + SLIGHT:
-            return worst, ("at risk", self._labels(self._slowest(entry)[1]), f"{condition}, {_timeout_text(expired)}")
+        if expired is not None:
+            worst = self._timely_if_hanging.answers().failing(entry)
+            if worst > failing + SLIGHT:
+                _, path = self._slowest(entry)
+                return worst, ("at risk", self._labels(path), f"{condition}, {_timeout_text(expired)}")
         return failing, None
 
     def _state(self, entry: Flow | Component, failing: float, reduced: float, risk: _Effect | None) -> _Effect:
@@ -193,10 +211,12 @@ class FlowStates:
             return state, self._labels(_extend_to_cause(path, self._cascade)), self._failure_reason(path)
         if risk is not None:
             return risk
-        for service in sorted(self._behind_probes.by([entry]), key=self._label) if self._probed else ():
-            path = [service, self._probed[service]]
-            why = f"if the deep health check of '{service.label}' calls '{path[1].label}', every instance fails it"
-            return "at risk", self._labels(path), why
+        probed_services = self._behind_probes.by([entry]) if self._probed else None
+        if probed_services:
+            service = min(probed_services, key=self._label)
+            dependency = self._probed[service]
+            why = f"if the deep health check of '{service.label}' calls '{dependency.label}', every instance fails it"
+            return "at risk", self._labels([service, dependency]), why
         shortage = self._shortage(entry) if self._shortages else None
         if shortage is not None and shortage[0] == "at risk":
             return shortage
@@ -224,17 +244,22 @@ class FlowStates:
 
     def _untouched_or_unknown(self, entry: Entry) -> _Effect:
         """Return "untouched", or "not known" if the entry uses a component that may not cope with the loss."""
-        shared = self._unknown.by([entry]) if self._unjudged else set()
-        shared.update(filter(self._unjudged.__contains__, getattr(entry, "through", ())))
-        first = min(shared, key=self._label, default=None)
-        return ("untouched", (), "") if first is None else ("not known", (first.label,), self._unjudged[first].doubt)
+        in_doubt = self._behind_doubts.by([entry]) if self._doubts else set()
+        in_doubt.update([network for network in getattr(entry, "through", ()) if network in self._doubts])
+        if not in_doubt:
+            return "untouched", (), ""
+        first = min(in_doubt, key=self._label)
+        return "not known", (first.label,), self._doubts[first].doubt
 
     def _shortage(self, entry: Entry) -> _Effect | None:
         """Return the nearest shortage (LAW027) that puts the flow at risk, else one that delays it, or None."""
         start = start_of(entry)[0]
         needed = self._needed.by([entry])
         late: _Effect | None = None
-        for element in chain([start] if start in self._shortages else [], self._short_elements.get(entry, ())):
+        elements = self._short_elements.get(entry, [])
+        if start in self._shortages:
+            elements = [start, *elements]
+        for element in elements:
             path = (given(element.component).label,)
             reason = self._shortages[element].reason
             if not isinstance(element, Consume) and element.component in needed:
@@ -244,24 +269,27 @@ class FlowStates:
 
     @cached_property
     def _substitutes(self) -> dict[Element | None, tuple[Component, Component]]:
-        """Return for each entry the nearest component that does not answer, and the one that is asked instead."""
+        """Return for each entry the nearest failing component that has an alternative, and that alternative."""
         losses = self._analyses.outages.losses
         answers = self._cascade.answers
-        needed: set[tuple[Element | None, Component]] = set()
+        followed_calls: set[tuple[Element | None, Component]] = set()
         replaced: dict[tuple[Element | None, Component], tuple[Component, Component]] = {}
         for edge in (edge for component in answers.touched for edge in component.outgoing):
             providers = losses.provider_components(edge, fully=True)
             lost = next((part for part in edge.served_by if part in providers and answers.failing(part) > SLIGHT), None)
-            others = [provider for provider in providers if provider is not lost]
-            if lost is None or not others:
-                needed.update((edge.item, provider) for provider in providers)
+            alternatives = [provider for provider in providers if provider is not lost]
+            if lost is None or not alternatives:
+                followed_calls.update((edge.item, provider) for provider in providers)
             else:
-                instead = next((other for other in others if answers.failing(other) < 1 - SLIGHT), others[0])
-                replaced[edge.item, edge.targets[0]] = lost, instead
+                replacement = next(
+                    (other for other in alternatives if answers.failing(other) < 1 - SLIGHT), alternatives[0]
+                )
+                replaced[edge.item, edge.targets[0]] = lost, replacement
         by_entry: dict[Element | None, tuple[Component, Component]] = {}
-        needed.update(replaced)
+        followed_calls.update(replaced)
+        # Walk from the entries, nearest step first, to find which of them reach a replaced call.
         starts = starts_of(entries(self._analyses)) if replaced else ()
-        for step, origins in self._units.walk(starts, lambda step: step.is_among(needed)):
+        for step, origins in self._units.walk(starts, lambda step: step.is_among(followed_calls)):
             target = step.end.component
             if substitute := replaced.get((step.item, target)) or replaced.get((step.item, target.host)):
                 for entry in self._units.origins.named(origins):
@@ -289,9 +317,11 @@ class FlowStates:
         """Return for each entry the nearest effect on its messages: they are dropped, or they wait."""
         answers = self._cascade.answers
         effects: dict[Element | None, _Effect] = {}
-        decided = 0
+        decided = 0  # a bitmask of the entries that already have an effect, like `origins`
         for step, origins in self._work:
-            for (state, path, reason), consume in self._effects_on(step) if origins & ~decided else ():
+            if not origins & ~decided:
+                continue
+            for (state, path, reason), consume in self._effects_on(step):
                 for entry in self._units.origins.named(origins & ~decided):
                     flow = entry if isinstance(entry, Flow) else None
                     # Further on, `in` may keep the messages of a flow away from what is lost.
@@ -360,13 +390,13 @@ class FlowStates:
         return (0.0, [start]) if delays is None else (max(delays.wait(start)), self._slow_paths.of(entry, delays))
 
     def _failure_reason(self, path: list[Component]) -> str:
-        """Return why the last component of a path fails: overload, no slots, ejection, a full pool or the loss."""
+        """Return why the last component of a path fails: overload, no workers, ejection, a full pool or the loss."""
         overload = self._cascade.overloaded.get(path[-1])
         if overload is not None:
             return overload_text(overload)
         shortage = self._cascade.out_of_slots.get(path[-1])
         if shortage is not None:
-            return self._slots_reason(shortage, self._cascade)
+            return self._worker_shortage_reason(shortage, self._cascade)
         if path[-1] in self._cascade.ejected:
             return ejection_text(self._cascade.ejected[path[-1]])
         if path[-1] in self._pools:
@@ -374,8 +404,8 @@ class FlowStates:
         return _loss_text(path[-1], self._cascade)
 
     @staticmethod
-    def _slots_reason(shortage: OutOfSlots, end: Cascade) -> str:
-        """Return why a service has no free slots. Name the pooler if calls to a healthy store wait there."""
+    def _worker_shortage_reason(shortage: OutOfSlots, end: Cascade) -> str:
+        """Return why a service has no free workers. Name the pooler if calls to a healthy store wait there."""
         healthy = (call for call in shortage.calls if not any(map(end.answers.is_down, call.targets)))
         pooler = next(filter(None, map(end.full_servers.get, healthy)), None)
         return slots_text(shortage) if pooler is None else pool_text(pooler)
@@ -395,10 +425,17 @@ def _unhandled_effect(messages: Unhandled, path: tuple[str, ...]) -> _Effect:
 
 
 def _failing_probes(end: Cascade) -> dict[Component, Component]:
-    """Return the services with deep probes, each with a dependency that does not answer."""
-    probed = (part for part in end.answers.callers if isinstance(part, Service) and deep_probes(part))
-    calls = (call for service in probed for call in service.calls if call.spec.phase == "runtime" and call.targets)
-    return {call.caller: call.targets[0] for call in calls if end.answers.none_of(call.targets) > 1 - SLIGHT}
+    """Return each service that has a deep health check and calls a failing dependency, with that dependency."""
+    dependencies: dict[Component, Component] = {}
+    for service in end.answers.callers:
+        if not isinstance(service, Service) or not deep_probes(service):
+            continue
+        for call in service.calls:
+            if call.spec.phase != "runtime" or not call.targets:
+                continue
+            if end.answers.none_of(call.targets) > 1 - SLIGHT:
+                dependencies[call.caller] = call.targets[0]
+    return dependencies
 
 
 def _peak_rate(analyses: Analyses, entry: Flow | Component) -> float | None:
@@ -410,14 +447,13 @@ def _peak_rate(analyses: Analyses, entry: Flow | Component) -> float | None:
 
 
 def _extend_to_cause(path: list[Component], end: Cascade) -> list[Component]:
-    """Return the path, extended from a service without free slots to what that service waits for."""
+    """Return the path, extended from a service without free workers to what that service waits for."""
     path = list(path)
-    while (
-        (shortage := end.out_of_slots.get(path[-1])) is not None
-        and shortage.calls[0].targets
-        and shortage.calls[0].targets[0] not in path
-    ):
-        path.append(shortage.calls[0].targets[0])
+    while path[-1] in end.out_of_slots:
+        waiting_call = end.out_of_slots[path[-1]].calls[0]
+        if not waiting_call.targets or waiting_call.targets[0] in path:
+            break
+        path.append(waiting_call.targets[0])
     return path
 
 
@@ -444,7 +480,7 @@ def _timeout_text(expired: Expired) -> str:
 
 
 def slots_text(shortage: OutOfSlots) -> str:
-    """Return in words which calls wait, and that they fill the slots of a service."""
+    """Return in words which calls wait, and how they exhaust a service's workers."""
     called = " and ".join(dict.fromkeys(map(name_targets, shortage.calls)))
     name = f"'{shortage.component.label}'"
     if shortage.pools:

@@ -23,14 +23,14 @@ def lost_messages(stopped: list[Component]) -> Iterator[LostMessages]:
     """Yield the messages that are lost if some or all instances of these components stop."""
     for component in stopped:
         if isinstance(component, Service):
-            yield from _in_progress(component)
+            yield from _lost_in_flight(component)
         guests = (edge.source for edge in component.incoming if edge.kind == "runs_on")
         for broker in (component, *guests):
             if isinstance(broker, Broker):
-                yield from _at_broker(broker)
+                yield from _lost_at_broker(broker)
 
 
-def _in_progress(service: Service) -> Iterator[LostMessages]:
+def _lost_in_flight(service: Service) -> Iterator[LostMessages]:
     from archlint.analysis.duplicates.redelivery import acknowledges_late
 
     for consume in service.consumes:
@@ -39,7 +39,7 @@ def _in_progress(service: Service) -> Iterator[LostMessages]:
             yield LostMessages(topic, f"'{service.label}' loses its in-flight messages from '{topic}'")
 
 
-def _at_broker(broker: Broker) -> Iterator[LostMessages]:
+def _lost_at_broker(broker: Broker) -> Iterator[LostMessages]:
     for topic in broker.topics.values():
         if is_in_memory(broker):
             yield LostMessages(topic.label, f"'{topic.label}' loses the messages queued in memory")
@@ -58,8 +58,13 @@ def _at_broker(broker: Broker) -> Iterator[LostMessages]:
 def idle_consumers(stopped: list[Component], answers: FailureRates) -> Iterator[str]:
     """Yield for each broker that is down a sentence, without its period, on the consumers that get no messages."""
     for broker in stopped:
-        topics = broker.topics.values() if isinstance(broker, Broker) else ()
-        consumes = (consume for topic in topics if answers.failing(topic) >= 1 for consume in topic.consumers)
-        if names := list(dict.fromkeys(consume.consumer.label for consume in consumes)):
+        if not isinstance(broker, Broker):
+            continue
+        labels = []
+        for topic in broker.topics.values():
+            if answers.failing(topic) >= 1:
+                labels += [consume.consumer.label for consume in topic.consumers]
+        names = list(dict.fromkeys(labels))
+        if names:
             verb = "receives" if len(names) == 1 else "receive"
             yield f"{listed_names(names, most=5)} {verb} no messages from '{broker.label}'"

@@ -9,7 +9,7 @@ from archlint.plugin import show
 
 
 def deadline_sentences(messages: Unhandled) -> Iterator[str]:
-    """Yield for each deadline when it is reached, and where the messages go then; also the lag, and what is missing."""
+    """Yield sentences on when unprocessed messages hit each limit, what happens then, their lag, and unset fields."""
     for deadline in messages.deadlines:
         yield f"{_time_text(deadline)}, {_fate_text(messages, deadline)}"
         if deadline.fate == "dead letters" and messages.dead_letters_kept is not None:
@@ -21,6 +21,7 @@ def deadline_sentences(messages: Unhandled) -> Iterator[str]:
 
 
 def _time_text(deadline: Deadline) -> str:
+    """Return when a deadline is reached, such as "After 5m at peak (10,000 messages)"."""
     unit = {"deliveries": "deliveries", "length": "messages", "size": "B", "age": "s"}[deadline.limit]
     amount = "" if deadline.amount is None else show(deadline.amount, unit)
     if deadline.after is None:

@@ -1,4 +1,4 @@
-"""The notes below the answer of `impact`: what holds only for a while, and what is not stated."""
+"""The notes below the result of `impact`: temporary effects, assumptions and missing fields."""
 
 from __future__ import annotations
 
@@ -64,8 +64,9 @@ from archlint.system.elements import (
     works,
 )
 
-SLOTS = "capacity.concurrency"
-_SLOTS, _SURVIVES = "which components run out of workers", "what survives"
+CONCURRENCY_FIELD = "capacity.concurrency"
+_WORKERS_QUESTION = "which components run out of workers"
+_SURVIVAL_QUESTION = "what survives"
 FEW_WAITING = 256
 """Requests that any proxy holds: nginx has 512 connections by default, and needs two for each."""
 _CAPACITY = {
@@ -74,11 +75,11 @@ _CAPACITY = {
     "cache": "capacity.reads",
     "external": "rate_limit",
 }
-"""By the kind of a component, the field that states what it can serve."""
+"""By the kind of a component, the field that declares what it can serve."""
 
 
 @dataclass(frozen=True, slots=True)
-class Unjudged:
+class OutageDoubt:
     """What is not known of a component, and the field that would tell."""
 
     doubt: str
@@ -95,7 +96,7 @@ def notes(analyses: Analyses, course: Timeline, unhandled: Sequence[Unhandled]) 
     yield from _recovery_notes(course)
     yield from _voter_notes(analyses, end)
     yield from _guest_notes(end)
-    yield from _slot_and_pool_notes(end)
+    yield from _worker_and_pool_notes(end)
     yield from _overload_notes(analyses, end)
     yield from _warmup_notes(end)
     yield from _backlog_notes(unhandled)
@@ -113,9 +114,14 @@ def notes(analyses: Analyses, course: Timeline, unhandled: Sequence[Unhandled]) 
 
 def _existing_overloads(analyses: Analyses, end: Cascade) -> Iterator[str]:
     """Yield the working components that are overloaded without the loss, which the flow states leave out."""
-    working = (part for part in analyses.outages.losses.components if not end.answers.is_down(part))
-    uses = ((part, use_at_peak(part, analyses.load)) for part in working if not isinstance(part, Topic))
-    if names := [part.label for part, use in uses if use is not None and exceeds(use.share, 1.0)]:
+    names = []
+    for component in analyses.outages.losses.components:
+        if end.answers.is_down(component) or isinstance(component, Topic):
+            continue
+        use = use_at_peak(component, analyses.load)
+        if use is not None and exceeds(use.share, 1.0):
+            names.append(component.label)
+    if names:
         yield f"Even without this failure, the peak overloads {listed_names(names, most=3)}. OK only means no worse"
 
 
@@ -123,12 +129,12 @@ def _voter_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
     """Yield the assumed voters of each cluster that is down although some of its nodes are left."""
     losses = analyses.outages.losses
     loss = end.loss
-    for cluster in losses.components if loss.domains else dict(loss.instances):
-        if (
-            cluster in end.overloaded
-            or not end.answers.is_down(cluster)
-            or not (assumption := voters_assumption(cluster))
-        ):
+    candidates = losses.components if loss.domains else dict(loss.instances)
+    for cluster in candidates:
+        if cluster in end.overloaded or not end.answers.is_down(cluster):
+            continue
+        assumption = voters_assumption(cluster)
+        if not assumption:
             continue
         if not any(share.whole for domain, share in losses.shares(cluster).items() if domain in loss.domains):
             yield f"Assumes {assumption}"
@@ -136,11 +142,11 @@ def _voter_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
 
 def _overload_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
     """Yield which loads exclude retries, and the earlier loads that already overloaded a component."""
-    tries = analyses.outages.amplification.of_errors
+    attempts = analyses.outages.amplification.of_errors
     names = [
         component.label
         for component, overload in end.overloaded.items()
-        if not overload.final.includes_retries and any(tries(call) > 1 for call in component.incoming_calls)
+        if not overload.final.includes_retries and any(attempts(call) > 1 for call in component.incoming_calls)
     ]
     for overload in end.overloaded.values():
         if overload.later and not overload.includes_retries:
@@ -172,28 +178,34 @@ def _capacity_text(use: Use) -> str:
     return show(use.capacity, "/s") + (" alongside its other load" if use.taken else "")
 
 
-def unjudged_components(analyses: Analyses, end: Cascade) -> dict[Component, Unjudged]:
+def components_in_doubt(analyses: Analyses, end: Cascade) -> dict[Component, OutageDoubt]:
     """Return the components that the loss may overload or stop, where a missing field leaves that open."""
-    figures = analyses.outages
-    doubts = dict[Component, Unjudged]()
+    outages = analyses.outages
+    doubts = dict[Component, OutageDoubt]()
     for call in _waiting_calls(analyses, end):
-        if (missing := _missing_for_slots(analyses, call)) is not None:
-            doubts[call.caller] = Unjudged(
-                f"slow calls may tie up every worker of '{call.caller.label}'", missing, _SLOTS
+        if (missing := _missing_for_workers(analyses, call)) is not None:
+            doubts[call.caller] = OutageDoubt(
+                f"slow calls may tie up every worker of '{call.caller.label}'", missing, _WORKERS_QUESTION
             )
     doubts.update(_survival_doubts(analyses, end))
     doubts.update(_pooler_doubts(analyses, end))
     doubts.update(_balancer_doubts(analyses, end))
     doubts = dict(_estimated_overloads(analyses, end)) | doubts
-    unknown = unknown_loads(figures, end)
-    for part in strained(figures, end):
-        field = load_fields(part)[0] if part in unknown else None if has_capacity(part) else _CAPACITY.get(part.kind)
-        if field is not None and not (isinstance(part, Service) and analyses.load.only_consumes(part)):
-            doubts.setdefault(part, Unjudged(f"'{part.label}' may be overloaded", route_of(part, field)))
+    with_unknown_load = unknown_loads(outages, end)
+    for component in strained(outages, end):
+        field = None
+        if component in with_unknown_load:
+            field = load_fields(component)[0]
+        elif not has_capacity(component):
+            field = _CAPACITY.get(component.kind)
+        if field is not None and not (isinstance(component, Service) and analyses.load.only_consumes(component)):
+            doubts.setdefault(
+                component, OutageDoubt(f"'{component.label}' may be overloaded", route_of(component, field))
+            )
     return doubts
 
 
-def _estimated_overloads(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, Unjudged]]:
+def _estimated_overloads(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, OutageDoubt]]:
     """Yield doubts about stores whose remaining nodes are too few, according to benchmarks."""
     working = (store for store in filter(states_only_machines, end.answers.touched) if not end.answers.is_down(store))
     smaller = [store for store in working if loses_instances(analyses.outages, end.loss, store)]
@@ -208,54 +220,63 @@ def _estimated_overloads(analyses: Analyses, end: Cascade) -> Iterator[tuple[Com
         after = estimated_use(store, assumed, whole.nodes - left)
         if after is not None and exceeds(after.busy, max(1.0, whole.busy)):
             doubt = f"'{store.label}' may be overloaded ({after.busy:.0%} of its estimated capacity)"
-            yield store, Unjudged(doubt, route_of(store, "capacity.reads"))
+            yield store, OutageDoubt(doubt, route_of(store, "capacity.reads"))
 
 
-def _balancer_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, Unjudged]]:
+def _balancer_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, OutageDoubt]]:
     """Yield doubts about balancers in which many requests wait, or that may send requests to a dead instance."""
-    figures = analyses.outages
+    outages = analyses.outages
     loss = end.loss
     if loss.slow:
-        contention = Contention(figures, loss, end.answers, end.refused)
-        for network, usage in contention.networks(hanging_in(figures, end), limited=False).items():
+        contention = Contention(outages, loss, end.answers, end.refused)
+        for network, usage in contention.networks(hanging_in(outages, end), limited=False).items():
             if (
                 usage.waiting > FEW_WAITING
                 and stated(network.spec, "nodes")
                 and (is_proxy(network) or as_balancer(network))
             ):
                 doubt = f"slow requests may hold every connection of '{network.label}'"
-                yield network, Unjudged(doubt, route_of(network, "connections.max"), _SLOTS)
+                yield network, OutageDoubt(doubt, route_of(network, "connections.max"), _WORKERS_QUESTION)
         return
-    for service in (*dict(loss.instances), *(part for part, _, _ in partly_lost(figures, loss))):
-        for balancer in filter(None, balancers_before(service) if is_unprobed(service) else ()):
-            if not balancer.is_known:
+    partly_down = [component for component, _, _ in partly_lost(outages, loss)]
+    for service in (*dict(loss.instances), *partly_down):
+        if not is_unprobed(service):
+            continue
+        for balancer in balancers_before(service):
+            if balancer and not balancer.is_known:
                 doubt = f"'{balancer.network.label}' may send requests to a dead instance"
-                yield service, Unjudged(doubt, route_of(balancer.network, "retries"), "where requests are routed")
+                yield service, OutageDoubt(doubt, route_of(balancer.network, "retries"), "where requests are routed")
 
 
-def _pooler_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, Unjudged]]:
-    """Yield the poolers that have a figure missing, and get waiting calls, get more calls or lose a node."""
+def _pooler_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, OutageDoubt]]:
+    """Yield the poolers that the failure puts under pressure, where a missing field hides whether they cope."""
     busier = {*strained(analyses.outages, end)}
     slow = end.answers.touched if end.loss.slow else ()
     for pooler in poolers_used((*end.answers.callers, *busier)):
         calls = [call for call in calls_at(pooler) if call.spec.phase == "runtime"]
         waiting = [call for call in calls if any(target in slow for target in call.targets)]
-        is_smaller = loses_instances(analyses.outages, end.loss, pooler) and not spreads_itself(pooler)
-        grown = [call for call in calls if is_smaller or not busier.isdisjoint(call.targets)]
-        if (waiting or grown) and (missing := _missing_for_pooler(analyses, pooler, waiting, grown)):
+        if loses_instances(analyses.outages, end.loss, pooler) and not spreads_itself(pooler):
+            busier_calls = calls  # the remaining nodes get more of every call
+        else:
+            busier_calls = [call for call in calls if not busier.isdisjoint(call.targets)]
+        if not waiting and not busier_calls:
+            continue
+        if missing := _missing_for_pooler(analyses, pooler, waiting, busier_calls):
             doubt = f"calls may need more connections than '{pooler.label}' has"
-            yield pooler, Unjudged(doubt, missing, "whether the pooler has enough connections")
+            yield pooler, OutageDoubt(doubt, missing, "whether the pooler has enough connections")
 
 
-def _missing_for_pooler(analyses: Analyses, pooler: Component, waiting: list[Call], grown: list[Call]) -> str | None:
+def _missing_for_pooler(
+    analyses: Analyses, pooler: Component, waiting: list[Call], busier_calls: list[Call]
+) -> str | None:
     """Return the field that is needed to tell whether a pooler has enough connections, or None."""
     pools = server_pools(pooler)
     if not pools:
         return route_of(pooler, "connections.max")
-    for call in (*waiting, *grown):
+    for call in (*waiting, *busier_calls):
         if not isinstance(analyses.load.of_call(call), Known):
             return _missing_for_rate(analyses, call)
-        if call in grown and not hold_time((call, call.targets[0])):
+        if call in busier_calls and not hold_time((call, call.targets[0])):
             return route_of(call, "pool.hold")
     has_separate_pools = all(len(calls) < len(calls_at(pooler)) for calls, _ in pools)
     if waiting and has_separate_pools and not stated(pooler.spec, "connections.clients"):
@@ -263,24 +284,39 @@ def _missing_for_pooler(analyses: Analyses, pooler: Component, waiting: list[Cal
     return None
 
 
-def _survival_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, Unjudged]]:
-    """Yield the components that may be lost too, because their zones or their numbers of nodes are not stated."""
+def _survival_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, OutageDoubt]]:
+    """Yield the components that may be lost too, because their zones or node counts aren't set."""
     losses = analyses.outages.losses
     loss = end.loss
-    is_place = any(domain.kind in ("zone", "region") for domain in loss.domains)
+    loses_zone_or_region = any(domain.kind in ("zone", "region") for domain in loss.domains)
     for guest in (guest for host, _ in loss.instances for guest in guests_of(host)):
         if isinstance(guest, Service | Datastore) and not isinstance(analyses.capacity.most_at_peak(guest), Known):
             field = route_of(guest, instances_field(guest))
-            yield guest, Unjudged(f"'{guest.label}' may lose instances", field, _SURVIVES)
-    for part in losses.components if loss.domains else dict(loss.instances):
-        if not is_own(part) or spreads_itself(part) or part.host is not part or end.answers.is_down(part):
+            yield guest, OutageDoubt(f"'{guest.label}' may lose instances", field, _SURVIVAL_QUESTION)
+    for component in losses.components if loss.domains else dict(loss.instances):
+        if (
+            not is_own(component)
+            or spreads_itself(component)
+            or component.host is not component
+            or end.answers.is_down(component)
+        ):
             continue
-        size = losses.redundancy(part)
-        is_hit = not loss.domains or loses_instances(analyses.outages, loss, part)
-        if is_place and not places_known(part) and not isinstance(part, Network):
-            yield part, Unjudged(f"'{part.label}' doesn't set `zones`", route_of(part, "zones"), _SURVIVES)
-        elif isinstance(part, Datastore | Cache) and isinstance(size, Unknown) and is_hit:
-            yield part, Unjudged(f"'{part.label}' loses a node", route_of(part, size.fields[0]), _SURVIVES)
+        size = losses.redundancy(component)
+        is_hit = not loss.domains or loses_instances(analyses.outages, loss, component)
+        if loses_zone_or_region and not places_known(component) and not isinstance(component, Network):
+            yield (
+                component,
+                OutageDoubt(
+                    f"'{component.label}' doesn't set `zones`", route_of(component, "zones"), _SURVIVAL_QUESTION
+                ),
+            )
+        elif isinstance(component, Datastore | Cache) and isinstance(size, Unknown) and is_hit:
+            yield (
+                component,
+                OutageDoubt(
+                    f"'{component.label}' loses a node", route_of(component, size.fields[0]), _SURVIVAL_QUESTION
+                ),
+            )
 
 
 def _waiting_calls(analyses: Analyses, end: Cascade) -> Iterator[Call]:
@@ -290,11 +326,11 @@ def _waiting_calls(analyses: Analyses, end: Cascade) -> Iterator[Call]:
         yield from (call for call, wait in delays.of_call.items() if delays.hangs(call) or max(wait))
 
 
-def _missing_for_slots(analyses: Analyses, call: Call) -> str | None:
-    """Return the field that is needed to tell whether a waiting call fills its caller's slots, or None."""
+def _missing_for_workers(analyses: Analyses, call: Call) -> str | None:
+    """Return the field that is needed to tell whether a waiting call exhausts its caller's workers, or None."""
     caller = call.caller
-    if stated(caller.spec, SLOTS) is None:
-        return route_of(caller, SLOTS)
+    if stated(caller.spec, CONCURRENCY_FIELD) is None:
+        return route_of(caller, CONCURRENCY_FIELD)
     if not isinstance(analyses.capacity.most_at_peak(caller), Known):
         return route_of(caller, "replicas")
     if call not in caller.calls or isinstance(analyses.load.of_call(call), Known):
@@ -303,7 +339,7 @@ def _missing_for_slots(analyses: Analyses, call: Call) -> str | None:
 
 
 def _missing_for_rate(analyses: Analyses, call: Call) -> str:
-    """Return the field to state so that the rate of a call is known."""
+    """Return the field to set so that the rate of a call is known."""
     is_known = isinstance(call.caller, Job) or isinstance(analyses.load.requests(call.caller), Known)
     return route_of(call, "rate") if is_known else route_of(call.caller, "load.peak")
 
@@ -341,14 +377,20 @@ def _guest_notes(end: Cascade) -> Iterator[str]:
 
 def _warmup_notes(end: Cascade) -> Iterator[str]:
     """Yield how long each cache that loses entries needs to warm up."""
-    for cache in (part for part in end.answers.touched if isinstance(part, Cache) and not end.loss.slow):
-        if cache.spec.warmup and (end.answers.is_down(cache) or end.refused.get(cache)):
-            more = f". Until then, '{cache.backed_by.label}' receives more reads" if cache.backed_by else ""
-            yield f"After it recovers, '{cache.label}' needs {show(cache.spec.warmup, 's')} to warm up{more}"
+    if end.loss.slow:
+        return
+    for cache in end.answers.touched:
+        if not isinstance(cache, Cache) or not cache.spec.warmup:
+            continue
+        if end.answers.is_down(cache) or end.refused.get(cache):
+            note = f"After it recovers, '{cache.label}' needs {show(cache.spec.warmup, 's')} to warm up"
+            if cache.backed_by:
+                note += f". Until then, '{cache.backed_by.label}' receives more reads"
+            yield note
 
 
-def _slot_and_pool_notes(end: Cascade) -> Iterator[str]:
-    """Yield the assumptions about full pools, and the services whose slots are nearly full."""
+def _worker_and_pool_notes(end: Cascade) -> Iterator[str]:
+    """Yield the assumptions about full pools, and the services that have almost no free workers."""
     for call, pool in end.full_pools.items():
         if pool.is_assumed:
             yield f"Assumes a long wait for a connection. If not, set `{route_of(call, 'pool.acquire_timeout')}`"
@@ -364,14 +406,19 @@ def _slot_and_pool_notes(end: Cascade) -> Iterator[str]:
 def _time_limit_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
     """Yield notes on what hides the loss only for a while: publish buffers and read replicas."""
     answers = end.answers
-    for part in (part for part in answers.touched if answers.failing(part) >= 1):
-        for publish in part.publishers if isinstance(part, Topic) else ():
-            buffer = buffer_of(publish, analyses.load) if publish.spec.on_failure == "buffer" else None
+    for failed in answers.touched:
+        if answers.failing(failed) < 1:
+            continue
+        publishers = failed.publishers if isinstance(failed, Topic) else ()
+        for publish in publishers:
+            if publish.spec.on_failure != "buffer":
+                continue
+            buffer = buffer_of(publish, analyses.load)
             if isinstance(buffer, Known) and buffer.value.seconds < math.inf and not answers.is_down(publish.publisher):
                 yield f"The buffer in '{publish.publisher.label}' fills up after {show(buffer.value.seconds, 's')}"
-        for edge in part.incoming:
-            if edge.kind == "replica_of" and not answers.failing(edge.source) and not answers.taking_over(part):
-                yield f"'{edge.source.label}' gets no updates from '{part.label}', so its data goes stale"
+        for edge in failed.incoming:
+            if edge.kind == "replica_of" and not answers.failing(edge.source) and not answers.taking_over(failed):
+                yield f"'{edge.source.label}' gets no updates from '{failed.label}', so its data goes stale"
 
 
 def _backlog_notes(unhandled: Iterable[Unhandled]) -> Iterator[str]:
@@ -404,13 +451,17 @@ def _publisher_notes(end: Cascade, unhandled: Iterable[Unhandled]) -> Iterator[s
 def _repeated_call_notes(end: Cascade) -> Iterator[str]:
     """Yield how many more requests fail if the repeats of one call fail independently, for the worst such call."""
     answers = end.answers
-    calls = (call for part in answers.touched for call in part.incoming_calls if call.spec.per_request > 1)
-    needed = (call for call in calls if call.is_hard and SLIGHT < answers.failing(call.caller) < 1 - SLIGHT)
-    shares = {
-        call: 1 - (1 - failing) ** call.spec.per_request
-        for call in needed
-        if SLIGHT < (failing := answers.none_of(call.targets)) < 1 - SLIGHT
-    }
+    shares = {}
+    for component in answers.touched:
+        for call in component.incoming_calls:
+            if call.spec.per_request <= 1 or not call.is_hard:
+                continue
+            # Independence only matters if some requests fail and some don't.
+            if not SLIGHT < answers.failing(call.caller) < 1 - SLIGHT:
+                continue
+            failing = answers.none_of(call.targets)
+            if SLIGHT < failing < 1 - SLIGHT:
+                shares[call] = 1 - (1 - failing) ** call.spec.per_request
     if shares:
         call = max(shares, key=shares.__getitem__)
         yield (
@@ -422,19 +473,22 @@ def _repeated_call_notes(end: Cascade) -> Iterator[str]:
 
 def _restart_warnings(end: Cascade) -> Iterator[str]:
     """Yield a warning not to restart a component that needs a lost one to start."""
-    down = (part for part in end.answers.touched if end.answers.is_down(part))
-    for edge in (edge for part in down for edge in part.incoming):
-        needed = needed_to_start(edge)
-        if needed and all(map(end.answers.is_down, needed)) and not end.answers.is_down(edge.source):
-            yield f"Don't restart or deploy '{edge.source.label}', because it needs '{edge.targets[0].label}' to start"
+    is_down = end.answers.is_down
+    for lost in filter(is_down, end.answers.touched):
+        for edge in lost.incoming:
+            providers = needed_to_start(edge)
+            cannot_start = bool(providers) and all(map(is_down, providers))
+            if cannot_start and not is_down(edge.source):
+                dependency = edge.targets[0].label
+                yield f"Don't restart or deploy '{edge.source.label}', because it needs '{dependency}' to start"
 
 
 def _missing_field_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
-    """Yield which fields to state to answer each open question."""
+    """Yield which fields to set to answer each open question."""
     fields: dict[str, list[str]] = {}
     for call in delays_in(analyses.outages, end).unknown if end.loss.slow else ():
-        fields.setdefault(_SLOTS, []).append(route_of(call, "timeout"))
-    for doubt in unjudged_components(analyses, end).values():
+        fields.setdefault(_WORKERS_QUESTION, []).append(route_of(call, "timeout"))
+    for doubt in components_in_doubt(analyses, end).values():
         fields.setdefault(doubt.question, []).append(doubt.field)
     if shares := [field for _, shortage in assumed_shortages(analyses, end) for field in shortage.missing]:
         fields["whether the remaining consumers keep up"] = list(dict.fromkeys(shares))

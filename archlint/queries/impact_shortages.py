@@ -25,6 +25,7 @@ class Shortage:
 
 
 def shortages(analyses: Analyses, end: Cascade) -> dict[Element, Shortage]:
+    """Return the worst shortage of each element after a cascade, at the declared or the assumed load."""
     declared = shortages_in(analyses.outages, end, analyses.latencies, analyses.load)
     fullest_last = sorted((usage for _, usage in declared), key=lambda usage: usage.used)
     proven = {

@@ -49,14 +49,14 @@ def stages(moments: Sequence[tuple[Moment, FlowsByEntry]]) -> tuple[Stage, ...]:
     (_, before) = moments[0]
     later = []
     now = Stage("now", 0.0, (), tuple(flow for flow in before.values() if flow.state != "untouched"))
-    unseen: tuple[Event, ...] = ()  # automatic events that only take effect with later ones
+    pending_events: tuple[Event, ...] = ()  # automatic events that only take effect with later ones
     for moment, flows in moments[1:]:
         is_automatic = moment.by == "automatic"
         if changed := tuple(flow for entry, flow in flows.items() if _differs(flow, before[entry])):
-            shown = replace(moment, events=(*unseen, *moment.events)) if is_automatic else moment
-            later.append(Stage(shown.by, shown.after, tuple(_timed_events(shown)), changed))
+            merged = replace(moment, events=(*pending_events, *moment.events)) if is_automatic else moment
+            later.append(Stage(merged.by, merged.after, tuple(_timed_events(merged)), changed))
         elif is_automatic:
-            unseen = moment.events
+            pending_events = moment.events
         before = flows
     return (now, *later) if later else ()
 
@@ -95,34 +95,40 @@ def _event_text(event: Event) -> str:
 
 
 def overall_state(lasting: Affected, moments: Sequence[tuple[Moment, Affected]], events: list[Event]) -> Affected:
-    """Return a flow's state over the whole outage: one that fails only at first or only later is not untouched."""
+    """Return a flow's state over the whole outage, including failures before or after its `lasting` state."""
     (start, at_first) = moments[0]
     (_, at_last) = moments[-1]
-    moment, failing = next((pair for pair in moments if pair[1].state in FAILING), (start, None))
-    if failing is None and lasting.state in QUIET:
+    failures = ((moment, flow) for moment, flow in moments if flow.state in FAILING)
+    moment, first_failure = next(failures, (start, None))
+    if first_failure is None and lasting.state in QUIET:
         return min(lasting, at_first, key=lambda flow: STATES.index(flow.state))
-    if failing is None or lasting.state in (*FAILING, "at risk"):
+    if first_failure is None or lasting.state in (*FAILING, "at risk"):
         return lasting
     if moment is not start and at_last.state in FAILING:
         time = "at first" if moment.after is None else f"for {show(moment.after, 's')}"
         reason = f"it works {time}, until {listed(list(map(_event_text, moment.events)), most=2)}"
-        return replace(lasting, state="at risk", path=failing.path, reason=reason)
-    unsure = [
-        event.component.label for event in events if event.automatic is None and event.component.label in failing.path
+        return replace(lasting, state="at risk", path=first_failure.path, reason=reason)
+    may_not_recover = [
+        event.component.label
+        for event in events
+        if event.automatic is None and event.component.label in first_failure.path
     ]
-    if unsure:
-        reason = f"it fails now, and '{unsure[0]}' may not recover automatically"
-        return replace(lasting, state="at risk", path=failing.path, reason=reason)
-    return replace(lasting, state="interrupted", path=failing.path, reason="it fails, then recovers automatically")
+    if may_not_recover:
+        reason = f"it fails now, and '{may_not_recover[0]}' may not recover automatically"
+        return replace(lasting, state="at risk", path=first_failure.path, reason=reason)
+    return replace(
+        lasting, state="interrupted", path=first_failure.path, reason="it fails, then recovers automatically"
+    )
 
 
 def causes(analyses: Analyses, end: Cascade, by_entry: FlowsByEntry) -> Iterator[tuple[Component, Cause]]:
     """Yield the lost components that failing flows need and that nothing replaces, with their recovery time."""
     failing = {entry: flow for entry, flow in by_entry.items() if flow.state in FAILING}
     lost = (*end.loss.components, *end.loss.pending, *end.answers.down_with_domains)
-    ends = {flow.path[-1] for flow in failing.values()}
+    path_ends = {flow.path[-1] for flow in failing.values()}
+    # The list is truncated, so put the components at which failure paths end first.
     missed = sorted(
-        (part for part in dict.fromkeys(lost) if is_missed(end, part)), key=lambda part: part.label not in ends
+        (part for part in dict.fromkeys(lost) if is_missed(end, part)), key=lambda part: part.label not in path_ends
     )
     needed = Needed(analyses.outages.losses.graph, among=set(missed[:MOST_CAUSES]))
     needs = {entry: needed.by([entry]).union(getattr(entry, "through", ())) for entry in failing}
@@ -142,11 +148,11 @@ def is_missed(end: Cascade, component: Component) -> bool:
         return True
     if _is_bypassed_to_lost_store(end, component):
         return False
-    return end.answers.failing(component) > SLIGHT and (
-        not component.incoming
-        or bool(component.entered_by)
-        or any(edge.fails_requests or end.answers.failing(edge.source) > SLIGHT for edge in component.incoming)
-    )
+    if end.answers.failing(component) <= SLIGHT:
+        return False
+    if not component.incoming or component.entered_by:
+        return True
+    return any(edge.fails_requests or end.answers.failing(edge.source) > SLIGHT for edge in component.incoming)
 
 
 def _is_bypassed_to_lost_store(end: Cascade, cache: Component) -> bool:
@@ -158,7 +164,7 @@ def _is_bypassed_to_lost_store(end: Cascade, cache: Component) -> bool:
 
 
 def _recovery_time(component: Component, end: Cascade) -> RecoveryTime | None:
-    """Return how long a lost component takes to recover, by failover, restart or restore, or None if not stated."""
+    """Return how long a lost component takes to recover, by failover, restart or restore, or None if unknown."""
     if component in end.loss.pending and stated(component.spec, "failover.automatic") is False:
         return failover_time(component)
     if end.loss.slow:

@@ -14,14 +14,14 @@ from archlint.analysis.primitives.cold_caches import cold_reads
 from archlint.analysis.requests.paths import Entry
 from archlint.manifest.formatting import rounded_down
 from archlint.plugin import show
-from archlint.queries.concurrency_advice import slot_advice
+from archlint.queries.concurrency_advice import concurrency_advice
 from archlint.queries.recovery.step import NO_COST, Step
 from archlint.queries.trials import OverrideTrials
 from archlint.system.elements import Component, given
 from archlint.system.naming import name_targets
 
-MOST_REFUSED = 0.99
-"""To refuse all requests would be the outage."""
+MAX_SHED_SHARE = 0.99
+"""Shedding every request would itself be an outage."""
 
 
 def owners(analyses: Analyses, end: Cascade) -> dict[str, str]:
@@ -83,23 +83,25 @@ def containment_steps(
     analyses: Analyses, end: Cascade, waiting: Cascade, trials: OverrideTrials | None, *, at_risk: bool
 ) -> Iterator[str]:
     """Yield the actions that end a cascade or prevent one."""
+    # Calls to healthy targets that get no connection, because stalled calls fill their pooler.
     starved = {call: pool for call, pool in waiting.full_servers.items() if not waiting.answers.none_of(call.targets)}
-    for server in dict.fromkeys(ejection.server for ejection in starved.values()) if waiting.loss.slow else ():
-        yield f"use a smaller pool for the stalled calls, so they hold fewer connections to '{given(server).label}'"
-    if end.out_of_slots or at_risk:
+    if waiting.loss.slow:
+        for server in dict.fromkeys(pool.server for pool in starved.values()):
+            yield f"use a smaller pool for the stalled calls, so they hold fewer connections to '{given(server).label}'"
+    if waiting.loss.slow and (end.out_of_slots or at_risk):
         for shortage in waiting.out_of_slots.values():
-            if (
-                len(shortage.calls) == 1
-                and shortage.calls[0] not in starved
-                and shortage.calls[0] in getattr(shortage.component, "calls", ())
-                and waiting.loss.slow
-                and (step := slot_advice(analyses, shortage, end.loss, trials)) is not None
-            ):
+            if len(shortage.calls) != 1:
+                continue
+            (call,) = shortage.calls
+            if call in starved or call not in getattr(shortage.component, "calls", ()):
+                continue
+            step = concurrency_advice(analyses, shortage, end.loss, trials)
+            if step is not None:
                 yield step
-    for pool in end.ejected.values():
-        limit = show(pool.balancer.timeout, "s")
-        network = pool.balancer.network.label
-        yield f"time out calls from '{pool.component.label}' within {limit}, or disable ejection on '{network}'"
+    for ejection in end.ejected.values():
+        limit = show(ejection.balancer.timeout, "s")
+        network = ejection.balancer.network.label
+        yield f"time out calls from '{ejection.component.label}' within {limit}, or disable ejection on '{network}'"
     if not end.loss.slow:
         yield from dict.fromkeys(_pool_advice(end))
     yield from _shedding_advice(analyses, end)
@@ -120,23 +122,24 @@ def _pool_advice(end: Cascade) -> Iterator[str]:
 
 
 def _shedding_advice(analyses: Analyses, end: Cascade) -> Iterator[str]:
-    """Yield how much load to refuse at each component that fails by overload, as a share or as a rate."""
+    """Yield how much load to shed at each component that fails by overload, as a share or as a rate."""
     failed = {part: overload.final.use for part, overload in end.overloaded.items() if overload.refused >= 1}
     if not failed:
         return
-    shares = {part: math.ceil(100 * (1.0 - use.capacity / use.load)) / 100 for part, use in failed.items()}
-    others = {part: share for part, share in end.refused.items() if part not in end.out_of_slots}
-    refused = others | {part: min(share, MOST_REFUSED) for part, share in shares.items()}
-    applied = Cascade(end.loss, refused, answers_after(analyses.outages, end.loss, refused))
-    after = {overload.component: overload.use for overload in overloaded_in(analyses.outages, applied)}
-    for component, share in shares.items():
+    excess_shares = {part: math.ceil(100 * (1.0 - use.capacity / use.load)) / 100 for part, use in failed.items()}
+    # Simulate shedding the excess, to see how much load then arrives.
+    already_rejected = {part: share for part, share in end.refused.items() if part not in end.out_of_slots}
+    rejected = already_rejected | {part: min(share, MAX_SHED_SHARE) for part, share in excess_shares.items()}
+    with_shedding = Cascade(end.loss, rejected, answers_after(analyses.outages, end.loss, rejected))
+    after = {overload.component: overload.use for overload in overloaded_in(analyses.outages, with_shedding)}
+    for component, share in excess_shares.items():
         use = after.get(component, failed[component])
-        # Advise a share only if the rest then fits: callers may retry refused requests.
-        fits = share <= MOST_REFUSED and not exceeds(use.load * (1 - share), use.capacity)
+        # Advise a share only if the rest then fits: callers may retry rejected requests.
+        fits = share <= MAX_SHED_SHARE and not exceeds(use.load * (1 - share), use.capacity)
         if fits and end.overloaded[component].later is None:
             yield f"shed {show(share, 'fraction')} of {failed[component].kind} to '{component.label}'"
-        elif most := failed[component].capacity:
-            yield f"rate-limit {failed[component].kind} to '{component.label}' at {show(rounded_down(most), '/s')}"
+        elif capacity := failed[component].capacity:
+            yield f"rate-limit {failed[component].kind} to '{component.label}' at {show(rounded_down(capacity), '/s')}"
 
 
 def cold_caches(analyses: Analyses, end: Cascade, affected: Iterable[Entry]) -> Iterator[str]:

@@ -1,4 +1,4 @@
-"""Judges a latency target: what to expect, where the time goes, and what would be enough."""
+"""Checks a latency target: what to expect, where the time goes, and what would be enough."""
 
 from __future__ import annotations
 
@@ -98,14 +98,14 @@ def _time_between_regions(analyses: Analyses, flow: Flow, path: Path, limit: Lat
     return max([analyses.time_between_regions(flow, limit.name), *waits])
 
 
-def _slowest_calls(path: Path, q: float, promised: float, *, met: bool) -> tuple[Waited, ...]:
-    """Return the slowest calls of a path, slowest first. Only the first has the time that it would need to reach."""
-    steps = path.longest(q, partial(_stated_seconds, q), NAMED)
-    needs = None if met or not steps else _seconds_needed(path, q, promised, steps[0])
+def _slowest_calls(path: Path, q: float, target: float, *, met: bool) -> tuple[Waited, ...]:
+    """Return a path's slowest calls, slowest first. Only the first gets the latency that would meet the target."""
+    steps = path.longest(q, partial(_declared_seconds, q), NAMED)
+    needs = None if met or not steps else _seconds_needed(path, q, target, steps[0])
     return tuple(
         Waited(
             step.call.called,
-            _stated_seconds(q, step) / step.part.rounds,
+            _declared_seconds(q, step) / step.part.rounds,
             step.part.rounds,
             None if index else needs,
             name_targets(step.call),
@@ -114,13 +114,13 @@ def _slowest_calls(path: Path, q: float, promised: float, *, met: bool) -> tuple
     )
 
 
-def _stated_seconds(q: float, step: Step) -> float:
-    """Return the seconds of all rounds of a step at quantile `q`, or 0 if not stated or the path follows the call."""
+def _declared_seconds(q: float, step: Step) -> float:
+    """Return a step's declared latency at quantile `q` over all rounds; 0 if unset or the path continues below it."""
     seconds = 0.0 if step.ways else step.part.stated_most(1 - q)
     return seconds if seconds < math.inf else 0.0
 
 
-def _seconds_needed(path: Path, q: float, promised: float, slowest: Step) -> float | None:
+def _seconds_needed(path: Path, q: float, target: float, slowest: Step) -> float | None:
     """Return how fast the slowest call must be to meet the target, or None if it is met or out of reach."""
 
     def total(seconds: float) -> float:
@@ -128,17 +128,17 @@ def _seconds_needed(path: Path, q: float, promised: float, slowest: Step) -> flo
 
         def step_seconds(step: Step) -> float:
             """Return the seconds of one round of a step, with its transit time."""
-            in_call = seconds if step.call is slowest.call else _stated_seconds(q, step) / step.part.rounds
+            in_call = seconds if step.call is slowest.call else _declared_seconds(q, step) / step.part.rounds
             return in_call + (step.transit.at(q) if share_quantile(q, step.part.share) else 0.0)
 
         return path.added_by_step((slowest.call, q, seconds), step_seconds)
 
-    now = _stated_seconds(q, slowest) / slowest.part.rounds
-    if not exceeds(total(now), promised) or total(0.0) >= promised:
+    now = _declared_seconds(q, slowest) / slowest.part.rounds
+    if not exceeds(total(now), target) or total(0.0) >= target:
         return None
     # While the call is the slowest of its stage, the sum is linear in its time.
     slope = (total(2 * now) - total(now)) / now
-    exact = now - (total(now) - promised) / slope if slope else 0.0
+    exact = now - (total(now) - target) / slope if slope else 0.0
     needs = rounded_down(exact) if exact > 0 else None
-    # Try the figure as it will be printed. It counts only if the target is then met.
-    return None if needs is None or exceeds(total(needs), promised) else needs
+    # Test the value as it will be printed. It counts only if the target is then met.
+    return None if needs is None or exceeds(total(needs), target) else needs

@@ -63,7 +63,7 @@ class Review:
     cost: Cost
     waivers: tuple[WaiverSpec, ...]
     ranked_flows: frozenset[str]
-    """The flows that the ranking covers. A service with an objective of its own is none, if flows are stated."""
+    """The flows that the ranking covers. If flows are declared, this excludes services with their own SLO."""
     redundant: frozenset[str]
     """The components that no single failure is known to take down."""
     undecided: frozenset[str]
@@ -84,7 +84,11 @@ class Review:
     def worst_loss(self) -> tuple[RankedSet, Outage] | None:
         """Return the single failure that `impact` ranks first with its outage, or None if none stops a flow."""
         outages = {outage.name: outage for outage in self.outages}
-        return next(((loss, outages[loss.lost[0]]) for loss in self.ranking.singles if loss.lost[0] in outages), None)
+        for loss in self.ranking.singles:
+            (label,) = loss.lost
+            if label in outages:
+                return loss, outages[label]
+        return None
 
     def part_of(self, finding: ReportedFinding) -> str:
         """Return the name of the graph part that a finding is about."""
@@ -182,7 +186,14 @@ def _domains(analyses: Analyses, ranked: Ranking) -> list[Domain]:
     """Return the zones and regions in use, and the other domains that are among the worst failures."""
     losses = analyses.single_failures.losses
     domains = {domain for component in losses.components for domain in losses.shares(component)}
-    zones = sorted((zone for zone in domains if zone.kind == "zone"), key=lambda zone: zone.name)
-    worst = {loss.lost[0] for loss in ranked.sets[:WORST] if len(loss.lost) == 1}
-    others = (other for other in domains if other.kind == "region" or (other.kind != "zone" and other.label in worst))
-    return zones + sorted(others, key=lambda other: other.label)
+    worst_labels = {loss.lost[0] for loss in ranked.sets[:WORST] if len(loss.lost) == 1}
+    zones = []
+    other_domains = []
+    for domain in domains:
+        if domain.kind == "zone":
+            zones.append(domain)
+        elif domain.kind == "region" or domain.label in worst_labels:
+            other_domains.append(domain)
+    zones.sort(key=lambda zone: zone.name)
+    other_domains.sort(key=lambda domain: domain.label)
+    return zones + other_domains

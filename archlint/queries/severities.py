@@ -20,7 +20,11 @@ SURE = 0.9
 
 def _worst(*, error: bool, warning: bool, info: bool) -> Severity | None:
     """Return the highest severity whose flag is set, or None."""
-    return ERROR if error else WARNING if warning else INFO if info else None
+    if error:
+        return ERROR
+    if warning:
+        return WARNING
+    return INFO if info else None
 
 
 def impact_severity(impact: Impact) -> Severity | None:
@@ -42,21 +46,27 @@ def ranking_severity(ranking: Ranking) -> Severity | None:
 
 def objectives_severity(objectives: Objectives) -> Severity | None:
     """Return an error if a target is missed, a warning if one is at risk, an info if one is not known."""
-    promising = [
+    with_targets = [
         flow for flow in objectives.flows if flow.availability or flow.latencies or flow.full_answers or flow.completion
     ]
-    verdicts = [flow.met for flow in promising if flow.availability]
-    verdicts += (latency.met for flow in promising for latency in flow.latencies)
-    verdicts += (flow.completion.met for flow in promising if flow.completion)
-    verdicts += (flow.full_met for flow in promising if flow.full and flow.full_answers)
+    verdicts = []  # True if met, False if missed, and None if unknown
+    for flow in with_targets:
+        verdicts += [latency.met for latency in flow.latencies]
+        if flow.availability:
+            verdicts.append(flow.met)
+        if flow.completion:
+            verdicts.append(flow.completion.met)
+        if flow.full and flow.full_answers:
+            verdicts.append(flow.full_met)
     return _worst(
-        error=False in verdicts or any(flow.saturated for flow in promising),
-        warning=any(map(_is_at_risk, promising)),
+        error=False in verdicts or any(flow.saturated for flow in with_targets),
+        warning=any(map(_is_at_risk, with_targets)),
         info=None in verdicts,
     )
 
 
 def _is_at_risk(flow: Promised) -> bool:
+    """Return whether a failure may overload the flow, or its best-case chance of meeting the SLO is below `SURE`."""
     if flow.overloading and not flow.met:
         return True
     return flow.kept is not None and flow.kept[1] < SURE

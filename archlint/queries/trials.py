@@ -25,7 +25,7 @@ _FEWEST_TRIALS = 2
 
 
 class OverrideTrials:
-    """Each value is a text for `--set`, such as `shop:services.web.replicas=8`."""
+    """Tests `--set` overrides, such as `shop:services.web.replicas=8`, within a trial budget."""
 
     def __init__(self, request: Request, analyses: Analyses) -> None:
         self._request = request

@@ -26,39 +26,43 @@ from archlint.system.elements import Topic, stated
 def all_limits(
     sweep: Sweep, builder: LimitBuilder, *, zone_loss: bool, moved: Iterable[MovedLoad] = ()
 ) -> list[CapacityLimit]:
-    """Return a capacity limit for each resource that is full within the sweep, the first one first.
+    """Return a capacity limit for each resource that saturates within the sweep, sorted by load multiple.
 
     With `zone_loss`, resources that shrink with a lost zone are full earlier, as are those that get `moved` load.
     """
     by_resource: dict[Resource, CapacityLimit] = {}
-    known: list[Key] = []
+    # Findings whose limit an analysis has already found, so the sweep can skip them.
+    covered_findings: list[Key] = []
     components = [part for system in sweep.today.systems.values() for part in system.components.values()]
     for component in components:
         place = place_of(component)
         component_limits = limits_of_supplies(component, sweep, builder, zone_loss=zone_loss)
-        # Slots are searched again, because their finding may replace that of the capacity.
-        known += ((CODES[name], where, "") for where, name, _ in component_limits if name in CODES and name != "slots")
+        for element_place, resource_name, _ in component_limits:
+            # Worker limits are searched again, because their finding may replace the capacity finding.
+            if resource_name in CODES and resource_name != "slots":
+                covered_findings.append((CODES[resource_name], element_place, ""))
         if limit := limit_of_connections(component, sweep, builder):
             component_limits[place, limit.resource, ""] = limit
         if zone_loss and (limit := estimated_limit_without_a_zone(component, sweep, builder)):
             component_limits[place, limit.resource, ""] = limit
         if any(limit.code == "LAW125" for limit in component_limits.values()):
             if stated(component.spec, "capacity.serial_fraction") is None:  # else LAW040 may show below that limit
-                known.append(("LAW130", place, ""))
-            if stated(component.spec, "capacity.service_time") is not None:  # the rate of a replica has its slots
-                known.append(("LAW020", place, ""))
+                covered_findings.append(("LAW130", place, ""))
+            if stated(component.spec, "capacity.service_time") is not None:  # a replica's rate covers its workers
+                covered_findings.append(("LAW020", place, ""))
         by_resource.update(component_limits)
-    by_resource = limits_of_checks(sweep, builder, known) | by_resource
+    by_resource = limits_of_checks(sweep, builder, covered_findings) | by_resource
     for component in components:
         for resource, limit in limits_of_partitions(component, sweep, builder).items():
             if not any(_is_same_limit(limit, other) for other in by_resource.values()):
                 keep_first(by_resource, resource, limit)
-        for resource in repeated_hot_partitions(component, by_resource) if isinstance(component, Topic) else ():
-            del by_resource[resource]
+        if isinstance(component, Topic):
+            for resource in repeated_hot_partitions(component, by_resource):
+                del by_resource[resource]
     limits = list(by_resource.values())
     if zone_loss:
-        busier = filter(None, (limit_of_moved_load(load, sweep, builder) for load in moved))
-        for limit in (*busier, *hot_partitions_without_a_zone(sweep, builder)):
+        moved_load_limits = filter(None, (limit_of_moved_load(load, sweep, builder) for load in moved))
+        for limit in (*moved_load_limits, *hot_partitions_without_a_zone(sweep, builder)):
             limits = _with_earlier_limit(limits, limit)
     return sorted(limits, key=lambda limit: (limit.at, limit.component, limit.resource, limit.field))
 
@@ -72,5 +76,5 @@ def _with_earlier_limit(limits: list[CapacityLimit], new: CapacityLimit) -> list
 
 
 def _is_same_limit(first: CapacityLimit, second: CapacityLimit) -> bool:
-    """Return whether both are one field that is full at one load, as when two checks report one key."""
+    """Return whether two limits have the same field and load multiple, as when two checks report one key."""
     return first.field == second.field and math.isclose(first.at, second.at, rel_tol=ABOVE - 1)

@@ -123,14 +123,15 @@ class LimitBuilder:
         self.flows = FlowSets(today.systems, today.single_failures.losses.graph)
 
     def build(self, element: Element, field: str, resource: str, start: Multiple, code: str) -> CapacityLimit:
-        """Return a capacity limit with its component, flows and month, but without its figures."""
+        """Return a capacity limit with its component, flows and month. The caller adds the usage and amount."""
         system = element.system
         component = element.component
         date = self._today.today
         since = (system.manifest.as_of or date) if component is None else figures_date(component, date)
-        # Of the systems whose flows load it, the one that grows fastest sets the month.
+        # If several systems' flows load it, the fastest-growing system sets the month.
         rates = (source.spec.growth for source in self.flows.systems(element))
-        forecast = _forecast(start.at, max(filter(None, rates), default=system.spec.growth), since, date)
+        growth = max(filter(None, rates), default=system.spec.growth)
+        forecast = _forecast(start.at, growth, since, date)
         name = getattr(element, "name", system.name) if component is None else component.label
         return CapacityLimit(
             at=start.at,
@@ -151,8 +152,10 @@ class LimitBuilder:
 
 def _target_in_words(element: Element) -> str:
     """Return "db", "db#2" for the second call to db in one list, or "a or b" for alternatives."""
+    if isinstance(element, Consume) and len(element.consumer.consumes) > 1:
+        return element.name  # the topic tells a service's consumers apart
     if not isinstance(element, Call):
-        return element.name if isinstance(element, Consume) and len(element.consumer.consumes) > 1 else ""
+        return ""
     if not element.name:
         return " or ".join(element.spec.any_of or ())
     number = parse_route(route_of(element))[-1].twin
@@ -160,7 +163,7 @@ def _target_in_words(element: Element) -> str:
 
 
 def keep_first(limits: dict[Resource, CapacityLimit], key: Resource, limit: CapacityLimit) -> None:
-    """Store a limit unless its resource has an earlier one. A limit that no load moves is the earliest."""
+    """Store a limit unless its resource has a lower one. A limit that is exceeded at any load counts as lowest."""
     if key not in limits or (limit.by_load, limit.at) < (limits[key].by_load, limits[key].at):
         limits[key] = limit
 

@@ -14,8 +14,8 @@ from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings
 from archlint.records import dataclass
 from archlint.system.elements import Component, Consume, stated
 
-_ORDINARY = {"key": 0.5, "share": 1.0, "time": 0.1, "size": 2048.0, "rate": 10.0}
-"""Usual values of the missing figures. They only order the rows."""
+_TYPICAL_VALUES = {"key": 0.5, "share": 1.0, "time": 0.1, "size": 2048.0, "rate": 10.0}
+"""A typical number for each kind of missing value. These are only used to sort the rows."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,9 +33,9 @@ class OpenLimit:
 
 
 def open_limits(analyses: Analyses, to: float, *, zone_loss: bool = False) -> list[OpenLimit]:
-    """Return the ceilings that depend on a missing figure, the most likely to be reached first.
+    """Return the ceilings that depend on a missing value, starting with the most likely to be reached.
 
-    A key, or the writes among calls without `access`, are left out if they fit even with all of `to` times the load.
+    A ceiling on one key or on writes is omitted if it holds even when it gets all of the load, multiplied by `to`.
     """
     ceilings = OpenCeilings(analyses, zone_loss=zone_loss)
     all_open = [ceiling for component in _all_components(analyses) for ceiling in ceilings.of(component)]
@@ -52,7 +52,7 @@ def open_limits(analyses: Analyses, to: float, *, zone_loss: bool = False) -> li
             _condition(ceiling, zone_loss=zone_loss),
             bool(ceiling.load or analyses.load.at_least(ceiling.component)),
         )
-        for ceiling in sorted(reached, key=_room)
+        for ceiling in sorted(reached, key=_typical_headroom)
         if math.isfinite(ceiling.threshold) and not _is_fast_enough(ceiling)
     ]
 
@@ -64,21 +64,21 @@ def _condition(ceiling: OpenCeiling, *, zone_loss: bool) -> str:
 
 
 def _is_fast_enough(ceiling: OpenCeiling) -> bool:
-    """Return whether a consumer keeps up by its stated `service_time`, even with one message at a time."""
+    """Return whether a consumer's `service_time` lets it keep up, even with one message at a time."""
     if ceiling.missing != "rate" or not isinstance(ceiling.at, Consume):
         return False
     seconds = stated(ceiling.at.consumer.spec, "capacity.service_time")
     return isinstance(seconds, float | int) and seconds * ceiling.threshold <= 1
 
 
-def _room(ceiling: OpenCeiling) -> float:
-    """Return how many times a usual value of the missing figure fits under a ceiling."""
+def _typical_headroom(ceiling: OpenCeiling) -> float:
+    """Return the ratio of capacity to demand, assuming a typical number for the missing value."""
     if ceiling.missing in ("key alone", "largest"):
         return math.inf
     if ceiling.missing == "writes":
         return ceiling.limit / ceiling.load
-    usual = _ORDINARY[ceiling.missing]
-    return usual / ceiling.threshold if ceiling.missing == "rate" else ceiling.threshold / usual
+    typical = _TYPICAL_VALUES[ceiling.missing]
+    return typical / ceiling.threshold if ceiling.missing == "rate" else ceiling.threshold / typical
 
 
 def not_compared(analyses: Analyses, to: float) -> Iterator[str]:

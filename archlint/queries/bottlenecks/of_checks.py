@@ -53,7 +53,7 @@ def limits_of_checks(sweep: Sweep, builder: LimitBuilder, known: Iterable[Key]) 
     for crossing in _root_causes(sorted(sweep.crossings(known), key=lambda crossing: crossing.multiple.at), sweep):
         finding = crossing.raised.finding
         code = crossing.raised.check.code
-        key = finding.field if code == "LIM170" else finding.key  # of its limits in one field, the first counts
+        key = finding.field if code == "LIM170" else finding.key  # LIM170: only each field's lowest limit
         resource, name = _resource_of(crossing)
         limit = crossing_limit(crossing, resource, sweep, builder, resource_name=name)
         limits.setdefault((place_of(finding.at), RESOURCES[code], key), limit)
@@ -61,16 +61,18 @@ def limits_of_checks(sweep: Sweep, builder: LimitBuilder, known: Iterable[Key]) 
 
 
 def _root_causes(crossings: Sequence[Crossing], sweep: Sweep) -> Iterator[Crossing]:
-    """Yield the crossings, except those that another resource explains which is full no later, as `check` does."""
-    explaining: dict[tuple[str, Place], list[Crossing]] = {}
+    """Yield the crossings that aren't a symptom of another resource saturating first. `check` hides those too."""
+    causes_by_symptom: dict[tuple[str, Place], list[Crossing]] = {}
     for crossing in crossings:
         for key in itertools.product(crossing.raised.check.subsumes, _places(crossing)):
-            explaining.setdefault(key, []).append(crossing)
+            causes_by_symptom.setdefault(key, []).append(crossing)
     for crossing in crossings:
-        others = (
-            other for place in _places(crossing) for other in explaining.get((crossing.raised.check.code, place), ())
+        possible_causes = (
+            cause
+            for place in _places(crossing)
+            for cause in causes_by_symptom.get((crossing.raised.check.code, place), ())
         )
-        if not any(_explains(other, crossing, sweep) for other in others):
+        if not any(_explains(cause, crossing, sweep) for cause in possible_causes):
             yield crossing
 
 
@@ -113,9 +115,14 @@ def crossing_limit(
     finding = crossing.raised.finding
     code = crossing.raised.check.code
     limit = builder.build(finding.at, finding.field, resource, crossing.multiple, code)
-    clears = finding.clears if crossing.is_of_today and limit.at < 1 else ()
-    enough = next((fix.text for fix in clears if fix.field == finding.field and fix.at in (None, finding.at)), "")
-    amount = (_capacity_text(finding.at.component) if code == "LAW130" else "") or _limit_text(finding)
+    enough = ""
+    if crossing.is_of_today and limit.at < 1:
+        for clear in finding.clears:
+            if clear.field == finding.field and clear.at in (None, finding.at):
+                enough = clear.text
+                break
+    capacity = _capacity_text(finding.at.component) if code == "LAW130" else ""
+    amount = capacity or _limit_text(finding)
     quotas = (route_of(fix.at or finding.at, fix.field) for fix in finding.clears if fix.field.startswith("limits"))
     note = _hidden_load_note(limit, sweep.hidden_load(crossing.raised, limit.at * ABOVE)) or limit.note
     return replace(
@@ -142,7 +149,7 @@ def _used_today(crossing: Crossing, resource: str, sweep: Sweep) -> float:
 
 
 def _hidden_load_note(limit: CapacityLimit, hidden: HiddenLoad | None) -> str:
-    """Return which protection a limit does not count, or ""."""
+    """Return a note if the load includes traffic that an upstream limit would hold back, or ""."""
     if hidden is None:
         return ""
     name = hidden.component.label
@@ -163,11 +170,13 @@ def _capacity_text(component: Component | None) -> str:
 
 
 def _limit_text(finding: Finding) -> str:
-    """Return the text of the figure that a finding compares the demand with, or ""."""
-    # The exposure is demand over limit, and the evidence names the demand first.
-    figures = [(float(row.value), row) for row in finding.evidence if isinstance(row.value, float | int) and row.value]
-    for demand, row in figures:
-        for value, limit in figures:
-            if row is not limit and row.unit == limit.unit and math.isclose(demand / value, finding.exposure or 0.0):
-                return limit.text
+    """Return the formatted limit from a finding's evidence, or "" if it can't be identified."""
+    # The exposure is demand / limit, so look for the two rows with that ratio.
+    exposure = finding.exposure or 0.0
+    numbers = [(float(row.value), row) for row in finding.evidence if isinstance(row.value, float | int) and row.value]
+    for demand, demand_row in numbers:
+        for limit, limit_row in numbers:
+            is_comparable = demand_row is not limit_row and demand_row.unit == limit_row.unit
+            if is_comparable and math.isclose(demand / limit, exposure):
+                return limit_row.text
     return ""

@@ -50,9 +50,13 @@ def server_out_of_connections(raised: Raised, analyses: Analyses) -> Component |
     if server is None or raised.check.code == "LAW022":
         return server
     comparison = analyses.measures.compare(server)
-    limits = () if comparison is None else (figure.bound.limit for figure in comparison.compared)
-    is_of_pools = any(limit.name == raised.finding.key and limit.measure in POOL_MEASURES for limit in limits)
-    return server if is_of_pools else None
+    if comparison is None:
+        return None
+    for measurement in comparison.compared:
+        limit = measurement.bound.limit
+        if limit.name == raised.finding.key and limit.measure in POOL_MEASURES:
+            return server
+    return None
 
 
 def when_pools_overflow(server: Component, analyses: Analyses) -> str:
@@ -69,13 +73,18 @@ def when_pools_overflow(server: Component, analyses: Analyses) -> str:
 def _measured_peak_limit(server: Component, sweep: Sweep, builder: LimitBuilder) -> CapacityLimit | None:
     """Return the limit of the measured connections that no pool explains. They are assumed to grow with load."""
     peak = peak_beyond_pools(server)
-    maximum = limit_or_default(server, sweep.today.measures) if peak else None
-    if not peak or maximum is None or not 0 < (room := maximum.usable_in_part) <= peak * sweep.end:
+    if not peak:
+        return None
+    maximum = limit_or_default(server, sweep.today.measures)
+    if maximum is None:
+        return None
+    available = maximum.usable_in_part
+    if not 0 < available <= peak * sweep.end:
         return None
     code = "LIM002" if connection_limit(server) is None else "LAW022"
-    limit = builder.build(server, maximum.field, "connections", Multiple(room / peak, by_load=True), code)
+    limit = builder.build(server, maximum.field, "connections", Multiple(available / peak, by_load=True), code)
     note = f"'{server.label}' had {peak} connections that declared pools don't explain. Assumes they grow with load"
-    return replace(limit, used=peak / room, limit=str(room), note=limit.note or note)
+    return replace(limit, used=peak / available, limit=str(available), note=limit.note or note)
 
 
 def _pool_limit(store: Component, sweep: Sweep, builder: LimitBuilder) -> CapacityLimit | None:

@@ -16,24 +16,26 @@ from archlint.system.elements import Component
 
 def estimated_limit_without_a_zone(component: Component, sweep: Sweep, builder: LimitBuilder) -> CapacityLimit | None:
     """Return the estimated limit of the nodes outside the largest zone, or None if the sweep finds none."""
-    whole = estimated_use(component, sweep.today)
-    lost = 0 if whole is None else whole.nodes - survivors(component, whole.nodes, LARGEST_ZONE)
-    today = estimated_use(component, sweep.today, lost) if lost else None
-    if whole is None or today is None:
+    healthy = estimated_use(component, sweep.today)
+    if healthy is None:
+        return None
+    lost_nodes = healthy.nodes - survivors(component, healthy.nodes, LARGEST_ZONE)
+    after_loss = estimated_use(component, sweep.today, lost_nodes) if lost_nodes else None
+    if after_loss is None:
         return None
 
     def use(multiple: float) -> float:
-        estimate = sweep.read(multiple, lambda analyses: estimated_use(component, analyses, lost))
+        estimate = sweep.read(multiple, lambda analyses: estimated_use(component, analyses, lost_nodes))
         return 0.0 if estimate is None else estimate.busy
 
     start = multiple_of(use, sweep.end)
     if start is None:
         return None
     limit = builder.build(component, "nodes", RESOURCES[BENCHMARK_CHECK], start, BENCHMARK_CHECK)
-    note = f"'{component.label}' keeps {today.nodes} of {whole.nodes} nodes"
-    if not exceeds(today.busy, whole.busy):
+    note = f"'{component.label}' keeps {after_loss.nodes} of {healthy.nodes} nodes"
+    if not exceeds(after_loss.busy, healthy.busy):
         note += ". Its usage doesn't change, because each replica already applies every write"
-    return replace(limit, used=today.busy, limit=_capacity_text(today), note=limit.note or note)
+    return replace(limit, used=after_loss.busy, limit=_capacity_text(after_loss), note=limit.note or note)
 
 
 def _capacity_text(estimate: Estimate) -> str:

@@ -51,7 +51,7 @@ def moved_loads(sweep: Sweep) -> Iterator[MovedLoad]:
     domains = dict.fromkeys(domain for part in model.losses.components for domain in model.losses.shares(part))
     for zone in (domain for domain in domains if domain.kind == "zone"):
         state = cascade(model, Loss(domains=frozenset({zone})), follow=False)
-        uses_at = cache(partial(sweep.read, figure=partial(uses, state)))
+        uses_at = cache(partial(sweep.read, getter=partial(uses, state)))
         for component, added in Contention(model, state.loss, state.answers, state.refused).added.items():
             if added > 0 and not state.answers.is_down(component):
                 yield MovedLoad(component, zone.quoted_label, added, uses_at)
@@ -60,8 +60,12 @@ def moved_loads(sweep: Sweep) -> Iterator[MovedLoad]:
 def limit_of_moved_load(moved: MovedLoad, sweep: Sweep, builder: LimitBuilder) -> CapacityLimit | None:
     """Return the component's limit with the added load, or None if the sweep finds none."""
     today = moved.use_today
-    if today is None or (start := multiple_of(moved.usage, sweep.end)) is None:
+    if today is None:
         return None
+    start = multiple_of(moved.usage, sweep.end)
+    if start is None:
+        return None
+    # `taken` means that other load shares the capacity, so no single field or rate describes the limit.
     field = "capacity" if today.taken else today.field
     code = "LIM009" if field == "rate_limit" else "LAW130"
     limit = builder.build(moved.component, field, RESOURCES[code], start, code)

@@ -27,7 +27,7 @@ _RESOURCES = {"LAW080": "hot partition", "LIM004": "partition rate"}
 
 
 def limits_of_partitions(component: Component, sweep: Sweep, builder: LimitBuilder) -> dict[Resource, CapacityLimit]:
-    """Return the capacity limit of each unit that a check reports from the load at which it is full."""
+    """Return the capacity limit of each row, key, prefix or shard that a check reports once it saturates."""
     limits: dict[Resource, CapacityLimit] = {}
     if isinstance(component, Topic | Datastore | Cache):
         for crossing in _crossings(component, sweep):
@@ -46,26 +46,43 @@ def hot_partitions_without_a_zone(sweep: Sweep, builder: LimitBuilder) -> Iterat
             return as_hot_partition(given(consumer_usage(consume, analyses.load, LARGEST_ZONE)), analyses.load).used
 
     for consume in (consume for system in sweep.today.systems.values() for consume in system.consumes):
-        healthy, left = (consumer_usage(consume, sweep.today.load, loss) for loss in (None, LARGEST_ZONE))
-        if not (healthy and left and left.peak and 0 < left.limit < healthy.limit and has_hot_key(consume)):
+        healthy = consumer_usage(consume, sweep.today.load, None)
+        after_loss = consumer_usage(consume, sweep.today.load, LARGEST_ZONE)
+        if not healthy or not after_loss or not after_loss.peak:
+            continue
+        loses_some_capacity = 0 < after_loss.limit < healthy.limit
+        if not loses_some_capacity or not has_hot_key(consume):
             continue
         if start := multiple_of(partial(use, consume), sweep.end):
             limit = builder.build(given(consume.topic), "partition_key.hottest", _RESOURCES["LAW080"], start, "LAW080")
-            group = f"'{consume.consumer.label}', which keeps {show(left.serving, 'consumers')}"
+            group = f"'{consume.consumer.label}', which keeps {show(after_loss.serving, 'consumers')}"
             note = f"The hot partition of '{limit.component}' is limited by {group}"
             yield replace(limit, used=use(consume, 1.0), note=note)
 
 
 def repeated_hot_partitions(topic: Topic, limits: Mapping[Resource, CapacityLimit]) -> list[Resource]:
-    """Return the limits of a key that is one among many, if a consumer's own limit includes it and comes no later."""
-    keys = ((place_of(consume), "consumers", "") for consume in topic.consumers if not has_hot_key(consume))
-    first = min((limits[key].at for key in keys if key in limits), default=math.inf)
-    of_topic = (key for key in limits if key[:2] == (place_of(topic), _RESOURCES["LAW080"]))
-    return [key for key in of_topic if limits[key].at * ABOVE >= first] if first < math.inf and hot_key(topic) else []
+    """Return a topic's hot partition limits that are redundant, because a consumer limit is reached no later."""
+    lowest_consumer_limit = math.inf
+    for consume in topic.consumers:
+        # If the busiest key is just one among many, the consumer's limit already includes it.
+        if has_hot_key(consume):
+            continue
+        key = place_of(consume), "consumers", ""
+        if key in limits:
+            lowest_consumer_limit = min(lowest_consumer_limit, limits[key].at)
+    if lowest_consumer_limit == math.inf or not hot_key(topic):
+        return []
+    redundant = []
+    for key, limit in limits.items():
+        place, resource, _ = key
+        is_hot_partition = resource == _RESOURCES["LAW080"] and place == place_of(topic)
+        if is_hot_partition and limit.at * ABOVE >= lowest_consumer_limit:
+            redundant.append(key)
+    return redundant
 
 
 def _crossings(component: Component, sweep: Sweep) -> Iterator[Crossing]:
-    """Yield each finding that begins at the multiple at which a unit is full."""
+    """Yield the load multiple at which each row, key, prefix or shard saturates, with the finding that reports it."""
 
     def uses_in(analyses: Analyses) -> list[float]:
         return unit_uses(component, analyses.measures, analyses.surges.highest(component).factor)
@@ -76,8 +93,8 @@ def _crossings(component: Component, sweep: Sweep) -> Iterator[Crossing]:
         uses: list[float] = uses_at(multiple)
         return uses[position] if position < len(uses) else 0.0
 
-    for position, today in enumerate(uses_at(1.0)):
-        start = multiple_of(partial(use, position), sweep.end) if today else None
+    for position, used_today in enumerate(uses_at(1.0)):
+        start = multiple_of(partial(use, position), sweep.end) if used_today else None
         if start is None or not start.by_load:
             continue
         for code in _RESOURCES:
@@ -85,5 +102,5 @@ def _crossings(component: Component, sweep: Sweep) -> Iterator[Crossing]:
             for key, raised in probe.at(start.at * ABOVE).items():
                 # Below the limit, the check may report the same key for its share, with another exposure.
                 if math.isclose(exposure(raised), use(position, start.at * ABOVE), rel_tol=ABOVE - 1):
-                    of_today = probe.at(1.0).get(key) if start.at < 1 else None
-                    yield Crossing(start, today, of_today or raised, is_of_today=of_today is not None)
+                    raised_today = probe.at(1.0).get(key) if start.at < 1 else None
+                    yield Crossing(start, used_today, raised_today or raised, is_of_today=raised_today is not None)

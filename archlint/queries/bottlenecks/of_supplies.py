@@ -1,4 +1,4 @@
-"""Finds the limits of resources that each instance brings, where autoscaling adds instances or a zone is lost."""
+"""Finds the limits of per-instance resources, taking autoscaling and zone loss into account."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ NOTABLY_UNEVEN = 1.005
 def limits_of_supplies(
     component: Component, sweep: Sweep, builder: LimitBuilder, *, zone_loss: bool
 ) -> dict[Resource, CapacityLimit]:
-    """Return the capacity limits of a component's slots, pools, memory, ports, bulkheads and consumers.
+    """Return the capacity limits of a component's workers, pools, memory, ports, bulkheads and consumers.
 
     With all zones up, these are only those that a run at the highest load may miss: autoscaling has steps, and
     consumers have two limits.
@@ -50,14 +50,15 @@ def limits_of_supplies(
     limits: dict[Resource, CapacityLimit] = {}
     for curve in usage_curves(component, sweep.growing, ports, zone_loss=zone_loss):
         resource = curve.today.resource
-        key = place_of(curve.today.element), "capacity" if resource == "rate" else resource, ""
+        row_name = "capacity" if resource == "rate" else resource
+        key = place_of(curve.today.element), row_name, ""
         if key in limits and curve.today.serving:
             continue  # its limit without a zone comes no later
         kind = "consumers" if curve.today.consumes else resource
         code = "LAW027" if curve.loss and resource != "rate" else CODES[kind]
-        start = _full_from(curve, code, component, sweep)
+        start = _saturation_multiple(curve, code, component, sweep)
         if start is not None and (start.at < 1 or _proves_room(curve.today)):
-            keep_first(limits, key, _usage_limit(curve, code, key[1], start, builder))
+            keep_first(limits, key, _usage_limit(curve, code, row_name, start, builder))
     return limits
 
 
@@ -69,11 +70,11 @@ def measured_lags(sweep: Sweep) -> Iterator[Raised]:
 
 
 def _proves_room(usage: Usage) -> bool:
-    """Return whether a resource is known well enough to show free room. An upper bound on a consumer's rate is not."""
+    """Return whether the capacity is reliable enough to report headroom. An upper bound on a consumer's rate isn't."""
     return not isinstance(usage.element, Consume) or isinstance(least_rate_in_group(usage.element), Known)
 
 
-def _full_from(curve: UsageCurve, code: str, component: Component, sweep: Sweep) -> Multiple | None:
+def _saturation_multiple(curve: UsageCurve, code: str, component: Component, sweep: Sweep) -> Multiple | None:
     """Return the multiple of the load from which a resource is full, or None.
 
     Where the check knows more than the analysis, such as the length of a queue, the check decides.
@@ -95,7 +96,7 @@ def _full_from(curve: UsageCurve, code: str, component: Component, sweep: Sweep)
         return multiple_of(partial(probe.use, key), sweep.end, curve.steps)
 
     def reported(multiple: float) -> float:
-        """Return the use by the check, which reports nothing where all zones together are too small."""
+        """Return the usage that the check reports, or the curve's if it is overloaded even with all zones up."""
         return probe.use(key, multiple) if curve.at(multiple, None).used < 1 else curve.use(multiple)
 
     # A queue or shedding by priority may move the limit of replicas.
@@ -112,9 +113,11 @@ def _usage_limit(curve: UsageCurve, code: str, resource: str, start: Multiple, b
     note = ""
     if isinstance(usage.element, Consume):
         field, enough = _more_consumers(usage.element, usage, curve.loss)
-        used = 1 / start.at if 0 < start.at * used < BELOW else used  # the check knows a lower limit
+        if 0 < start.at * used < BELOW:  # the check found a lower limit than the analysis
+            used = 1 / start.at
     elif isinstance(usage.element, Service) and usage.resource == "rate":
-        field, enough, note = _more_replicas(usage.element, usage if start.at < 1 else curve.at(start.at * ABOVE, None))
+        overloaded_usage = usage if start.at < 1 else curve.at(start.at * ABOVE, None)
+        field, enough, note = _more_replicas(usage.element, overloaded_usage)
     elif usage.consumes:
         field = replica_count_field(usage.consumes[0].consumer)
         enough = ""
@@ -164,7 +167,7 @@ def _amount_of_each(usage: Usage) -> str:
 
 
 def _more_replicas(service: Service, usage: Usage) -> tuple[str, str, str]:
-    """Return the field that adds replicas for a lost zone, and a value that is enough or else a note."""
+    """Return (field, sufficient value, note) for surviving a zone loss. The value and the note may be ""."""
     loss = ZoneLoss.of(service, usage.demand, usage.each, usage.running)
     needed = loss.needed
     growth = usage.growth
@@ -184,4 +187,6 @@ def _more_consumers(consume: Consume, usage: Usage, loss: Scenario) -> tuple[str
     if count is not None and (limit is None or usage.serving < limit.consumers):
         return "instances", str(count) if is_alone else ""
     # More consumers would find no partition, or wouldn't relieve a hot key.
-    return "per_instance", at_least(usage.demand * usage.busiest_share, "/s").text if is_alone and usage.serving else ""
+    if not is_alone or not usage.serving:
+        return "per_instance", ""
+    return "per_instance", at_least(usage.demand * usage.busiest_share, "/s").text

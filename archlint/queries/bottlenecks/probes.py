@@ -29,7 +29,8 @@ ONLY_OF_LOAD = frozenset(
 LEAST = 0.001
 """A resource that is over its limit at this multiple does not depend on load, unless it is further over today."""
 
-BELOW, ABOVE = 1 - 2 * WIDTH, 1 + 2 * WIDTH
+BELOW = 1 - 2 * WIDTH
+ABOVE = 1 + 2 * WIDTH
 """Factors for the loads just below and just above a limit, where the check must confirm it."""
 
 Key: TypeAlias = tuple[str, Place, str]
@@ -38,7 +39,10 @@ Key: TypeAlias = tuple[str, Place, str]
 
 @dataclass(frozen=True, slots=True)
 class Multiple:
-    """`by_load` is false where no load is small enough: `at` is then the share of today's demand that fits."""
+    """The multiple of today's load `at` which a limit is reached.
+
+    `by_load` is false if it is exceeded at any load. `at` is then the share of today's demand that fits.
+    """
 
     at: float
     by_load: bool = True
@@ -46,13 +50,20 @@ class Multiple:
 
 def multiple_of(use: Use, end: float, steps: Sequence[float] = ()) -> Multiple | None:
     """Return the multiple of the load at which `use` exceeds its limit, or None if it does not up to `end`."""
-    today = use(1.0)
-    start = 0.0 if today == math.inf else onset(use, min(LEAST, 0.1 / max(today, 1.0)), end, steps)
-    return None if start is None else Multiple(start) if start else Multiple(1 / today, by_load=False)
+    used_today = use(1.0)
+    if used_today == math.inf:  # the limit is 0
+        return Multiple(0.0, by_load=False)
+    lowest_multiple = min(LEAST, 0.1 / max(used_today, 1.0))
+    start = onset(use, lowest_multiple, end, steps)
+    if start is None:
+        return None
+    if start == 0:  # exceeded even at the lowest load
+        return Multiple(1 / used_today, by_load=False)
+    return Multiple(start)
 
 
 class Probe:
-    """One check on one subject. Selections, severities and waivers move no limit: none counts."""
+    """Runs one check on one element at any load. It ignores selections, severity overrides and waivers."""
 
     def __init__(self, growing: GrowingAnalyses, check: Check, options: Options | None, subject: Element) -> None:
         self._growing = growing
@@ -60,15 +71,16 @@ class Probe:
         self._options = options
         self._subject = subject
         self._visited: SubjectGroups | None = None
-        self._known: dict[float, Mapping[Key, Raised]] = {}
+        self._findings_by_multiple: dict[float, Mapping[Key, Raised]] = {}
         self.fault: Fault | None = None
 
     def at(self, multiple: float) -> Mapping[Key, Raised]:
         """Return the findings of the check that report demand over a limit, at a multiple of the load."""
-        if multiple not in self._known:
+        if multiple not in self._findings_by_multiple:
             outcomes = Outcomes()
             with self._growing.at(multiple) as analyses:
                 self._visit(analyses, outcomes)
+            # Like `check`, run again on the known part of the load, and on load that a protection hides.
             if outcomes.unknown and reruns_on_known_load(self._check, self._subject, self._growing.partly_known):
                 with self._growing.known_part_at(multiple) as analyses:
                     self._visit(analyses, outcomes)
@@ -76,8 +88,8 @@ class Probe:
                 with self._growing.demanded_at(multiple) as demanded:
                     if demanded is not None:
                         self._visit(demanded, outcomes)
-            self._known[multiple] = overloads(outcomes.raised)
-        return self._known[multiple]
+            self._findings_by_multiple[multiple] = overloads(outcomes.raised)
+        return self._findings_by_multiple[multiple]
 
     def _visit(self, analyses: Analyses, outcomes: Outcomes) -> None:
         self._visited = self._visited or SubjectGroups([self._subject], [self._check])
@@ -110,7 +122,7 @@ def overloads(raised: Iterable[Raised]) -> dict[Key, Raised]:
 
 
 def exposure(raised: Raised) -> float:
-    """Return a finding's demand over limit: infinity if its limit is 0, and 0 if it has no such figure."""
+    """Return a finding's demand divided by its limit: infinity if the limit is 0, and 0 if it has no exposure."""
     finding = raised.finding
     if finding.exposure is not None:
         return finding.exposure

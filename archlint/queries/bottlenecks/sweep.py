@@ -40,7 +40,7 @@ from archlint.queries.bottlenecks.probes import (
     overloads,
 )
 from archlint.records import dataclass, replace
-from archlint.system.elements import Element, System, given
+from archlint.system.elements import Element, System
 
 T = TypeVar("T")
 
@@ -58,7 +58,10 @@ CONFIRM_OTHERS = ("LAW022", "LAW027", "LAW125", "LAW133", "LIM004")
 
 @dataclass(frozen=True, slots=True)
 class Crossing:
-    """`raised` is the finding: that of today if it `is_of_today`, else the first. `used`: the share today."""
+    """The load multiple at which a finding starts. `used` is the share of the limit in use today.
+
+    `raised` is today's finding if `is_of_today`, and otherwise the one just above the limit.
+    """
 
     multiple: Multiple
     used: float
@@ -96,10 +99,10 @@ class Sweep:
         of_probes = (probe.fault for probe in self._probes.values() if probe.fault)
         return tuple({fault.name: fault for fault in (*of_probes, *self._faults)}.values())
 
-    def read(self, multiple: float, figure: Callable[[Analyses], T]) -> T:
-        """Return a figure of the analyses at a multiple of the load."""
+    def read(self, multiple: float, getter: Callable[[Analyses], T]) -> T:
+        """Return the result of `getter` on the analyses at a multiple of the load."""
         with self.growing.at(multiple) as analyses:
-            return figure(analyses)
+            return getter(analyses)
 
     def options(self, system: System, code: str) -> Any:
         """Return the options of a check, as configured for the system."""
@@ -120,24 +123,33 @@ class Sweep:
     def crossings(self, known: Iterable[Key]) -> Iterator[Crossing]:
         """Yield the multiple at which each finding up to the end of the sweep begins, except the `known` ones."""
         today = self._run(1.0)
-        last = self._run(self.end)
-        waiting = [(multiple, *start) for multiple, run in ((1.0, today), (self.end, last)) for start in run.items()]
-        held = (key for key, raised in last.items() if _is_held_at_the_limit(raised))
-        searched_from = dict.fromkeys((*known, *held), 0.0)  # a finding may end, and begin again at another limit
-        for seen_at, key, raised in waiting:  # the list grows on the way
+        at_end = self._run(self.end)
+        queue = [(1.0, key, raised) for key, raised in today.items()]
+        queue += [(self.end, key, raised) for key, raised in at_end.items()]
+        rate_limited = [key for key, raised in at_end.items() if _is_held_at_the_limit(raised)]
+        # A finding may end and begin again at another limit, so it is searched again if it is seen below the multiple
+        # stored here. 0 means that it is finished.
+        searched_from = dict.fromkeys((*known, *rate_limited), 0.0)
+        for seen_at, key, raised in queue:  # the queue grows during the loop
             if seen_at >= searched_from.get(key, math.inf):
                 continue
             searched_from[key] = 0.0
-            if (pair := self._find_crossing(key, raised, seen_at)) is None:
+            crossing = self._find_crossing(key, raised, seen_at)
+            if crossing is None:
                 continue
-            if not pair.multiple.by_load and not _depends_on_load(raised, last.get(key)):
-                self.other_limits += [raised] if key[0].startswith("LIM") else []
-                continue
-            yield pair
-            below = pair.multiple.at * BELOW
-            searched_from[key] = min(below, seen_at) if pair.multiple.by_load else 0.0
-            for code in HIDDEN.get(key[0], ()) if pair.multiple.by_load else ():
-                waiting += [(below, *hidden) for hidden in self.probe(code, raised.subject).at(below).items()]
+            code = raised.check.code
+            if crossing.multiple.by_load:
+                yield crossing
+                below = crossing.multiple.at * BELOW
+                searched_from[key] = min(below, seen_at)
+                # This finding hides those of other checks, which may have a lower limit.
+                for hidden_code in HIDDEN.get(code, ()):
+                    for hidden_key, hidden in self.probe(hidden_code, raised.subject).at(below).items():
+                        queue.append((below, hidden_key, hidden))
+            elif _depends_on_load(raised, at_end.get(key)):
+                yield crossing
+            elif code.startswith("LIM"):
+                self.other_limits.append(raised)
 
     def _run(self, multiple: float) -> Mapping[Key, Raised]:
         """Run the checks at a multiple of the load, note missing fields, and return the overloads by key."""
@@ -163,12 +175,13 @@ class Sweep:
         return outcomes
 
     def _behind_protections(self, multiple: float) -> list[Raised]:
-        """Return the findings on partitions whose load a rate limit refuses, or a contradicted stated load hides."""
+        """Return the findings on partitions whose real demand is hidden by a rate limit or a too-low declared load."""
         raised: list[Raised] = []
         if hidden := self.growing.behind_hidden:
             with self.growing.demanded_at(multiple) as demanded:
-                for system in self._settings if demanded else ():
-                    raised += self._run_checks(system, given(demanded)).raised
+                if demanded:
+                    for system in self._settings:
+                        raised += self._run_checks(system, demanded).raised
         return [finding for finding in raised if reruns_on_hidden_load(finding.check, finding.subject, hidden)]
 
     def hidden_load(self, raised: Raised, multiple: float) -> HiddenLoad | None:
@@ -180,7 +193,7 @@ class Sweep:
             return hidden_load_of(raised.subject, load) if isinstance(load, DemandedLoad) else None
 
     def _find_crossing(self, key: Key, raised: Raised, seen: float) -> Crossing | None:
-        """Return where a finding begins that is reported at the multiple `seen`, or None if no start is found."""
+        """Return the multiple at which a finding starts, or None. It is known to be reported at the multiple `seen`."""
         probe = self.probe(key[0], raised.subject)
         seen_use = exposure(raised)
 
@@ -195,8 +208,11 @@ class Sweep:
             """Return the finding's demand over limit at a multiple, without asking the check from `seen` on."""
             return seen_use if multiple >= seen else probe.use(key, multiple)
 
+        # Try proportional models first, because each needs only a few runs of the check to confirm it.
         for use in self._guesses(raised, seen):
-            start = multiple_of(use, seen * ABOVE) if is_over(use(1.0)) == (seen <= 1) else None
+            if is_over(use(1.0)) != (seen <= 1):  # the model disagrees with the check about today
+                continue
+            start = multiple_of(use, seen * ABOVE)
             if start is None or not probe.confirms(key, start):
                 continue
             # All guesses meet at the end of the sweep. There, only a higher load tells them apart.
@@ -209,7 +225,9 @@ class Sweep:
     def _guesses(self, raised: Raised, seen: float) -> Iterator[Use]:
         """Yield functions for the use at any multiple, each assuming that it grows in proportion to one load."""
         seen_use = exposure(raised)
-        for load in self._loads(raised.subject) if seen_use < math.inf else ():
+        if seen_use == math.inf:
+            return
+        for load in self._loads(raised.subject):
             if load(seen):
                 yield lambda multiple, load=load: seen_use * load(multiple) / load(seen)  # type: ignore[misc]
 
@@ -237,8 +255,11 @@ def _is_held_at_the_limit(last: Raised) -> bool:
     return not exceeds(exposure(last), 1.0) and (last.finding.severity or last.check.severity) != ERROR
 
 
-def _depends_on_load(today: Raised, last: Raised | None) -> bool:
+def _depends_on_load(today: Raised, at_highest_load: Raised | None) -> bool:
     """Return whether a limit that is exceeded at any load is a resource that load uses, not a size or a timeout."""
-    alike = last if last is not None and last.finding.formula == today.finding.formula else today
-    grows = exposure(alike) > exposure(today) * ABOVE
+    # Exposures are only comparable if they come from the same formula.
+    comparable = today
+    if at_highest_load is not None and at_highest_load.finding.formula == today.finding.formula:
+        comparable = at_highest_load
+    grows = exposure(comparable) > exposure(today) * ABOVE
     return grows or today.check.code in ONLY_OF_LOAD or exposure(today) == math.inf

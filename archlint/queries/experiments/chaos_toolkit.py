@@ -38,15 +38,16 @@ _STORE = '"$space-$1"'
 
 
 def experiment(rows: Sequence[Row]) -> dict[str, Any]:
-    """Return one Chaos Toolkit experiment that proves all rows. It lists their places, to record its journal."""
+    """Return one Chaos Toolkit experiment for all rows, with the manifest paths at which to record its result."""
     claim, limits = _merge_claims(rows)
     abort = "requests don't meet these criteria"
     passes = "; ".join(dict.fromkeys(_escape(row.obligation.passes) for row in rows))
     proves = [{"file": file, "path": path} for file, path in dict.fromkeys((row.file, row.path) for row in rows)]
     kind = _KINDS[claim.trial.name]
     method, rollbacks = kind.steps(claim, limits, watching.observe(limits, kind.seconds))
-    promised = [seconds for percentile, seconds in limits.latencies if percentile >= 99]  # lower ones miss too often
-    probe = {"type": "http", "url": "${health_url}", "timeout": max(promised, default=watching.TIMEOUT)}
+    # The probe is a single request, which would exceed a lower percentile too often.
+    tail_latencies = [seconds for percentile, seconds in limits.latencies if percentile >= 99]
+    probe = {"type": "http", "url": "${health_url}", "timeout": max(tail_latencies, default=watching.TIMEOUT)}
     failover = _provider_failover(claim)
     target = "" if failover is None else f" Target: {_escape(failover.target)}."
     return {
@@ -54,7 +55,7 @@ def experiment(rows: Sequence[Row]) -> dict[str, Any]:
         "description": f"Passes if: {passes}. Aborts and rolls back if {abort}.{target}",
         "runtime": {
             "rollbacks": {"strategy": "always"},  # also after Ctrl-C
-            # The steps judge the claim. One more request could only be slow by chance, or find a breaker open.
+            # The steps test the claim. One more request could only be slow by chance, or find a breaker open.
             "hypothesis": {"strategy": "before-method-only"},
         },
         "tags": ["archlint", claim.trial.name],
@@ -98,23 +99,29 @@ def _merge_claims(rows: Sequence[Row]) -> tuple[Obligation, Limits]:
 
 
 def is_runnable(claim: Obligation) -> bool:
-    """Return whether the tools can cause an obligation's failure and judge its limits."""
-    if claim.trial.name not in _KINDS or claim.limits is None or not watching.can_show(claim.limits):
+    """Return whether the generated experiment can inject an obligation's failure and check its limits."""
+    if claim.trial.name not in _KINDS:
+        return False
+    if claim.limits is None or not watching.can_show(claim.limits):
         return False
     components = claim.at.system.components
-    if claim.trial.name == "failover" and (store := claim.at.component) is not None:
-        if fails_over_elsewhere(store) and not offers(store, "kubernetes"):
-            return False  # the provider's command stays within a region
-        return _provider_failover(claim) is not None or offers(store, "kubernetes")
+    store = claim.at.component
+    if claim.trial.name == "failover" and store is not None:
+        if offers(store, "kubernetes"):
+            return True
+        # The provider's command only fails over within a region.
+        return not fails_over_elsewhere(store) and _provider_failover(claim) is not None
     if claim.trial.name == "zone-loss":
+        zone = claim.hits[0]
         services = [part for part in components.values() if isinstance(part, Service)]
-        in_zone = [part for part in services if claim.hits[0] in (part.spec.zones or claim.hits)]
+        # A service without `zones` may be in any zone.
+        in_zone = [service for service in services if not service.spec.zones or zone in service.spec.zones]
         return all(offers(part, "kubernetes") for part in in_zone)
     return all(offers(components[name], "kubernetes") for name in claim.hits if name in components)
 
 
 def _configuration(claim: Obligation) -> dict[str, Any]:
-    """Return the experiment's environment variables and their defaults: staging, unless production is stated."""
+    """Return the experiment's environment variables and their defaults: staging, unless production is set."""
     environment = stated(claim.at.system.manifest.verification, "chaos.environment")
     is_production = str(environment).lower() in ("prod", "production")
     defaults = {

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator, Mapping
-from itertools import count
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.operations.survived_zones import survived_zones
@@ -27,7 +26,9 @@ def files(rows: list[Row], analyses: Analyses) -> Mapping[str, str]:
         if measured and all(is_runnable(row.obligation) for row in measured):
             name = _unused_name(_file_stem(claim, analyses), "json", texts)
             texts[name] = json.dumps(experiment(measured), indent=2, ensure_ascii=False) + "\n"
-            guide += _readme_entry(measured, f"`chaos run --journal-path {name[:-5]}.journal.json {name}`")
+            guide += _readme_entry(
+                measured, f"`chaos run --journal-path {name.removesuffix('.json')}.journal.json {name}`"
+            )
             by_hand = [row for row in group if not row.obligation.limits]
         elif claim.trial.name == "load":
             name = _unused_name(_slug(claim.experiment), "js", texts)
@@ -83,8 +84,12 @@ def _readme_entry(group: list[Row], run: str) -> Iterator[str]:
 
 def _unused_name(stem: str, ending: str, taken: Mapping[str, str]) -> str:
     """Return a file name that is not taken, numbered if needed: two systems may share a component name."""
-    names = (f"{stem}{f'-{number}' if number > 1 else ''}.{ending}" for number in count(1))
-    return next(name for name in names if name not in taken)
+    name = f"{stem}.{ending}"
+    number = 1
+    while name in taken:
+        number += 1
+        name = f"{stem}-{number}.{ending}"
+    return name
 
 
 def _slug(name: str) -> str:
@@ -99,5 +104,5 @@ def _escape_outside_code(text: str) -> str:
 
 
 def _escape_markdown(text: str) -> str:
-    """Users' text stays text in Markdown."""
+    """Return the text on one line, with Markdown syntax escaped."""
     return re.sub(r"([\\`*_\[\]<>#])", r"\\\1", " ".join(text.split()))

@@ -67,7 +67,7 @@ def script(system: System, rows: list[Row], name: str, analyses: Analyses) -> st
             for index, flow in enumerate(rates)
         },
         "thresholds": {key: value for flow in sorted(limits) for key, value in _thresholds(flow, limits[flow]).items()}
-        # A generator that cannot keep up proves nothing of the rate.
+        # A generator that cannot keep up doesn't test the intended rate.
         | {"dropped_iterations": [_abort(f"rate<{total / 100:.6f}")]},
     }
     proves = [{"file": file, "path": path} for file, path in dict.fromkeys((row.file, row.path) for row in rows)]

@@ -1,6 +1,6 @@
-"""Reads a k6 summary, from `handleSummary` or `--summary-export`, and judges the load that flows claim to hold.
+"""Reads a k6 summary, from `handleSummary` or `--summary-export`, and checks it against the flows' load claims.
 
-People edit the script or use their own. So its verdict does not count: its figures are compared with the claims.
+People edit the script or use their own, so its measurements count, and its own verdict doesn't.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ class Bound(NamedTuple):
 
 
 class Verdict(NamedTuple):
-    """`holds` is None where the summary does not tell. `misses`: at least so many requests, if it does not hold."""
+    """Whether a limit `holds`, or None if unknown. If it doesn't, at least `misses` requests missed it."""
 
     limit: str
     holds: bool | None
@@ -50,38 +50,45 @@ def results_of_summary(run: Run, rows: Sequence[Row], today: datetime.date) -> l
     """
     claims = [row for row in rows if row.obligation.trial.name == "load"]
     if not claims:
-        run.refuse("the manifest has no load to test; declare a flow with a `peak` and `slo`")
-    run.refuse_other_claims(claims)
-    requests = _figure(run, "http_reqs", "count")
+        run.reject("the manifest has no load to test; declare a flow with a `peak` and `slo`")
+    run.reject_other_claims(claims)
+    requests = _statistic(run, "http_reqs", "count")
     if not requests:
-        run.refuse("no requests were sent")
+        run.reject("no requests were sent")
     verdicts = [verdict for row in claims for verdict in _verdicts(run, row, requests)]
     works = not any(verdict.holds is False and verdict.misses >= FEWEST_MISSES for verdict in verdicts)
     rate = _rate_held(run, verdicts, requests) if works else None
-    date = run.date(run.own.get("ended"), today) if run.own else today
-    return [
-        Result(row.path, date, works, row.obligation.fingerprint, rate if row.path == LOAD_TEST else None)
-        for row in claims
-        if row.path == LOAD_TEST or rate is None or rate >= sum(other.obligation.rate for other in claims) * 0.999
-    ]
+    date = run.date(run.metadata.get("ended"), today) if run.metadata else today
+    total_claimed = sum(row.obligation.rate for row in claims)
+    results = []
+    for row in claims:
+        if row.path == LOAD_TEST:
+            results.append(Result(row.path, date, works, row.obligation.fingerprint, rate))
+        elif rate is None or rate >= total_claimed * 0.999:
+            # Other fields don't record a rate, so a pass only counts there if the whole load was sent.
+            results.append(Result(row.path, date, works, row.obligation.fingerprint))
+    return results
 
 
 def _verdicts(run: Run, row: Row, requests: float) -> Iterator[Verdict]:
     """Yield whether the run met a flow's success rate and each of its latency limits."""
     flow = row.obligation.at.name
     limits = row.obligation.limits or Limits()
-    failed, duration = (_metric_of(run, name, flow) for name in ("http_req_failed", "http_req_duration"))
+    failed = _metric_of(run, "http_req_failed", flow)
+    duration = _metric_of(run, "http_req_duration", flow)
     values = _values(run, failed)
     if values.get("passes") == values.get("fails") == 0:
-        run.refuse(f"no '{flow}' requests were sent")
-    share = _figure(run, failed, "rate") or _figure(run, failed, "value")
+        run.reject(f"no '{flow}' requests were sent")
+    share = _statistic(run, failed, "rate") or _statistic(run, failed, "value")
     if share == 1:
-        run.refuse(f"every '{flow}' request failed; check TARGET and the requests in the script")
+        run.reject(f"every '{flow}' request failed; check TARGET and the requests in the script")
     holds = _holds(list(_bounds(run, failed)), 0, 1 - limits.success)
-    misses = _figure(run, failed, "passes") or requests * (share or 1 - limits.success)  # k6 calls them so
+    # In `http_req_failed`, k6 counts the failed requests as `passes`.
+    misses = _statistic(run, failed, "passes") or requests * (share or 1 - limits.success)
     yield Verdict(f"{show(limits.success, 'fraction')} of '{flow}' requests succeed", holds, misses)
     bounds = list(_bounds(run, duration))
     for percentile, seconds in limits.latencies:
+        # If even the median is too slow, at least half of the requests missed the limit.
         lowest = 50 if _holds(bounds, 50, seconds * 1000) is False else percentile
         holds = _holds(bounds, percentile, seconds * 1000)
         yield Verdict(f"{latency_text(percentile, seconds)} for '{flow}'", holds, requests * (1 - lowest / 100))
@@ -94,37 +101,45 @@ def _rate_held(run: Run, verdicts: Sequence[Verdict], requests: float) -> float:
     """
     for verdict in verdicts:
         if verdict.holds is False:
-            run.refuse(f"it ended after too few requests to tell whether {verdict.limit}; run it again")
+            run.reject(f"it ended after too few requests to tell whether {verdict.limit}; run it again")
         if verdict.holds is None:
-            run.refuse(f"it doesn't show whether {verdict.limit}; add that threshold to the script")
+            run.reject(f"it doesn't show whether {verdict.limit}; add that threshold to the script")
     for metric in run.data["metrics"]:
         if not all(passed for _, passed in _thresholds(run, metric)):
-            run.refuse(f"the flows met their targets, but `{metric}` crossed its threshold")
-    mean = _figure(run, "http_reqs", "rate")
-    seconds = _number(as_dict(run.data.get("state")).get("testRunDurationMs")) / 1000 or (mean and requests / mean)
-    at_peak = max(0.0, seconds - (RAMP if run.own else 0))
+            run.reject(f"the flows met their targets, but `{metric}` crossed its threshold")
+    mean = _statistic(run, "http_reqs", "rate")
+    seconds = _number(as_dict(run.data.get("state")).get("testRunDurationMs")) / 1000
+    if not seconds and mean:
+        seconds = requests / mean
+    at_peak = max(0.0, seconds - (RAMP if run.metadata else 0))
     if at_peak < LOAD_SECONDS * 0.999:
-        run.refuse(f"it sustained the load for {show(at_peak, 's')}, but the claim needs {show(LOAD_SECONDS, 's')}")
-    peak = _number(run.own.get("rate"))
+        run.reject(f"it sustained the load for {show(at_peak, 's')}, but the claim needs {show(LOAD_SECONDS, 's')}")
+    peak = _number(run.metadata.get("rate"))
     return peak if peak and requests >= peak * LOAD_SECONDS * MIN_SENT_SHARE else requests / seconds
 
 
 def _holds(bounds: Sequence[Bound], percentile: float, limit: float) -> bool | None:
     """Return whether the bounds show that a percentile is within `limit`, or None if they do not decide it."""
-    if any(bound.is_below and bound.percentile >= percentile and bound.value <= limit + 1e-9 for bound in bounds):
-        return True
-    if any(not bound.is_below and bound.percentile <= percentile and bound.value >= limit - 1e-9 for bound in bounds):
-        return False
+    tolerance = 1e-9
+    for bound in bounds:
+        # An upper bound on a percentile also applies to all lower percentiles.
+        if bound.is_below and bound.percentile >= percentile and bound.value <= limit + tolerance:
+            return True
+    for bound in bounds:
+        # A lower bound also applies to all higher percentiles.
+        if not bound.is_below and bound.percentile <= percentile and bound.value >= limit - tolerance:
+            return False
     return None
 
 
 def _bounds(run: Run, metric: str) -> Iterator[Bound]:
-    """Yield the bounds on a metric that follow from its thresholds and from the figures in the summary."""
+    """Yield the bounds on a metric that follow from its thresholds and from the statistics in the summary."""
     for text, passed in _thresholds(run, metric):
         if match := _THRESHOLD.fullmatch(text.replace(" ", "")):
             yield Bound(_percentile(match[1]), float(match[2]), passed)
     for statistic, value in _values(run, metric).items():
         if re.fullmatch(_STATISTIC, statistic) and isinstance(value, float | int):
+            # A measured value is both an upper and a lower bound.
             yield from (Bound(_percentile(statistic), value, is_below) for is_below in (True, False))
 
 
@@ -153,7 +168,7 @@ def _values(run: Run, metric: str) -> dict[str, Any]:
     return as_dict(entry.get("values", entry))
 
 
-def _figure(run: Run, metric: str, statistic: str) -> float:
+def _statistic(run: Run, metric: str, statistic: str) -> float:
     """Return one statistic of a metric, or 0 if it is missing."""
     return _number(_values(run, metric).get(statistic))
 

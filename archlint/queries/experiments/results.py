@@ -30,7 +30,7 @@ class Result:
 
 
 class Run:
-    """A file that a tool wrote, under its `name`. `own` is what archlint had put into the experiment."""
+    """A Chaos Toolkit journal or k6 summary. `metadata` is what archlint embedded in the experiment."""
 
     def __init__(self, text: str, name: str) -> None:
         """Parse the file. Raises UsageError for any other kind of file."""
@@ -38,16 +38,17 @@ class Run:
             self.data = as_dict(json.loads(text))
         except (ValueError, RecursionError):
             self.data = {}
-        self.name, self.is_journal = name, "experiment" in self.data
+        self.name = name
+        self.is_journal = "experiment" in self.data
         if not self.is_journal and not as_dict(self.data.get("metrics")):
             raise UsageError(f"{name} is not a Chaos Toolkit journal or a k6 summary")
         extensions = as_dicts(as_dict(self.data.get("experiment")).get("extensions"))
         extension = next((part for part in extensions if part.get("name") == "archlint"), self.data.get("archlint"))
-        self.own = as_dict(extension)
-        if self.is_journal and not self.own:
+        self.metadata = as_dict(extension)
+        if self.is_journal and not self.metadata:
             raise UsageError(f"{name} is from an experiment that archlint didn't generate; set `proven` by hand")
-        self.proves = as_dicts(self.own.get("proves"))
-        if self.own and not (self.proves and all("file" in part and "path" in part for part in self.proves)):
+        self.proves = as_dicts(self.metadata.get("proves"))
+        if self.metadata and not (self.proves and all("file" in part and "path" in part for part in self.proves)):
             raise UsageError(f"{name} doesn't say which claim it tests")
 
     @property
@@ -63,16 +64,16 @@ class Run:
             raise UsageError(f"{self.name} has no valid end time") from error
         # A future date would hide all results until then. Tomorrow is allowed, for other time zones.
         if (date - today).days > 1:
-            self.refuse(f"it ended on {date}, but today is {today}; check the clock of the machine that ran it")
+            self.reject(f"it ended on {date}, but today is {today}; check the clock of the machine that ran it")
         return date
 
-    def refuse(self, why: str) -> NoReturn:
+    def reject(self, why: str) -> NoReturn:
         """Raise a UsageError that says why the run shows nothing."""
         raise UsageError(f"{self.name} is inconclusive: {why}")
 
-    def refuse_other_claims(self, rows: Sequence[Row]) -> None:
+    def reject_other_claims(self, rows: Sequence[Row]) -> None:
         """Raise UsageError unless the experiment was written for the claims in `rows`."""
-        if not rows or self.own.get("fingerprint") not in (None, rows[0].obligation.fingerprint):
+        if not rows or self.metadata.get("fingerprint") not in (None, rows[0].obligation.fingerprint):
             raise UsageError(f"{self.name} tested a claim that has since changed in the manifest; {RERUN_ADVICE}")
 
 
@@ -84,14 +85,16 @@ def results_of_journal(run: Run, rows: Sequence[Row], today: datetime.date) -> l
     works = _has_passed(run)
     date = run.date(run.data.get("end"), today)
     paths = [str(part["path"]) for part in run.proves]
-    if "fingerprint" not in run.own:
+    if "fingerprint" not in run.metadata:
         if works:
-            run.refuse(f"the experiment came from an older archlint and was less strict than its claim; {RERUN_ADVICE}")
+            run.reject(f"the experiment came from an older archlint and was less strict than its claim; {RERUN_ADVICE}")
         return [Result(path, date, works=False) for path in paths]
-    tested = [row for row in rows if row.obligation.experiment == run.own.get("experiment") and row.obligation.limits]
-    run.refuse_other_claims(tested)
+    tested = [
+        row for row in rows if row.obligation.experiment == run.metadata.get("experiment") and row.obligation.limits
+    ]
+    run.reject_other_claims(tested)
     if works and (weakening := find_weakening(as_dicts(run.data["experiment"].get("method")), tested)):
-        run.refuse(f"{weakening}; {RERUN_ADVICE}")
+        run.reject(f"{weakening}; {RERUN_ADVICE}")
     return [Result(row.path, date, works, row.obligation.fingerprint) for row in tested if row.path in paths]
 
 
@@ -102,23 +105,23 @@ def _has_passed(run: Run) -> bool:
     experiment = as_dict(journal["experiment"])
     states = as_dict(journal.get("steady_states"))
     if experiment.get("dry") not in (None, False, "no-dry"):
-        run.refuse("it was a dry run")
+        run.reject("it was a dry run")
     if as_dict(states.get("before")).get("steady_state_met") is False:
-        run.refuse("requests failed before the experiment began")
+        run.reject("requests failed before the experiment began")
     steps = as_dicts(journal.get("run"))
     for step in steps:
         status = as_dict(step.get("output")).get("status", 0)
-        if status == as_dict(run.own.get("abort")).get("status"):
+        if status == as_dict(run.metadata.get("abort")).get("status"):
             return False
         if step.get("status") == "failed" or status not in (0, 200, 201, 204):
-            run.refuse("a step that injects or observes the failure didn't succeed; see `run` in the journal")
+            run.reject("a step that injects or observes the failure didn't succeed; see `run` in the journal")
     during = as_dicts(states.get("during"))
     if journal.get("deviated") is True or any(state.get("steady_state_met") is False for state in during):
         return False
     if journal.get("status") != "completed":
-        run.refuse(f"the experiment ended as `{journal.get('status')}`; run it again")
+        run.reject(f"the experiment ended as `{journal.get('status')}`; run it again")
     if len(steps) < len(as_dicts(experiment.get("method"))):
-        run.refuse("some steps didn't run; run the experiment again")
+        run.reject("some steps didn't run; run the experiment again")
     return True
 
 

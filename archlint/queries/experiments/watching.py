@@ -13,7 +13,7 @@ from archlint.queries.obligations.limits import Limits
 ABORTED = 3
 """The exit status of a step that saw the limits missed."""
 TIMEOUT = 5.0
-"""Seconds after which a request counts as failed, unless a promised latency is near that."""
+"""Seconds after which a request counts as failed, unless a latency target is near that."""
 MISSES = 3
 """Enough requests are sent that the limit allows three misses. A system ten times worse then hardly ever passes."""
 MOST_REQUESTS = 100_000
@@ -50,7 +50,7 @@ _RECOVER = (
 
 
 def observe(limits: Limits, seconds: int) -> str:
-    """Return shell functions that watch `url` for `seconds`, after the time that the limits excuse."""
+    """Return shell functions that monitor `url` for `seconds`, after the grace period in `limits`."""
     return plan(limits, seconds) + (_ASK + _COUNT if limits.outage is None else _RECOVER)
 
 
@@ -59,17 +59,17 @@ def plan(limits: Limits, seconds: int) -> str:
     common = f"flags={'-s' if limits.may_fail else '-sf'}; timeout={timeout(limits):g}"
     if limits.outage is not None:
         return f"plan() {{ {common}; outage={math.floor(limits.outage)}; seconds={seconds}; }}; "
-    budgets, asks, total = [], [], 0
+    budgets, request_commands, latency_requests = [], [], 0
     for number, (percentile, limit) in enumerate(limits.latencies):
         count = _per_round(percentile / 100, seconds)
         budgets.append(f"slow{number}={_allowed_misses(percentile / 100, count * seconds)}; ")
-        asks.append(f"left=$slow{number}; ask {count} {limit:g} slow; slow{number}=$left; ")
-        total += count
-    count = max(_per_round(limits.success, seconds), BREAKER_RATE * limits.may_fail)
-    failures = _allowed_misses(limits.success, (count + total) * seconds)
+        request_commands.append(f"left=$slow{number}; ask {count} {limit:g} slow; slow{number}=$left; ")
+        latency_requests += count
+    count = max(_per_round(limits.success, seconds), BREAKER_RATE if limits.may_fail else 0)
+    failures = _allowed_misses(limits.success, (count + latency_requests) * seconds)
     return (
         f"plan() {{ {common}; after={math.floor(limits.after)}; rounds={seconds}; failures={failures}; "
-        f'{"".join(budgets)}}}; round() {{ {"".join(asks)}ask {count} "$timeout"; }}; '
+        f'{"".join(budgets)}}}; round() {{ {"".join(request_commands)}ask {count} "$timeout"; }}; '
     )
 
 
@@ -80,7 +80,7 @@ def timeout(limits: Limits) -> float:
 
 
 def can_show(limits: Limits) -> bool:
-    """Return whether enough requests can be sent to tell the promised success rate from 100%."""
+    """Return whether enough requests can be sent to tell the target success rate from 100%."""
     return limits.success == 1 or _allowed_misses(limits.success, MOST_REQUESTS) >= 1
 
 

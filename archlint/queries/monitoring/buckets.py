@@ -40,11 +40,11 @@ def _larger_numbers_pattern(text: str, same_prefix: str) -> str:
 
     A larger number has a larger digit in some place, more digits, or a plus, as in "+Inf" and "1e+06".
     """
-    whole = len(text.partition(".")[0])
+    integer_digits = len(text.partition(".")[0])
     larger = []
     for place, digit in enumerate(text):
         if digit not in ".9":
-            rest = "[0-9]*" if place > whole else "[0-9]" * (whole - place - 1) + _FRACTION
+            rest = "[0-9]*" if place > integer_digits else "[0-9]" * (integer_digits - place - 1) + _FRACTION
             larger.append(f"{text[:place]}[{int(digit) + 1}-9]{rest}")
-    parts = [same_prefix, *larger, f"[0-9]{{{whole + 1},}}{_FRACTION}"]
+    parts = [same_prefix, *larger, f"[0-9]{{{integer_digits + 1},}}{_FRACTION}"]
     return "|".join(parts).replace(".", "[.]") + "|.*[+].*"

@@ -36,20 +36,20 @@ class Objective:
         return self.flow.system.name, self.flow.name, self.measure
 
 
-def objectives_of(promises: SloScope) -> list[Objective]:
-    own = (system for system in promises.systems.values() if not system.is_other)
-    flows = (flow for system in own for flow in promises.made_by(system))
+def objectives_of(scope: SloScope) -> list[Objective]:
+    own_systems = (system for system in scope.systems.values() if not system.is_other)
+    flows = (flow for system in own_systems for flow in scope.made_by(system))
     return [objective for flow in flows for objective in _flow_objectives(flow)]
 
 
 def _flow_objectives(flow: Flow) -> Iterator[Objective]:
-    promised = SloScope.objective(flow)
-    if promised is None or flow.entry is None:
+    slo = SloScope.objective(flow)
+    if slo is None or flow.entry is None:
         return
     window = window_of(flow)
-    if promised.availability is not None:
-        yield Objective(flow, flow.entry, "availability", float(promised.availability), window)
-    for limit in limits_of(flow, promised):
+    if slo.availability is not None:
+        yield Objective(flow, flow.entry, "availability", float(slo.availability), window)
+    for limit in limits_of(flow, slo):
         yield Objective(flow, flow.entry, f"latency-{limit.name}", limit.q, window, limit.seconds)
 
 

@@ -8,7 +8,7 @@ from collections.abc import Collection
 from itertools import pairwise
 
 STRING = r'(?<!\\)"(?>(?:[^"\\]|\\.)*)"'
-MATCHER = re.compile(rf"(?<!\w)(\w++)\s*+(=~|!~|!=|=)\s*+({STRING})")
+MATCHER = re.compile(rf"(?<!\w)(?P<label>\w++)\s*+(?P<operator>=~|!~|!=|=)\s*+(?P<value>{STRING})")
 _SELECTOR = re.compile(rf'(?<![\w:])[\w:]++\{{(?>(?:{STRING}|[^"{{}}])*)\}}')
 _PART = re.compile(rf"{STRING}|\}}|\[5m\]|\brate\(| / 300\b")
 _SELECTOR_END = re.compile(rf"{STRING}|(\}}(?:\[\w++\])?)")
@@ -34,7 +34,7 @@ def one_of(label: str, values: Collection[str]) -> str:
 
 def negate(matcher: str) -> str:
     """Return label matchers with their operators reversed, such as `!=` for `=`."""
-    return MATCHER.sub(lambda match: f"{match[1]}{_OPPOSITE[match[2]]}{match[3]}", matcher)
+    return MATCHER.sub(lambda match: match["label"] + _OPPOSITE[match["operator"]] + match["value"], matcher)
 
 
 def accepts(matcher: re.Match[str], value: str) -> bool | None:
@@ -42,7 +42,7 @@ def accepts(matcher: re.Match[str], value: str) -> bool | None:
     _, operator, quoted = matcher.groups()
     try:
         text = json.loads(quoted)
-        if "~" in operator and "[:" in text:
+        if "~" in operator and "[:" in text:  # Python has no POSIX classes such as [:alpha:]
             return None
         is_equal = bool(re.fullmatch(text, value, re.DOTALL)) if "~" in operator else text == value
     except (ValueError, re.error):

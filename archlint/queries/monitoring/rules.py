@@ -121,14 +121,14 @@ def _objective_rules(
     burns = _burn_thresholds(objective)
     for window in sorted({window for _, long, _ in burns for window in (long, _short_window(long))}):
         yield Recording(f"slo:bad_requests:ratio_rate{duration(window)}", _share_query("bad", name, window), labels)
-    promise = f"{objective.measure}, {100 * objective.target:.10g}%"
+    slo_text = f"{objective.measure}, {100 * objective.target:.10g}%"
     for severity in SLOWEST_BURN:
         conditions = [_burn_condition(name, long, share) for kind, long, share in burns if kind == severity]
         if conditions:
-            summary = f"'{objective.flow.name}' is burning its error budget too fast ({promise})"
+            summary = f"'{objective.flow.name}' is burning its error budget too fast ({slo_text})"
             yield Alert(f"ErrorBudgetBurns{severity.title()}", first_of(conditions), "2m", severity, summary, labels)
     missing = f'absent(slo:bad_requests:rate5m{{slo="{name}"}})'
-    summary = f"'{objective.flow.name}' has no metrics, so its SLO alerts can't fire ({promise})"
+    summary = f"'{objective.flow.name}' has no metrics, so its SLO alerts can't fire ({slo_text})"
     yield Alert("ObjectiveIsNotMeasured", missing, unmeasured_for(objective.entry, analyses), "ticket", summary, labels)
     if limit is not None:
         slow = first_of(source.possibly_slow_rate(limit) for source in requests)

@@ -49,7 +49,7 @@ class Requests:
     def by_route(self) -> Requests:
         """Return these selectors with a row for each route. Probes then have their own rows, and need no filter."""
         probes = self.probe_matchers()
-        labels = dict.fromkeys(matcher[1] for matcher in MATCHER.finditer(", ".join(probes)))
+        labels = dict.fromkeys(matcher["label"] for matcher in MATCHER.finditer(", ".join(probes)))
         return replace(self.without(probes), by=tuple(labels))
 
     def narrowed(self, matchers: str) -> Requests:
@@ -66,7 +66,9 @@ class Requests:
         """Return the label matchers in use that leave out the routes of probes."""
         matchers = MATCHER.finditer(self.convention.without_probes)
         return [
-            matcher[0] for matcher in matchers if matcher[1] in self.convention.routes and matcher[0] in self.counted
+            matcher[0]
+            for matcher in matchers
+            if matcher["label"] in self.convention.routes and matcher[0] in self.counted
         ]
 
     def without(self, matchers: Iterable[str]) -> Requests:
@@ -87,14 +89,15 @@ class Requests:
         failed = self._failure_matchers()
         if len(failed) != 1:
             return self
-        return self.narrowed(negate(failed[0][0])).narrowed(negate(self.convention.also_failed))
+        (matcher,) = failed
+        return self.narrowed(negate(matcher.group())).narrowed(negate(self.convention.also_failed))
 
     def status_labels(self) -> list[str]:
         """Return the labels that every series needs to show a failure.
 
         `error_type` is not one: only failures have it.
         """
-        return [matcher[1] for matcher in self._failure_matchers() if not matcher[0].endswith('!=""')]
+        return [matcher["label"] for matcher in self._failure_matchers() if not matcher[0].endswith('!=""')]
 
     def with_status(self) -> str:
         """Return the selector of the counted requests that have the labels that would show a failure."""
@@ -186,15 +189,17 @@ def _is_up(exporter: Exporter) -> str:
 
 
 class Series:
-    """Each method gives alternatives, the usual one first."""
+    """Builds one component's PromQL queries. Methods return alternatives, with the most common first."""
 
     def __init__(self, component: Component, mapping: MetricMapping) -> None:
         self.component = component
         self._mapping = mapping
         overrides = mapping.components.get(component.label) or mapping.components.get(component.name, {})
-        # A convention of its own has its own names: those for all components do not fit it.
-        general = {*_OWN_CONVENTION, "service"} if "convention" in overrides else set()
-        self._settings = {key: value for key, value in mapping.settings.items() if key not in general} | dict(overrides)
+        # The global metric names don't apply to a component that selects its own convention.
+        ignored_keys = {*_OWN_CONVENTION, "service"} if "convention" in overrides else set()
+        self._settings = {key: value for key, value in mapping.settings.items() if key not in ignored_keys} | dict(
+            overrides
+        )
 
     def named(self, *names: str, topic: str = "", group: str = "") -> list[str]:
         """Return the mapping's queries with these names, filled in for this component."""
@@ -233,16 +238,18 @@ class Series:
         return next((count for count in counts if isinstance(count, int)), 1)
 
     def watched(self, template: str) -> list[str]:
-        """Return the filled queries, and a fallback for any job while there is no other such exporter."""
+        """Return the filled queries, plus a fallback that matches any job if this is the only such exporter."""
         queries = self.filled(template)
         if self.exporter is None or "$exporter" not in template or not self.takes_only_exporter():
             return queries
         selector = f"{self.exporter.metric}{{{_ANY}}}"
-        most = self.most_exporters()
+        max_instances = self.most_exporters()
         targets = f"{selector} or (up{{{_ANY}}} and on (job, instance) last_over_time({selector}[1d]))"
-        limits = {"instance": most} | ({"job": 1} if most > 1 else {})
-        others = " or ".join(f"count(count by ({label}) ({targets})) > {limit}" for label, limit in limits.items())
-        return [*queries, self._fill(f"({template.replace('$exporter', _ANY)}) unless on () ({others})")]
+        limits = {"instance": max_instances} | ({"job": 1} if max_instances > 1 else {})
+        has_other_exporters = " or ".join(
+            f"count(count by ({label}) ({targets})) > {limit}" for label, limit in limits.items()
+        )
+        return [*queries, self._fill(f"({template.replace('$exporter', _ANY)}) unless on () ({has_other_exporters})")]
 
     def answers(self) -> list[str]:
         """Return queries that give 0 while a node or its exporter is lost, or none without a known exporter."""
@@ -256,7 +263,7 @@ class Series:
         return "" if self.exporter is None else self.filled(_is_up(self.exporter))[0]
 
     def delivered(self) -> list[str]:
-        """Return the series that show that an exporter or Prometheus works, or none for any other component."""
+        """Return selectors whose data proves that this exporter or Prometheus is working; none for other components."""
         words = re.findall(r"[^-_.]+", self.component.name.lower().replace("exporter", "-exporter-"))
         watched = [target for edge in self.component.outgoing if edge.phase == "control" for target in edge.targets]
         has_exporter_name = "exporter" in words or ("metrics" in words and bool(watched))
@@ -290,23 +297,27 @@ class Series:
 
     def of_flow(self, flow: Flow | None) -> str:
         """Return the label matchers that select a flow's requests, or "" if the configuration has none."""
-        return (flow and (self._mapping.flows.get(flow.label) or self._mapping.flows.get(flow.name))) or ""
+        if flow is None:
+            return ""
+        return self._mapping.flows.get(flow.label) or self._mapping.flows.get(flow.name) or ""
 
     def possibly_served(self, flow: Flow | None = None) -> list[Requests]:
         """Return the selectors of `served`, then those of all other conventions, unless the configuration chose one."""
-        usual = self._conventions()
-        others = [
-            convention.configured(self._settings)
-            for convention in self._mapping.conventions
-            if not self.is_configured() and convention not in usual and convention.counted_by != "caller"
+        defaults = self._conventions()
+        selectors = self.served(flow)
+        if self.is_configured():
+            return selectors
+        for convention in self._mapping.conventions:
+            if convention in defaults or convention.counted_by == "caller":
+                continue
             # Its job may scrape a proxy of another technology too.
-            if self.exporter is None or "$exporter" not in convention.service
+            if self.exporter is not None and "$exporter" in convention.service:
+                continue
             # A configured `service` would replace the matcher that chooses one reporter.
-            if "service" not in self._settings or "," not in convention.service[0]
-        ]
-        return self.served(flow) + [
-            requests for other in others for requests in self._requests(other, self.of_flow(flow))
-        ]
+            if "service" in self._settings and "," in convention.service[0]:
+                continue
+            selectors += self._requests(convention.configured(self._settings), self.of_flow(flow))
+        return selectors
 
     def is_configured(self) -> bool:
         """Return whether the configuration says how the component's requests are counted."""
@@ -342,16 +353,18 @@ class Series:
         protocols = {call.spec.protocol for call in self.component.incoming_calls}
         speaks_grpc = protocols == {"grpc"} or runs(self.component, "grpc")
         lineage = technology.lineage if technology else ()
-        usual = self._conventions_for(*lineage, "grpc" if speaks_grpc else "http")
+        defaults = self._conventions_for(*lineage, "grpc" if speaks_grpc else "http")
         if _OWN_METRICS.isdisjoint(self._settings):
-            return sorted(usual, key=lambda convention: set(lineage).isdisjoint(convention.used_for))
-        # Metrics of its own take the labels of the first convention, and of those that have their names after a prefix.
+            return sorted(defaults, key=lambda convention: set(lineage).isdisjoint(convention.used_for))
+        # Custom metrics use the labels of the first convention, and of any whose metric name they end with.
         names = (self.setting("histogram").removesuffix("_bucket"), self.setting("requests"))
-        endings = {other: (other.requests, other.histogram or other.requests) for other in usual}
-        same = [other for other in usual if other is usual[0] or any(name.endswith(endings[other]) for name in names)]
-        probes = ", ".join(convention.without_probes for convention in same)
-        routes = tuple(dict.fromkeys(label for convention in same for label in convention.routes))
-        return [replace(usual[0], without_probes=probes, routes=routes)]
+        endings = {other: (other.requests, other.histogram or other.requests) for other in defaults}
+        matching = [
+            other for other in defaults if other is defaults[0] or any(name.endswith(endings[other]) for name in names)
+        ]
+        probes = ", ".join(convention.without_probes for convention in matching)
+        routes = tuple(dict.fromkeys(label for convention in matching for label in convention.routes))
+        return [replace(defaults[0], without_probes=probes, routes=routes)]
 
     def _conventions_for(self, *uses: str) -> list[Convention]:
         return [convention for convention in self._mapping.conventions if not set(uses).isdisjoint(convention.used_for)]
@@ -375,9 +388,9 @@ class Series:
     def _without_probes(self, convention: Convention, matchers: str) -> Iterable[str]:
         """Return the matchers that exclude probes, except on labels by which the configuration selects routes."""
         configured = MATCHER.finditer(f"{matchers}, {self.setting('labels')}")
-        chosen = {matcher[1] for matcher in configured if "!" not in matcher[2]}
+        chosen = {matcher["label"] for matcher in configured if "!" not in matcher["operator"]}
         probes = MATCHER.finditer(convention.without_probes)
-        return dict.fromkeys(matcher[0] for matcher in probes if matcher[1] not in chosen)
+        return dict.fromkeys(matcher[0] for matcher in probes if matcher["label"] not in chosen)
 
     def _variants(self, template: str) -> list[str]:
         """Return a copy of the template for each combination of the selectors, such as `$service`, that it names."""
@@ -421,13 +434,15 @@ class Series:
         shape = re.fullmatch(r'"(\.\*)?\$(name|object|resource)(-?)\.\*"', pattern)
         if shape is None:
             return ""
-        before = shape[1] or ""
-        stem = values[shape[2]] + shape[3]
-        names = dict.fromkeys(other[shape[2]] for other in self._other_names if other[shape[2]] != values[shape[2]])
-        matched = [name for name in names if (stem in name if before else name.startswith(stem))]
-        return (
-            f"{before}({'|'.join(escape_for_string(name, is_pattern=True) for name in matched)}).*" if matched else ""
-        )
+        prefix, placeholder, separator = shape.groups(default="")
+        own_name = values[placeholder]
+        stem = own_name + separator
+        matched = []
+        for name in dict.fromkeys(other[placeholder] for other in self._other_names):
+            is_match = stem in name if prefix else name.startswith(stem)
+            if is_match and name != own_name:
+                matched.append(escape_for_string(name, is_pattern=True))
+        return f"{prefix}({'|'.join(matched)}).*" if matched else ""
 
     @cached_property
     def _names(self) -> Mapping[str, str]:
@@ -475,20 +490,21 @@ def unused_names(mapping: MetricMapping, systems: Collection[System]) -> list[st
     flows = {name for system in systems for flow in system.flows.values() for name in (flow.name, flow.label)}
     return [
         f"`metrics.{table}.{name}` in the configuration is unused, because no {kind} has that name"
-        for table, kind, stated_names, known in (
+        for table, kind, configured_names, known in (
             ("components", "component", mapping.components, components),
             ("flows", "flow", mapping.flows, flows),
         )
-        for name in stated_names
+        for name in configured_names
         if name not in known
     ]
 
 
 def _may_run(component: Component, exporter: Exporter) -> bool:
-    """Return whether a component runs the exporter's technology, or is of that kind and states no technology."""
+    """Return whether a component runs the exporter's technology, or is of that kind and sets no technology."""
     if isinstance(component, Topic) or server_of(component):
         return False
-    is_unknown = exporter.section == component.path[0] != "networks" and running(component) is None
+    section = component.path[0]
+    is_unknown = section == exporter.section and section != "networks" and running(component) is None
     return is_unknown or runs(component, *exporter.runs)
 
 

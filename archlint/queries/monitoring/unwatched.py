@@ -24,22 +24,22 @@ def unwatched_objectives(analyses: Analyses, mapping: MetricMapping, is_selected
 
 def _flow_notes(flow: Flow, analyses: Analyses, mapping: MetricMapping) -> Iterator[tuple[str, str]]:
     """Yield a note template and a name for each part of a flow's objective that metrics cannot show."""
-    promised = analyses.promises.objective(flow)
+    slo = analyses.promises.objective(flow)
     entry = flow.entry
-    if promised is None or entry is None:
+    if slo is None or entry is None:
         return
     series = Series(entry, mapping)
     for field in _WITHOUT_METRICS:
-        if stated(promised, field) is not None:
+        if stated(slo, field) is not None:
             yield f"no alert covers `slo.{field}` for {{}}, because there is no standard metric for it", flow.name
     if len(entry.entered_by) > 1 and not series.of_flow(flow):
         yield "alerts for {} count all requests at the entry point; set `metrics.flows` to separate flows", flow.name
-    first = series.served()[0].convention
-    if series.exporter and not set(series.exporter.runs) & set(first.used_for) and not series.is_configured():
+    convention = series.served()[0].convention
+    if series.exporter and not set(series.exporter.runs) & set(convention.used_for) and not series.is_configured():
         yield "the standard exporter for {} doesn't report errors or latency; set `metrics.convention`", entry.name
-    if "$exporter" in first.service and not series.setting("exporter"):
+    if "$exporter" in convention.service and not series.setting("exporter"):
         yield "metrics for {} are matched by job name; if yours differs, set `exporter` in `metrics`", entry.name
-    if not first.histogram and limits_of(flow, promised):
+    if not convention.histogram and limits_of(flow, slo):
         yield "the standard metrics for {} have no histogram; set `metrics.histogram` to alert on latency", entry.name
     yield from _failure_label_notes(series)
 
@@ -63,7 +63,7 @@ def _component_notes(series: Series) -> Iterator[tuple[str, str]]:
     """Yield a note template and a name for each exporter, backlog or label that may be missing."""
     component = series.component
     exporter = series.exporter
-    known = known_technology(series.component)
+    technology = known_technology(series.component)
     if isinstance(component, Service):
         if not component.entered_by:
             yield from _failure_label_notes(series)
@@ -71,7 +71,7 @@ def _component_notes(series: Series) -> Iterator[tuple[str, str]]:
             if not (series.broker_with("lag", topic) or series.broker_with("age", topic)):
                 yield "no alert covers the backlog of {}, because the broker has no known metric for it", topic.name
     elif isinstance(component, Datastore | Cache | Network | Broker):
-        has_signals = exporter or server_of(component) or (known and known.signals)
+        has_signals = exporter or server_of(component) or (technology and technology.signals)
         if not has_signals:
             yield (
                 "no known exporter for {}, so an outage only shows in caller, pod and probe metrics",

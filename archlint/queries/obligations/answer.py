@@ -47,7 +47,7 @@ def _row(claim: Obligation, today: datetime.date) -> Row:
     state = claim.state(today)
     located = locate(claim.at, claim.field)
     layers = claim.at.system.document.layers
-    # With a manifest, that is where a proof is stated.
+    # Test dates are recorded in the manifest, so point at a deployment file only if there is none.
     in_files = layers.line_of(claim.at.path) if layers and not layers.is_written else None
     file, line = in_files or (located.file, located.place.line)
     last = claim.evidence.last

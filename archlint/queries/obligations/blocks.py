@@ -30,8 +30,8 @@ PASSES: Mapping[str, str] = {
     "RealTimeMetrics": "the failure is visible within 1m",
     "DistributedTracing": "99% of sampled traces have no gaps",
 }
-JUDGED_BY_USERS = frozenset({"HighAvailability", "GracefulDegradation", "ElasticCapacity", "MultiTenancy"})
-"""Capabilities that hold if users get what was promised."""
+CHECKED_BY_SLO = frozenset({"HighAvailability", "GracefulDegradation", "ElasticCapacity", "MultiTenancy"})
+"""Capabilities that hold if the flow meets its SLO."""
 NO_VIOLATION = "there are no violations in 10,000 operations"
 
 
@@ -54,7 +54,7 @@ def block_claims(system: System, analyses: Analyses) -> Iterator[Obligation]:
     for component in system.components.values():
         for name in stated(component.spec, "patterns") or ():
             block = analyses.knowledge.block(f"pattern/{name}") or analyses.knowledge.block(name)
-            if block is not None and not _is_shown(block.id, component):
+            if block is not None and not _has_specific_claim(block.id, component):
                 yield with_experiment_dates(
                     Obligation(
                         claim=f"the `{name}` pattern works in '{component.label}'",
@@ -72,14 +72,14 @@ def block_claims(system: System, analyses: Analyses) -> Iterator[Obligation]:
 def _pass_condition(required: Requirement, analyses: Analyses) -> str:
     """Return the condition under which the test of a required capability has passed, in words."""
     flows = [flow for flow in analyses.promises.flows if required.at in (flow, flow.system)]
-    if required.capability in JUDGED_BY_USERS:
+    if required.capability in CHECKED_BY_SLO:
         return flow_condition(flows[0]) if flows else "no user requests fail"
-    figure = required.figure or 1
-    return PASSES.get(required.capability, NO_VIOLATION).format(time=show(figure, "s"), count=show(figure))
+    parameter = required.figure or 1
+    return PASSES.get(required.capability, NO_VIOLATION).format(time=show(parameter, "s"), count=show(parameter))
 
 
-def _is_shown(pattern: str, component: Component) -> bool:
-    """Return whether the component's fields show the pattern. They then make a more exact claim."""
+def _has_specific_claim(pattern: str, component: Component) -> bool:
+    """Return whether the component's fields configure the pattern, so that a more specific claim covers it."""
     shown = {
         "outbox": any(publish.is_relayed for publish in getattr(component, "publishes", ())),
         "bulkhead": any(call.spec.bulkhead not in (None, NONE) for call in getattr(component, "calls", ())),

@@ -55,7 +55,7 @@ from archlint.system.elements import (
 KNOWN_HOURS = 3
 """Hours of work to test the reads of a well-known database, which others have tested too."""
 USUAL_FAILOVER = 60.0
-"""Seconds, where the manifest promises no time."""
+"""The failover time in seconds if the manifest declares none."""
 SOME_MINUTES = "5m"
 """Long enough for timeouts, breakers and autoscaling to act."""
 
@@ -66,14 +66,14 @@ def obligations(analyses: Analyses) -> list[Obligation]:
 
 
 def all_claims(analyses: Analyses) -> list[Obligation]:
-    """Return the obligations in the same order, with those that the manifest shows to fail."""
+    """Return all obligations by priority, including those that the manifest already shows to be false."""
     claims = [claim for system in analyses.own_systems for claim in with_fingerprints(_system_claims(system, analyses))]
     # Computed times stay out of the fingerprints, so a change to the model never invalidates a recorded test.
     return sorted(with_recovery_times(claims, analyses), key=_order)
 
 
 def _order(claim: Obligation) -> tuple[int, int, str, float, str]:
-    """Return the sort key. The first claim names its experiment, so that of a load test is the busiest flow."""
+    """Return the sort key. An experiment is named after its first claim, so a load test's busiest flow comes first."""
     return -claim.priority, -claim.trial.harm, claim.experiment, -claim.rate, claim.claim
 
 
@@ -135,7 +135,7 @@ def _stub_advice(calls: Iterable[Call]) -> str:
 def _component_claims(component: Component, analyses: Analyses) -> Iterator[Obligation]:
     """Yield a component's obligations on failover, restore, load shedding, duplicates and consistency."""
     yield from _failover_claims(component, analyses)
-    if _is_stated(component, "backup"):
+    if _is_enabled(component, "backup"):
         yield _restore_claim(component, analyses)
     elif (
         isinstance(component, Datastore)
@@ -144,7 +144,7 @@ def _component_claims(component: Component, analyses: Analyses) -> Iterator[Obli
     ):
         yield with_experiment_dates(_restore_claim(component, analyses))
     if isinstance(component, Service):
-        if _is_stated(component, "load_shedding"):
+        if _is_enabled(component, "load_shedding"):
             yield _load_shedding_claim(component, analyses)
         for consume in component.consumes:
             if consume.spec.dedupe not in (None, NONE) and consume.topic is not None:
@@ -153,14 +153,14 @@ def _component_claims(component: Component, analyses: Analyses) -> Iterator[Obli
         yield _linearizability_claim(component, analyses)
 
 
-def _is_stated(component: Component, field: str) -> bool:
-    """Return whether a field of the component is stated, and is not `none`."""
+def _is_enabled(component: Component, field: str) -> bool:
+    """Return whether a field of the component is set, and is not `none`."""
     return stated(component.spec, field) not in (None, NONE)
 
 
 def _failover_claims(component: Component, analyses: Analyses) -> Iterator[Obligation]:
-    """Yield the obligation of a failover that is stated, or that the provider of a store with copies makes."""
-    if _is_stated(component, "failover"):
+    """Yield the obligation to test a declared failover, or the one that a replicated managed store implies."""
+    if _is_enabled(component, "failover"):
         can_be_caused = can_lose_its_primary(component, analyses) or fails_over_elsewhere(component)
         yield _failover_claim(component, analyses) if can_be_caused else _blocked_calls_claim(component, analyses)
         return
@@ -195,9 +195,9 @@ def _failover_method(component: Component, analyses: Analyses) -> str:
 
 def _failover_claim(component: Component, analyses: Analyses) -> Obligation:
     """Return the obligation that a component serves again in time after losing its primary."""
-    promised = recovery(component, "instance", "zone")
+    rto = recovery(component, "instance", "zone")
     claimed = stated(component.spec, "failover.time")
-    time = promised if promised is not None else claimed
+    time = rto if rto is not None else claimed
     rpo = rpo_of(component, "instance")
     lost = seconds_lost_in_failover(component, analyses.geography) if rpo is None else rpo
     within = "" if time is None else f" within {show(time, 's')}"

@@ -16,12 +16,12 @@ def user_condition(component: Component, analyses: Analyses, requests: str = "re
 
     The strictest objective among the flows that need the component counts. `requests` says which ones must succeed.
     """
-    promise = analyses.objectives.availability(component)
-    if promise is None:
+    slo = analyses.objectives.availability(component)
+    if slo is None:
         entered = next(iter(component.system.flows.values()), None)
         field = "flows" if entered is None else key_route("flows", entered.name, "slo")
         return f"no user {requests} fail", (field,)
-    return flow_condition(promise.flow, requests=requests), ()
+    return flow_condition(slo.flow, requests=requests), ()
 
 
 def caller_condition(dependency: Call | DependsOn, analyses: Analyses) -> tuple[str, tuple[str, ...], Limits]:
@@ -30,28 +30,27 @@ def caller_condition(dependency: Call | DependsOn, analyses: Analyses) -> tuple[
     The strictest value of each objective counts.
     """
     objectives = analyses.objectives
-    flow = judged_flow(dependency, analyses)
-    promised = (
+    flow = strictest_flow(dependency, analyses)
+    latency_limits = (
         objectives.latency_limits(dependency)
         if isinstance(dependency, Call)
         else objectives.latency_at(dependency.owner)
     )
     flow_limits = Limits() if flow is None else Limits.of_flow(flow)
-    limits = Limits.strictest(
-        [flow_limits, Limits(0, tuple((round(limit.q * 100, 3), limit.seconds) for limit in promised))]
-    )
+    latencies = tuple((round(limit.q * 100, 3), limit.seconds) for limit in latency_limits)
+    limits = Limits.strictest([flow_limits, Limits(success=0, latencies=latencies)])
     if flow is None:
         passes, missing = user_condition(dependency.owner, analyses)
         return _with_latencies(passes, limits), missing, limits
     return flow_condition(flow, limits), (), limits
 
 
-def judged_flow(dependency: Call | DependsOn, analyses: Analyses) -> Flow | None:
+def strictest_flow(dependency: Call | DependsOn, analyses: Analyses) -> Flow | None:
     """Return the flow with the strictest objective among those that use a dependency, or None."""
     making = flows_making(dependency) if isinstance(dependency, Call) else ()
     flows = [flow for flow in making if analyses.promises.objective(flow)]
-    promise = analyses.objectives.availability(dependency.owner)
-    return max(flows, key=lambda flow: Limits.of_flow(flow).success, default=promise.flow if promise else None)
+    slo = analyses.objectives.availability(dependency.owner)
+    return max(flows, key=lambda flow: Limits.of_flow(flow).success, default=slo.flow if slo else None)
 
 
 def flow_condition(flow: Flow, limits: Limits | None = None, requests: str = "requests") -> str:

@@ -23,7 +23,7 @@ from archlint.system.elements import (
 )
 
 USUAL_WINDOW = 30.0
-"""Seconds in which a breaker that states no window should open."""
+"""Seconds in which a breaker without a `window` should open."""
 USUAL_DELAY, USUAL_FAST = 10.0, 1.0
 """Seconds, for a call without a timeout: the delay added to its target, and the limit for failing fast."""
 FAST = 95.0
@@ -50,25 +50,28 @@ def _slow_target_claims(call: Call, analyses: Analyses) -> Iterator[Obligation]:
         return
     caller = call.caller
     target = call.targets[0]
-    waits = call.timeout if call.has_timeout else None
-    delay = USUAL_DELAY if waits is None else waits * 2
+    timeout = call.timeout if call.has_timeout else None
+    delay = USUAL_DELAY if timeout is None else timeout * 2
     window = stated(call.spec, "circuit_breaker.window")
     opens = float(window) if isinstance(window, float | int) else USUAL_WINDOW
-    passes, missing, users = caller_condition(call, analyses)
-    users = replace(users, delay=delay)
-    promised = [seconds for _, seconds in users.latencies]
-    limits: Limits | None = users
+    passes, missing, user_limits = caller_condition(call, analyses)
+    user_limits = replace(user_limits, delay=delay)
+    latency_targets = [seconds for _, seconds in user_limits.latencies]
+    limits: Limits | None = user_limits
     if call.is_required and not _claims_a_fallback(call) and len(call.targets) == 1:
+        # Requests that need the target can't succeed, so test only that the failure is contained.
         missing = ()
         if control == "bulkhead":  # only a load that fills it shows anything
             passes = f"with the bulkhead full, only requests that need '{target.label}' fail"
             limits = None
         else:
-            fast = (FAST, min([waits or USUAL_FAST, *promised[-1:]]))
+            fast = (FAST, min([timeout or USUAL_FAST, *latency_targets[-1:]]))
             passes = f"after {show(opens, 's')}, requests that need '{target.label}' fail fast ({latency_text(*fast)})"
             limits = Limits(FAST / 100, (fast,), after=opens, may_fail=True, delay=delay)
-    elif control == "circuit_breaker" and any((waits or delay) >= seconds for seconds in promised):
-        passes, limits = f"after {show(opens, 's')}, {passes}", replace(users, after=opens)  # until it opens
+    elif control == "circuit_breaker" and any((timeout or delay) >= seconds for seconds in latency_targets):
+        # Until the breaker opens, requests wait longer than the latency target.
+        passes = f"after {show(opens, 's')}, {passes}"
+        limits = replace(user_limits, after=opens)
     yield Obligation(
         claim=f"'{caller.label}' stays fast while '{target.label}' is slow",
         method=f"add {show(delay, 's')} of latency to '{target.label}' for 5m",
@@ -77,7 +80,7 @@ def _slow_target_claims(call: Call, analyses: Analyses) -> Iterator[Obligation]:
         target=target.name,
         at=call,
         field=f"{control}.proven",
-        reach=reach(caller, analyses.objectives),  # a slow optional dependency holds its slots all the same
+        reach=reach(caller, analyses.objectives),  # a slow optional dependency still ties up workers
         evidence=_slowness_evidence(call, control),
         missing=missing,
         limits=limits,
@@ -95,7 +98,7 @@ def _slowness_evidence(call: Call, control: str) -> Evidence:
 
 
 def _claims_a_fallback(dependency: Call | DependsOn) -> bool:
-    """Return whether a dependency states a fallback, even one that failed its last test."""
+    """Return whether a dependency declares a fallback, even one that failed its last test."""
     return any(step.use != NONE for step in dependency.fallback_steps[:1])
 
 

@@ -13,7 +13,7 @@ from archlint.analysis.cascades.loss import Loss
 from archlint.analysis.cascades.paths import SLIGHT
 from archlint.analysis.operations.outage_timeline import outage_after
 from archlint.analysis.primitives.cold_caches import cold_reads
-from archlint.queries.obligations.criteria import judged_flow
+from archlint.queries.obligations.criteria import strictest_flow
 from archlint.queries.obligations.model import Obligation, State
 from archlint.system.elements import Cache, Call, Component, DependsOn, Flow, works
 
@@ -23,11 +23,11 @@ WORK = 200 * 200
 
 def split_failing(claims: list[Obligation], analyses: Analyses) -> tuple[list[Obligation], list[Obligation]]:
     """Return the claims that can pass, and those that cannot. A test whose result still counts wins over the model."""
-    follows = can_follow_cascades(claims, analyses)
+    follows_cascades = can_follow_cascades(claims, analyses)
     possible, failing = [], []
     for claim in claims:
         has_result = claim.state(analyses.today) in (State.PROVEN, State.FAILED)
-        if not has_result and _is_shown_to_fail(claim, analyses, follows=follows):
+        if not has_result and _is_shown_to_fail(claim, analyses, follows_cascades=follows_cascades):
             failing.append(claim)
         else:
             possible.append(claim)
@@ -35,6 +35,7 @@ def split_failing(claims: list[Obligation], analyses: Analyses) -> tuple[list[Ob
 
 
 def can_follow_cascades(claims: list[Obligation], analyses: Analyses) -> bool:
+    """Return whether simulating a cascade for every claim fits within the `WORK` limit."""
     size = sum(len(system.components) for system in analyses.systems.values())
     return size * sum(1 for claim in claims if losses_of(claim)) <= WORK
 
@@ -45,17 +46,17 @@ def left_out_note(failing: list[Obligation]) -> str:
     return f'skipped claims that `archlint impact` already shows to be false: "{failing[0].claim}"{others}'
 
 
-def _is_shown_to_fail(claim: Obligation, analyses: Analyses, *, follows: bool) -> bool:
+def _is_shown_to_fail(claim: Obligation, analyses: Analyses, *, follows_cascades: bool) -> bool:
     if isinstance(claim.at, Cache) and claim.trial.name == "cold-cache":
         reads = cold_reads(claim.at, analyses.capacity)
         return reads is not None and reads.is_too_much
     if isinstance(claim.at, Call | DependsOn) and not all(map(works, claim.at.fallback_steps)):
         return False  # it fails because a test did, and only a new test can change that
     losses = losses_of(claim)
-    subject = _judged_by(claim, analyses)
+    subject = _observed_entry(claim, analyses)
     if subject is None:
         return False
-    if not follows:
+    if not follows_cascades:
         return any(_is_needed(loss.components, subject, analyses) for loss in losses)
     related = analyses.among_related(claim.at.system)
     return any(outage_after(related.outages, loss).answers.failing(subject) > SLIGHT for loss in losses)
@@ -78,10 +79,10 @@ def losses_of(claim: Obligation) -> list[Loss]:
     return []
 
 
-def _judged_by(claim: Obligation, analyses: Analyses) -> Flow | Component | None:
+def _observed_entry(claim: Obligation, analyses: Analyses) -> Flow | Component | None:
     """Return the flow whose requests must succeed in the test, or else the caller."""
     if isinstance(claim.at, Call | DependsOn):
-        return judged_flow(claim.at, analyses) or claim.at.owner
+        return strictest_flow(claim.at, analyses) or claim.at.owner
     return claim.at if isinstance(claim.at, Flow) else None
 
 

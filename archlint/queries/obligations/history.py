@@ -1,4 +1,4 @@
-"""Finds outdated proofs: compares today's manifest with that of the commit that stated the date of the proof."""
+"""Finds outdated proofs: compares today's manifest with that of the commit that recorded the proof."""
 
 from __future__ import annotations
 
@@ -70,17 +70,17 @@ def _versions(file: str) -> list[bytes]:
 
 
 def _changes(claim: Obligation, before: Any) -> Iterator[str]:
-    """Yield in words each field that the proof depends on and that differs from the older manifest."""
+    """Yield in words each field that the proof depends on and that differs from the manifest at that time."""
     now = claim.at.system.document.data
     parts: list[Element] = [claim.at]
     if isinstance(claim.at, Flow) and claim.at.entry is not None:
         parts += [part for part in RequestGraph().needed_by([claim.at]) if part.system is claim.at.system]
     fields = {*RESTS_ON.get(claim.trial.name, ()), field_keys(claim.field)[0]}
-    if claim.evidence.by == "verification.load_test" and stated(
-        claim.at.system.manifest.verification, "load_test.peak"
-    ):
-        fields.discard("peak")  # the rate of the test decides
+    verification = claim.at.system.manifest.verification
+    if claim.evidence.by == "verification.load_test" and stated(verification, "load_test.peak"):
+        fields.discard("peak")  # the new peak is compared with the tested rate instead
     for part in parts:
+        # Find the element by its route, because its list index may have changed.
         try:
             path = resolve(parse_route(format_route(part.path, now)), before)
         except FieldPathError:
@@ -94,7 +94,7 @@ def _changes(claim: Obligation, before: Any) -> Iterator[str]:
 def _differences(name: str, old: Any, new: Any) -> Iterator[str]:
     """Yield in words each value that differs between `old` and `new`."""
     if isinstance(old, dict) and isinstance(new, dict):
-        # A field that is stated for the first time was only unknown before, and is no change.
+        # A field that is set for the first time was only unknown before, and is no change.
         for key in old:
             if key in new and key not in _OBSERVED:
                 yield from _differences(f"{name}.{key}", old[key], new[key])

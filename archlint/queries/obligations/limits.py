@@ -42,6 +42,7 @@ class Limits:
     @classmethod
     def strictest(cls, parts: Sequence[Limits]) -> Limits:
         """Return the limits that one experiment must keep to prove all `parts`."""
+        # `dict` keeps the last value for each percentile, which is then the strictest.
         loosest_first = sorted((latency for part in parts for latency in part.latencies), reverse=True)
         return cls(
             success=max(part.success for part in parts),

@@ -40,7 +40,7 @@ def loss_claims(system: System, analyses: Analyses) -> Iterator[Obligation]:
     for component in system.components.values():
         for hit in failures.hits(component):
             used.setdefault(hit.flow, []).append(component)
-    single = {point.place for point in failures.points if point.scope == "instance"}
+    single_points = {point.place for point in failures.points if point.scope == "instance"}
     for flow in analyses.promises.of_availability:
         if flow.system is not system:
             continue
@@ -48,9 +48,11 @@ def loss_claims(system: System, analyses: Analyses) -> Iterator[Obligation]:
         for kind in ("zone", "region"):
             yield from _place_claims(flow, kind, survived_zones(flow, failures, kind), needed)
         # The loss of a primary is an experiment of its own.
-        yield from _instance_claims(flow, [part for part in needed if part not in single and _is_redundant(part)])
+        yield from _instance_claims(
+            flow, [part for part in needed if part not in single_points and _is_redundant(part)]
+        )
     for component in system.components.values():
-        if component in single and stated(component.spec, "failover") in (None, NONE):
+        if component in single_points and stated(component.spec, "failover") in (None, NONE):
             yield from _restart_claims(component, analyses)
 
 
@@ -68,16 +70,16 @@ def _place_claims(flow: Flow, kind: str, places: list[str], needed: list[Compone
 def _lose_place(kind: str, place: str, needed: list[Component]) -> str:
     """Return how to take a zone or region away; "" if only the provider can."""
     stoppable = [part for part in needed if not isinstance(part, Topic) and offers(part, "stop")]
-    own = [part for part in stoppable if platform_of(part) not in ("provider", "hosted")]
-    stores = [part.label for part in stoppable if keeps_data(part) and part not in own]
-    if own and not stores:
+    self_managed = [part for part in stoppable if platform_of(part) not in ("provider", "hosted")]
+    stores = [part.label for part in stoppable if keeps_data(part) and part not in self_managed]
+    if self_managed and not stores:
         return f"stop all instances in {kind} '{place}'"
     if kind == "region":
         return f"block all traffic to region '{place}'"
     if not stores:
         return ""
     failover = f"force a failover of {listed_names(stores, 'or', NAMED)} if its primary is in zone '{place}'"
-    return f"{failover}, and stop your instances there" if own else f"{failover}, and monitor requests"
+    return f"{failover}, and stop your instances there" if self_managed else f"{failover}, and monitor requests"
 
 
 def _takeover_seconds(component: Component, kind: str) -> float:
@@ -107,7 +109,7 @@ def _survival_claim(
     """Return the obligation that a flow survives a loss, and meets its objective after `after` seconds."""
     system = flow.system
     # A test date for the whole system counts for each `part`, unless it was recorded for another claim.
-    whole = [test for test in of_rehearsals(system, scenario, None) if not (part and test.fingerprint)]
+    system_tests = [test for test in of_rehearsals(system, scenario, None) if not (part and test.fingerprint)]
     return with_experiment_dates(
         Obligation(
             claim=f"the '{flow.name}' flow survives losing {lost}",
@@ -118,7 +120,7 @@ def _survival_claim(
             at=flow,
             field="slo",
             reach=2,
-            evidence=latest(*whole),
+            evidence=latest(*system_tests),
             hits=tuple(hits),
             limits=replace(Limits.of_flow(flow), after=after),
         )
@@ -130,7 +132,7 @@ def _pass_condition(flow: Flow, after: float) -> str:
 
 
 def with_recovery_times(claims: list[Obligation], analyses: Analyses) -> Iterator[Obligation]:
-    """Yield the claims. Each one that a flow survives a loss allows at least the recovery time of `impact`."""
+    """Yield the claims, extending each flow's grace period to at least the recovery time that `impact` computes."""
     follows = can_follow_cascades(claims, analyses)
     timeline_of = cache(lambda related, loss: timeline(related.outages, loss))
 
@@ -160,13 +162,13 @@ def _may_take_time(loss: Loss) -> bool:
 
 def _restart_claims(component: Component, analyses: Analyses) -> Iterator[Obligation]:
     """Yield the obligation that a component without a standby recovers within its RTO or the error budget."""
-    promise = analyses.objectives.availability(component)
-    budget = None if promise is None else allowance_of(promise.flow)
+    slo = analyses.objectives.availability(component)
+    budget = None if slo is None else allowance_of(slo.flow)
     if budget is None or isinstance(component, Topic) or not offers(component, "stop"):
         return
-    promised = recovery(component, "instance")
-    time = budget.allowed if promised is None else promised
-    why = f"the '{budget.flow.name}' error budget" if promised is None else "its RTO"
+    rto = recovery(component, "instance")
+    time = budget.allowed if rto is None else rto
+    why = f"the '{budget.flow.name}' error budget" if rto is None else "its RTO"
     yield with_experiment_dates(
         Obligation(
             claim=f"'{component.label}' recovers from a crash without a standby",
@@ -178,7 +180,7 @@ def _restart_claims(component: Component, analyses: Analyses) -> Iterator[Obliga
             field="restart",
             reach=2,
             evidence=latest(*of_rehearsals(component.system, "instance-loss", component)),
-            missing=("rto.instance",) if promised is None and not isinstance(component, Service) else (),
+            missing=("rto.instance",) if rto is None and not isinstance(component, Service) else (),
             hits=(component.name,),
             limits=Limits(outage=time),
         )
@@ -186,7 +188,7 @@ def _restart_claims(component: Component, analyses: Analyses) -> Iterator[Obliga
 
 
 def _is_redundant(component: Component) -> bool:
-    """Return whether a component has several instances that the team can stop, and states no failover."""
+    """Return whether a component has several instances that the team can stop, and declares no failover."""
     if is_managed(component) and provider_fails_over(component):
         return False  # a team cannot stop its standby, and the failover has a claim of its own
     count = least_instances(component)

@@ -15,7 +15,7 @@ from archlint.system.elements import Element
 
 
 class State(Enum):
-    """In the order in which people look at them."""
+    """The test status of an obligation, from most to least urgent."""
 
     FAILED = "failed"
     NEVER = "never"
@@ -75,12 +75,12 @@ TRIALS: Mapping[str, Trial] = {
 
 @dataclass(frozen=True, slots=True)
 class Obligation:
-    """`at` and `field` are where the manifest claims it, `dated` is the route of another field that dates its proof.
+    """A claim that only a test can prove. The manifest makes it in `field` of the element `at`.
 
-    `changed` says why old evidence no longer counts. `target` names the experiment, `hits` are the zones or components
-    that it does something to. `missing` are fields that would put a number into `passes`. `limits` are the numbers
-    of `passes` where a tool can judge them, `rate` is the load that it claims. `fingerprint` tells this claim and the
-    others of its experiment from those of another day.
+    `dated` is the route of its test date, if that is another field. `changed` says why old evidence no longer counts.
+    `target` names the experiment, and `hits` lists the zones or components that it disrupts. `missing` lists fields
+    that would put a number into `passes`. `limits` has those numbers if a tool can check them, and `rate` is the
+    claimed load. `fingerprint` changes whenever any claim of the experiment does.
     """
 
     claim: str

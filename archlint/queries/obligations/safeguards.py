@@ -42,7 +42,9 @@ def safeguard_claims(system: System, analyses: Analyses) -> Iterator[Obligation]
 
 def _claim(trial: str, at: Element, field: str, *, that: str, do: str, passes: str, target: str = "") -> Obligation:
     """Return an obligation with its past tests. `field` ends in `proven` if the control has its own dates."""
-    claim = Obligation(that, do, passes, TRIALS[trial], target or at.name, at, field, 1)
+    claim = Obligation(
+        claim=that, method=do, passes=passes, trial=TRIALS[trial], target=target or at.name, at=at, field=field, reach=1
+    )
     rehearsed = latest(*of_rehearsals(at.system, trial, at.component))
     *control_keys, last_key = field_keys(field)
     if last_key != "proven":
@@ -52,9 +54,9 @@ def _claim(trial: str, at: Element, field: str, *, that: str, do: str, passes: s
     return replace(claim, evidence=latest(of_field, rehearsed))
 
 
-def _within(seconds: Any, usual: str) -> str:
-    """Return "within" and the time, or `usual` in its place if no time is stated."""
-    return f"within {show(seconds, 's') if isinstance(seconds, float | int) else usual}"
+def _within(seconds: Any, default: str) -> str:
+    """Return "within" and the time, or `default` in its place if no time is set."""
+    return f"within {show(seconds, 's') if isinstance(seconds, float | int) else default}"
 
 
 def _component_claims(component: Component, analyses: Analyses) -> Iterator[Obligation]:

@@ -83,12 +83,18 @@ def switch_steps(component: Component) -> Iterator[Step]:
 def _rollback_step(component: Component, commands: Commands) -> Iterator[Step]:
     """Yield the step to roll back a service's last deploy, unless no rollback is possible."""
     changes = component.system.manifest.changes
-    code = next((spec for name, spec in changes.items() if name.lower() in ("code", "release", "releases")), None)
-    if not isinstance(component, Service) or is_platform(component) or (code is not None and code.rollback == NONE):
+    release = next((spec for name, spec in changes.items() if name.lower() in ("code", "release", "releases")), None)
+    if (
+        not isinstance(component, Service)
+        or is_platform(component)
+        or (release is not None and release.rollback == NONE)
+    ):
         return
-    takes = "" if code is None or code.restore is None else f", and it takes about {show(code.restore, 's')}"
+    duration = (
+        "" if release is None or release.restore is None else f", and it takes about {show(release.restore, 's')}"
+    )
     do = "if the problem started with a deploy, roll back (unless someone already has)"
-    step = Step(do, "", f"you lose the new features{takes}", "redeploy the new version", ON_CALL, kind="rollback")
+    step = Step(do, "", f"you lose the new features{duration}", "redeploy the new version", ON_CALL, kind="rollback")
     afterwards = "revert or fix the change in the repository, or the next deploy brings it back"
     yield with_command(commands, replace(step, afterwards=afterwards), "rollback")
 

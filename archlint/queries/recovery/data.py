@@ -73,7 +73,8 @@ def _restore_step(component: Component, commands: Commands, owner: str) -> Itera
     """Yield the step to restore a backup, with a command only if it can restore to a point in time."""
     if _backup(component) in (None, NONE):
         return
-    point_in_time, every = (stated(component.spec, f"backup.{field}") for field in ("point_in_time", "every"))
+    point_in_time = stated(component.spec, "backup.point_in_time")
+    every = stated(component.spec, "backup.every")
     gap = next((gap for gap in (point_in_time, every) if isinstance(gap, float | int)), None)
     cost = "you lose all writes since the backup"
     if gap is not None:

@@ -65,6 +65,7 @@ def _has_equal_nodes(component: Component) -> bool:
 
 
 def _has_hidden_nodes(component: Component) -> bool:
+    """Return whether the provider manages the nodes, so the team can't stop them."""
     return not isinstance(component, Service) and not offers(component, "stop")
 
 
@@ -174,9 +175,10 @@ def _has_no_standby(component: Component) -> bool:
 
 def _is_left_to_others(component: Component) -> bool:
     """Return whether a controller promotes the standby, or another technology takes over."""
-    other = component.system.components.get(stated(component.spec, "failover.to"), component)
-    slugs = {runtime.slug if (runtime := running(part)) else None for part in (component, other)}
-    return stated(component.spec, "failover.controller") is not None or len(slugs) > 1
+    standby = component.system.components.get(stated(component.spec, "failover.to"), component)
+    runtimes = running(component), running(standby)
+    technologies = {runtime.slug if runtime else None for runtime in runtimes}
+    return stated(component.spec, "failover.controller") is not None or len(technologies) > 1
 
 
 def _cost_of_takeover(component: Component, analyses: Analyses) -> str:

@@ -19,7 +19,7 @@ def objection_to(step: Step, findings: Iterable[ReportedFinding]) -> str | None:
     """Return the warning against a step if one of its component's findings forbids it, or None."""
     codes, warning = FORBIDDEN.get(step.kind, ((), ""))
     for finding in findings:
-        # A failover that loses writes is forbidden only where a promise says that none may be lost.
+        # A failover that loses writes is forbidden only where the manifest allows no data loss.
         if finding.code in codes and (finding.severity == ERROR or step.kind == "rollback"):
             return f"{warning}. {finding.message} ({finding.code})"
     return None

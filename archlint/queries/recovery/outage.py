@@ -31,15 +31,19 @@ def outage_steps(analyses: Analyses, course: Timeline, causes: Iterable[Componen
     """Return the steps for each affected component, starting with the `causes` that keep flows down."""
     end = course.lasting
     repairs = [event for event in course.events if _needs_attention(event, end)]
+    # If a component has several events, a manual one is kept only if it has no other kind.
     events = {event.component: event for event in sorted(repairs, key=lambda event: event.automatic is not False)}
     needed = [cause if cause in events else cause.host for cause in _direct_causes(analyses, end, causes)]
     stopped = () if end.loss.slow else end.loss.components
-    others = [
+    with_recovery_action = [
         *(store for store in end.answers.down_with_domains if _has_lost_its_controller(store, end)),
         *events,
         *(store for store in stopped if declares_failover(store) and not isinstance(store, Service)),
     ]
-    steps = {part: _steps_for(part, events.get(part), analyses, end) for part in dict.fromkeys((*needed, *others))}
+    steps = {
+        part: _steps_for(part, events.get(part), analyses, end)
+        for part in dict.fromkeys((*needed, *with_recovery_action))
+    }
     return {part: selected for part, selected in steps.items() if selected}
 
 
@@ -48,7 +52,7 @@ def has_runbook(component: Component) -> bool:
 
 
 def _direct_causes(analyses: Analyses, end: Cascade, causes: Iterable[Component]) -> list[Component]:
-    """Return the causes that requests need. If a loss only overloads or blocks others, relieving those comes first."""
+    """Return the causes that fail requests directly, and not only by overloading or blocking other components."""
     if end.loss.slow:
         return []
     direct = list(causes)

@@ -14,11 +14,11 @@ LOGS = "logs"
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """Something to do: its command, what it costs, how to take it back, and who may do it.
+    """Something to do: its command, what it costs, how to revert it, and who may do it.
 
     `kind` is `rollback` or `failover` for the steps that findings can forbid, and `logs` for reading the log.
     `target` is what the command acts on. `afterwards` is the work that the step leaves to do.
-    Where there is no command, `needs` may say what the manifest must state to get one.
+    Where there is no command, `needs` may say what the manifest must set to get one.
     `is_first`: it is the first thing to do when the component is down. `is_forbidden`: a finding forbids it.
     """
 
@@ -51,7 +51,7 @@ def _unless_placeholder(detail: str) -> str:
 
 
 def with_command(commands: Commands, step: Step, name: StepName, *, count: int = 0, current: int = 0) -> Step:
-    """Return the step with the first command that applies, or else with the fields to state to get one."""
+    """Return the step with the first command that applies, or else with the fields to set to get one."""
     command = commands.fitting(name, count=count, current=current)
     if command is None:
         return replace(step, needs=commands.missing_for(name))

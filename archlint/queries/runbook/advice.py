@@ -37,17 +37,23 @@ def most_instances(service: Service) -> int | None:
         or stated(service.spec, "scheduling.spread") == "every-host"
     ):
         return None
-    if size.value == 1:  # it may not be made to run twice
+    if size.value == 1:  # it may be a singleton by design
         return None
     target = size.value if stated(service.spec, "replicas.max") else math.ceil(1.5 * size.value)
-    return min([target, *(room.instances for room in connection_rooms(service)), *_partition_limit(service)])
+    limits = [room.instances for room in connection_rooms(service)]
+    partition_limit = _partition_limit(service)
+    if partition_limit is not None:
+        limits.append(partition_limit)
+    return min([target, *limits])
 
 
-def _partition_limit(component: Component) -> list[int]:
-    """Return the most consumers that can work on a pure consumer's topics as a list of one, or an empty list."""
+def _partition_limit(component: Component) -> int | None:
+    """Return how many instances a pure consumer's partitions can keep busy, or None if there is no such limit."""
     limits = [parallelism(consume) for consume in getattr(component, "consumes", ())]
     counts = [limit.consumers for limit in limits if limit is not None]
-    return [max(counts)] if counts and len(counts) == len(limits) and not is_called(component) else []
+    if not counts or len(counts) < len(limits) or is_called(component):
+        return None
+    return max(counts)
 
 
 def actions_to_avoid(component: Component, technology: Technology | None, analyses: Analyses) -> tuple[Line, ...]:
@@ -95,7 +101,8 @@ def _restart_warnings(component: Component) -> Iterator[Line]:
 
 def _work_warnings(component: Component) -> Iterator[Line]:
     """Yield warnings against too many consumers, purged messages, double runs of a job, and more retries."""
-    for count in _partition_limit(component):
+    count = _partition_limit(component)
+    if count is not None:
         yield Line(f"Do not run more than {show(count, 'consumers')}: any extra ones would be idle.")
     if getattr(component, "consumes", ()):
         yield Line("Do not purge or skip messages to clear the backlog: they would never be processed.", known=True)

@@ -33,7 +33,7 @@ def alert_rules(pages: Sequence[RunbookPage], analyses: Analyses, mapping: Metri
     for page in pages:
         component = components[page.name]
         series = Series(component, mapping)
-        # Where users notice a loss, the alerts of the objectives page.
+        # A ticket is usually enough, because the SLO alerts page someone if users are affected.
         severity = "page" if stated(component.spec, "tier") == "critical" else "ticket"
         losses = (
             Alert(_alert_name(page, words), query, DOWN_FOR, severity, summary, {})
@@ -83,15 +83,15 @@ def _missing_metrics_alert(page: RunbookPage, series: Series, lasts: str) -> Ite
     Each query of the usual metrics must have data. If a page has none of these, one of the others must. An exporter
     counts as measured as long as it delivers its series.
     """
-    usual = [diagnostic for diagnostic in page.diagnostics if not diagnostic.is_optional]
-    if usual:
-        query = first_of(f"absent({diagnostic.measured})" for diagnostic in usual)
+    required = [diagnostic for diagnostic in page.diagnostics if not diagnostic.is_optional]
+    if required:
+        query = first_of(f"absent({diagnostic.measured})" for diagnostic in required)
     else:
         query = f"absent({first_of(diagnostic.measured for diagnostic in page.diagnostics)})"
     if delivered := series.delivered():
         query = f"({query}) unless on () ({first_of(delivered)})"
-    shown = ", ".join(diagnostic.title for diagnostic in usual or page.diagnostics)
-    summary = f"{page.name}: at least one of these metrics is missing, so it can't be alerted on: {shown}"
+    titles = ", ".join(diagnostic.title for diagnostic in required or page.diagnostics)
+    summary = f"{page.name}: at least one of these metrics is missing, so it can't be alerted on: {titles}"
     if page.diagnostics:
         yield Alert(_alert_name(page, "is not measured"), query, lasts, "ticket", summary, {})
 

@@ -67,17 +67,33 @@ def _failing_flow(flow: Flow, share: float) -> Affected:
     budget = allowance_of(flow)
     gone = None if budget is None else budget.allowed / share
     state: State = "down" if share >= 1 else "partly down"
-    return Affected(flow.label, state, share, 0, flow.spec.peak, (), "", None, gone, share)
+    return Affected(
+        flow=flow.label,
+        state=state,
+        failing=share,
+        reduced=0,
+        rate=flow.spec.peak,
+        path=(),
+        reason="",
+        budget_used=None,
+        budget_gone=gone,
+        at_most=share,
+    )
 
 
 def user_symptoms(lost: Impact) -> tuple[str, ...]:
     """Return what users notice of a loss, such as "checkout fails"."""
     noticed = {flow.flow: NOTICED[flow.state] for flow in lost.flows if flow.state in NOTICED}
     at_risk = {flow.flow for flow in lost.flows if flow.state == "at risk"}
-    later = (flow for stage in lost.timeline if stage.by == "expiry" for flow in stage.flows)
-    noticed |= {flow.flow: "fails after a while" for flow in later if flow.flow in at_risk and flow.state in FAILING}
-    flows = [f"{name} {effect}" for name, effect in noticed.items()]
-    return tuple(flows or (f"errors for {client.client}" for client in lost.clients))
+    for stage in lost.timeline:
+        if stage.by != "expiry":
+            continue
+        for flow in stage.flows:
+            if flow.flow in at_risk and flow.state in FAILING:
+                noticed[flow.flow] = "fails after a while"
+    if noticed:
+        return tuple(f"{name} {effect}" for name, effect in noticed.items())
+    return tuple(f"errors for {client.client}" for client in lost.clients)
 
 
 def impact(component: Component, lost: Impact, analyses: Analyses) -> tuple[Line, ...]:
@@ -125,14 +141,16 @@ def _failure_text(hit: Affected) -> str:
 
 
 def _time_lines(lost: Impact) -> Iterator[Line]:
-    """Yield when the outage changes without people, and how long the first error budget lasts."""
+    """Yield when the outage changes by itself, and how long the first error budget lasts."""
     for stage in lost.timeline:
         if stage.after and stage.by != "person":
             changes = [f"'{flow.flow}' {NOTICED.get(flow.state, 'recovers')}" for flow in stage.flows]
             text = f"After {show(stage.after, 's')}, {listed(stage.events, most=2)}: {listed(changes, most=3)}."
             yield Line(text, answers="time")
     lasting = {hit.flow: hit.budget_lasts for hit in lost.flows if hit.state in FAILING and hit.budget_lasts}
-    for seconds, name in sorted((time, flow) for flow, time in lost.budgets_last.items() if flow in lasting)[:1]:
+    budgets = [(time, flow) for flow, time in lost.budgets_last.items() if flow in lasting]
+    if budgets:
+        seconds, name = min(budgets)
         when = "" if seconds == lasting[name] else " at the worst failure rate"
         yield Line(f"'{name}' uses up its error budget in {show(seconds, 's')}{when}.", answers="time")
 
@@ -176,7 +194,7 @@ def _caller_lines(component: Component) -> Iterator[Line]:
             yield Line(f"'{edge.source.label}' keeps running, but can't {PHASES[edge.phase]}.")
             continue
         call = edge.item
-        if not isinstance(call, Call) or component not in call.targets:  # what only stands in is not missed
+        if not isinstance(call, Call) or component not in call.targets:  # losing a fallback has no effect
             continue
         caller = call.caller.label
         if call.has_fallback:

@@ -8,7 +8,7 @@ from archlint.records import dataclass
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A sentence. `field` is one to state where the manifest does not say it yet: then the sentence asks.
+    """A sentence in a runbook. If `field` is set, the sentence asks the user to set that field.
 
     `answers` is "who", "time" or "cause" for the lines that a page begins with.
     `is_untested` marks a drill without a date.
@@ -23,11 +23,11 @@ class Line:
 
 @dataclass(frozen=True, slots=True)
 class Look:
-    """Something to look at: a query of PromQL, and when its answer is wrong: in words, and as a figure.
+    """A PromQL query for diagnosis. `wrong` describes an unhealthy result, and `limit` is its threshold.
 
-    `query` is for people to read. `measured` is for alerts, with all alternatives, and `fires` is the condition of the
-    alert, if there is one. A look `is_optional` if a well-watched component may have no data for it.
-    `shows` identifies it in JSON and in the name of its alert, so it must not change. People read `title`.
+    `query` is for people to read. `measured` is for alerts, with all alternatives, and `fires` is the alert's
+    condition, if there is one. It `is_optional` if a well-monitored component may have no data for it. `shows`
+    identifies it in JSON and in the name of its alert, so it must not change. People read `title`.
     """
 
     shows: str
@@ -50,7 +50,7 @@ class Look:
 
     @property
     def is_rule_of_thumb(self) -> bool:
-        """Return whether the limit is a typical value, rather than the manifest's or a test for any or none."""
+        """Return whether the limit is a typical value, not one from the manifest or a plain "above 0" or "below 1"."""
         counts_things = self._unit in ("", "/s")
         means_any_or_none = counts_things and self.limit == (0 if self.is_above else 1)
         return self.known and not means_any_or_none
@@ -58,7 +58,7 @@ class Look:
 
 @dataclass(frozen=True, slots=True)
 class RunbookPage:
-    """Of one component. No part is empty: what is not known names the field that would fill it.
+    """One component's runbook. A section without information names the field that would fill it.
 
     `seen` is what users see when it fails, `symptoms` what logs say. `rank` orders the pages: 0 is the one
     whose loss `impact` ranks first.

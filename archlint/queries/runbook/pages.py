@@ -51,7 +51,7 @@ LIMITS = 4
 _ASSUMED = " (assumed load)"
 _KINDS = {"external": "external service"}
 _LIMITED_BY = {"external": "rate_limit", "job": "duration_max"}
-_STATED = {
+_DECLARED_LIMITS = {
     "replicas.max": "",
     "load.peak": "/s",
     "rate_limit": "/s",
@@ -76,8 +76,10 @@ def pages(
         component = row.obligation.at.component
         if component is None:
             continue
-        lost = row.obligation.at.targets if isinstance(row.obligation.at, Call) else ()
-        for part in lost if row.obligation.trial.name == "duplicate-requests" else (component, *lost):
+        targets = row.obligation.at.targets if isinstance(row.obligation.at, Call) else ()
+        # Deduplication is the target's job, so that drill isn't on the caller's page.
+        tested = targets if row.obligation.trial.name == "duplicate-requests" else (component, *targets)
+        for part in tested:
             drills.setdefault(part, []).append(_drill_line(row))
     components = [
         component
@@ -143,44 +145,49 @@ def _place(component: Component) -> tuple[str, int]:
     """Return the file and line of a component: in the manifest, or else in its deployment file."""
     document = component.system.document
     layers = document.layers if component.system.is_only_drafted(component.path) else None
-    return (layers and layers.line_of(component.path)) or (
-        document.name,
-        document.spans.nearest(component.path)[1].line,
-    )
+    if layers and (place := layers.line_of(component.path)):
+        return place
+    _, span = document.spans.nearest(component.path)
+    return document.name, span.line
 
 
 def _page(series: Series, analyses: Analyses, drills: tuple[Line, ...], scaling: Growth, lost: Impact) -> RunbookPage:
     """Return the runbook page of one component, without the findings of `check`."""
     component = series.component
     (file, line) = _place(component)
-    known = known_technology(component)
+    technology = known_technology(component)
     spec = component.spec
     owner = analyses.ownership.on_call(component)
-    warnings = actions_to_avoid(component, known, analyses)
-    if component in scaling.refused:
-        count, finding = scaling.refused[component]
+    warnings = actions_to_avoid(component, technology, analyses)
+    if component in scaling.unsafe:
+        count, finding = scaling.unsafe[component]
         harm = f"At that scale, {finding.summary or finding.message} ({finding.code})."
         condition = " if you also scale out other services" if component in scaling.only_with_others else ""
         warnings = (Line(f"Do not run {count} instances{condition}. {harm}"), *warnings)
+    if not warnings:
+        question = Line("Set its technology to see which actions to avoid", field="technology")
+        warnings = (NO_HASTE if technology else question,)
+    if not drills:
+        drills = (Line("Declare a safeguard, such as a fallback or failover, and test it", field="verification"),)
+    if technology is not None:
+        runs = technology.name
+    else:
+        runs = getattr(spec, "technology", None) or _KINDS.get(component.kind, component.kind)
     return RunbookPage(
         name=component.label,
         system=component.system.name,
-        runs=known.name
-        if known is not None
-        else getattr(spec, "technology", None) or _KINDS.get(component.kind, component.kind),
+        runs=runs,
         owner=Line(str(owner)) if owner else Line("no owner is set", field="owner"),
         file=file,
         line=line,
         meaning=tuple(meaning(component)),
         impact=impact(component, lost, analyses),
-        diagnostics=diagnostic_queries(series, known, analyses),
+        diagnostics=diagnostic_queries(series, technology, analyses),
         steps=steps(component, analyses, scaling.safe.get(component), lost),
-        avoid=warnings
-        or (NO_HASTE if known else Line("Set its technology to see which actions to avoid", field="technology"),),
+        avoid=warnings,
         limits=(),
-        drills=drills
-        or (Line("Declare a safeguard, such as a fallback or failover, and test it", field="verification"),),
-        symptoms=tuple(_error_texts(known)),
+        drills=drills,
+        symptoms=tuple(_error_texts(technology)),
         seen=user_symptoms(lost),
         contact=contact_of(component, owner),
     )
@@ -217,11 +224,11 @@ def _usage_line(component: Component, limit: CapacityLimit) -> Line:
 
 
 def _limit_lines(component: Component, analyses: Analyses) -> Iterator[Line]:
-    """Yield the figures that are nearest to their limits, the use of the disk, and the stated limits."""
+    """Yield the values that are nearest to their documented limits, the disk usage, and the declared limits."""
     comparison = analyses.measures.compare(component)
     compared = [] if comparison is None else comparison.compared
     seen: set[str] = set()
-    for breach in sorted(compared, key=lambda figure: -figure.exposure):
+    for breach in sorted(compared, key=lambda measurement: -measurement.exposure):
         limit = breach.bound.limit
         if (
             limit.measure is None
@@ -245,7 +252,7 @@ def _limit_lines(component: Component, analyses: Analyses) -> Iterator[Line]:
     if isinstance(component, Datastore) and isinstance(disk := disk_use(component), Known):
         use = disk.value
         yield Line(f"disk: {show(use.data, 'B')} of {show(use.disk, 'B')}, growing {show(use.growth, 'B')} per month")
-    for field, unit in _STATED.items():
+    for field, unit in _DECLARED_LIMITS.items():
         if isinstance(value := stated(component.spec, field), float | int):
             yield Line(f"{field}: {show(value, unit)}")
 

@@ -35,6 +35,7 @@ def _with_findings(page: RunbookPage, findings: list[ReportedFinding]) -> Runboo
             do = f'unsafe here (see the "Do not" warning): {step.do}'
             steps.append(replace(step, do=do, is_first=False, is_forbidden=True))
     steps.sort(key=lambda step: step not in page.steps)
+    # A line with a `field` is only a placeholder, which real warnings replace.
     rest = [line for line in page.avoid if not (avoid and line.field)]
     risks = [Line(f"{finding.message} ({finding.code}).") for finding in findings[:RISKS]]
     if len(findings) > RISKS:

@@ -17,20 +17,20 @@ from archlint.records import dataclass, replace
 from archlint.system.elements import Component, Service, stated
 
 RUNS = 24
-"""The most trials of the search. A service that is not judged by then gets no advice to grow."""
+"""The most trials of the search. A service that is not checked by then gets no advice to scale."""
 
 Counts = Mapping[Component, int]
 
 
 @dataclass(frozen=True, slots=True)
 class Growth:
-    """`safe`: numbers of instances that bring no finding. `refused`: the smallest that was tried and brings one.
+    """Instance counts by service. `safe` causes no finding, and `unsafe` is the smallest tested count that does.
 
-    The services in `only_with_others` are refused only because the others grow to their `safe` numbers too.
+    The services in `only_with_others` are unsafe only because the others grow to their `safe` numbers too.
     """
 
     safe: Mapping[Component, int]
-    refused: Mapping[Component, tuple[int, ReportedFinding]]
+    unsafe: Mapping[Component, tuple[int, ReportedFinding]]
     only_with_others: frozenset[Component] = frozenset()
 
 
@@ -39,10 +39,10 @@ def growth(components: list[Component], request: Request, trials: Trials[str]) -
 
     Tries all services at once with all checks. Only the checks that object then run again, to find the cause.
     """
-    now, targets = _instance_ranges(components)
+    current, targets = _instance_ranges(components)
     if not targets:
         return Growth({}, {})
-    worse = _added_by_growth(now, targets, trials)
+    worse = _added_by_growth(current, targets, trials)
     if not worse:
         return Growth(targets, {})
     codes = tuple(sorted({finding.code for finding in worse}))
@@ -53,37 +53,42 @@ def growth(components: list[Component], request: Request, trials: Trials[str]) -
     shortages = {finding.fingerprint for finding in worse if _eases(finding, further.get(finding.fingerprint))}
 
     def harms(counts: Counts) -> list[ReportedFinding]:
-        added = _added_by_growth(now, counts, objecting)
+        added = _added_by_growth(current, counts, objecting)
         return [
             finding for finding in added if finding.fingerprint not in shortages and not _needs_more(finding, counts)
         ]
 
-    return _with_harms_alone(_search(now, targets, harms), harms)
+    return _with_harms_alone(_search(current, targets, harms), harms)
 
 
-def _with_harms_alone(found: Growth, harms: Callable[[Counts], list[ReportedFinding]]) -> Growth:
-    """Return the result with the finding that each refused count causes if no other service grows."""
-    refused = dict(found.refused)
+def _with_harms_alone(result: Growth, harms: Callable[[Counts], list[ReportedFinding]]) -> Growth:
+    """Return the result with the finding that each unsafe count causes if no other service grows."""
+    unsafe = dict(result.unsafe)
     harmless = set()
-    for service, (count, _) in found.refused.items():
+    for service, (count, _) in result.unsafe.items():
         if worse := harms({service: count}):
-            refused[service] = count, worse[0]
+            unsafe[service] = count, worse[0]
         else:
             harmless.add(service)
-    return Growth(found.safe, refused, frozenset(harmless))
+    return Growth(result.safe, unsafe, frozenset(harmless))
 
 
-def _added_by_growth(now: Counts, counts: Counts, trials: Trials[str]) -> list[ReportedFinding]:
+def _added_by_growth(current: Counts, counts: Counts, trials: Trials[str]) -> list[ReportedFinding]:
     """Return the risks that are new or worse if some services grow to these counts, the worst first."""
-    added = outage_findings(trials.try_change(_overrides({**now, **counts}), since=_overrides(now)).new_or_worse())
+    added = outage_findings(
+        trials.try_change(_overrides({**current, **counts}), since=_overrides(current)).new_or_worse()
+    )
     # The trial prices these instances for a whole month, which is no reason not to scale in an incident.
     return [finding for finding in added if not finding.code.startswith("DEC")]
 
 
-def _search(now: Counts, targets: Counts, harms: Callable[[Counts], list[ReportedFinding]]) -> Growth:
-    """Halve each group of services that causes a finding, and at last the step of one service."""
+def _search(current: Counts, targets: Counts, harms: Callable[[Counts], list[ReportedFinding]]) -> Growth:
+    """Find safe instance counts by bisection, in at most `RUNS` trials.
+
+    A group of services that causes a finding is split in two. For a single service, the increase is halved.
+    """
     safe: dict[Component, int] = {}
-    refused: dict[Component, tuple[int, ReportedFinding]] = {}
+    unsafe: dict[Component, tuple[int, ReportedFinding]] = {}
     waiting = [dict(targets)]
     for _ in range(RUNS):
         if not waiting:
@@ -97,10 +102,10 @@ def _search(now: Counts, targets: Counts, harms: Callable[[Counts], list[Reporte
             waiting += [dict(counts[::2]), dict(counts[1::2])]
         else:
             service, count = counts[0]
-            refused[service] = count, worse[0]
-            if (fewer := (now[service] + count) // 2) > now[service]:
+            unsafe[service] = count, worse[0]
+            if (fewer := (current[service] + count) // 2) > current[service]:
                 waiting.append({service: fewer})
-    return Growth(safe, refused)
+    return Growth(safe, unsafe)
 
 
 def _eases(finding: ReportedFinding, further: ReportedFinding | None) -> bool:
@@ -121,16 +126,16 @@ def _replicas_route(service: Component) -> str:
 
 def _instance_ranges(components: list[Component]) -> tuple[dict[Component, int], dict[Component, int]]:
     """Return the fewest and the most instances of each service that can grow."""
-    now: dict[Component, int] = {}
+    current: dict[Component, int] = {}
     targets: dict[Component, int] = {}
     for part in components:
         if isinstance(part, Service) and platform_of(part) not in ("provider", "lambda"):
             least = fewest(part)
             most = most_instances(part)
             if isinstance(least, Known) and most is not None and most > least.value:
-                now[part] = max(1, least.value)
+                current[part] = max(1, least.value)
                 targets[part] = most
-    return now, targets
+    return current, targets
 
 
 def _overrides(counts: Counts) -> tuple[str, ...]:

@@ -1,4 +1,4 @@
-"""Builds the diagnostic queries ("looks") of a page, with the thresholds that the manifest implies."""
+"""Builds a runbook page's diagnostic queries, with the thresholds that the manifest implies."""
 
 from __future__ import annotations
 
@@ -26,31 +26,32 @@ KINDS = ("instance", "zone")
 """The kinds of failure whose target counts, where a field states a target for each kind."""
 
 
-def diagnostic_queries(series: Series, known: Technology | None, analyses: Analyses) -> tuple[Look, ...]:
+def diagnostic_queries(series: Series, technology: Technology | None, analyses: Analyses) -> tuple[Look, ...]:
     """Return the first three diagnostic queries: what users see, the technology's signals, instances and callers."""
     component = series.component
     platform = platform_of(component)
-    signals = list(_signal_diagnostics(series, known, analyses)) if known else []
-    if answers := series.answers():  # its alert does not depend on a place among the three
+    signals = list(_signal_diagnostics(series, technology, analyses)) if technology else []
+    if answers := series.answers():
+        # `_loss_alerts` adds this alert, even if the query isn't among the first three.
         diagnostic = _without_alert(_diagnostic(ANSWERS, answers, "below 1", 1, is_above=False))
         diagnostic = replace(diagnostic, query=series.node_states(), _is_status=True)
         signals.append(_as_optional(diagnostic) if signals else diagnostic)
     served = [] if platform in ("lambda", "provider") else list(_request_diagnostics(series, analyses))
-    waiting = [
+    lags = [
         diagnostic for consume in _consumes(component) for diagnostic in _lag_diagnostics(consume, series, analyses)
     ]
     of_job = list(_job_diagnostics(component, series, platform)) if isinstance(component, Job) else []
-    others = (
+    generic = (
         []
         if of_job
         else [*_instance_diagnostics(series, platform), *_caller_diagnostics(series), *_probe_diagnostics(series)]
     )
     candidates = [
         *(map(_as_optional, served) if signals else served),
-        *waiting[:2],
+        *lags[:2],
         *signals,
         *of_job,
-        *map(_as_optional, others),
+        *map(_as_optional, generic),
     ]
     return tuple(candidates[:MAX_DIAGNOSTICS])
 
@@ -68,14 +69,15 @@ def _diagnostic(
     """Return a diagnostic query with its alert condition. The page shows the first query; the alert tries all."""
     measured = first_of(queries)
     compared = f"({measured})" if len(queries) > 1 or " or " in measured else measured
-    fires = "" if limit is None else f"{compared} {'>' if is_above else '<'} {limit:.10g}"
+    operator = ">" if is_above else "<"
+    fires = "" if limit is None else f"{compared} {operator} {limit:.10g}"
     return Look(
         shows, queries[0], wrong, known, limit, is_above, fires, measured, title=title or TITLES.get(shows, shows)
     )
 
 
 def _as_optional(diagnostic: Look) -> Look:
-    """Return the look marked as one that may have no data."""
+    """Return the diagnostic query marked as one that may have no data."""
     return replace(diagnostic, is_optional=True)
 
 
@@ -90,19 +92,19 @@ def _consumes(component: Component) -> list[Consume]:
     return list(getattr(component, "consumes", ()))
 
 
-def _signal_diagnostics(series: Series, known: Technology, analyses: Analyses) -> Iterator[Look]:
-    """Yield a look for each signal of the technology that the component offers."""
-    for signal in known.signals:
+def _signal_diagnostics(series: Series, technology: Technology, analyses: Analyses) -> Iterator[Look]:
+    """Yield a diagnostic query for each signal of the technology that the component offers."""
+    for signal in technology.signals:
         if offers(series.component, signal.needs) and (
-            diagnostic := _signal_diagnostic(signal, series, known, analyses)
+            diagnostic := _signal_diagnostic(signal, series, technology, analyses)
         ):
             yield diagnostic
 
 
-def _signal_diagnostic(signal: Signal, series: Series, known: Technology, analyses: Analyses) -> Look | None:
+def _signal_diagnostic(signal: Signal, series: Series, technology: Technology, analyses: Analyses) -> Look | None:
     """Return the diagnostic query for a technology's signal, or None if its threshold is unknown."""
     component = series.component
-    threshold = _signal_threshold(signal, component, known, analyses)
+    threshold = _signal_threshold(signal, component, technology, analyses)
     if threshold is None:
         return None
     limit, basis = threshold
@@ -121,7 +123,7 @@ def _signal_diagnostic(signal: Signal, series: Series, known: Technology, analys
 
 
 def _signal_threshold(
-    signal: Signal, component: Component, known: Technology, analyses: Analyses
+    signal: Signal, component: Component, technology: Technology, analyses: Analyses
 ) -> tuple[float, str] | None:
     """Return a signal's threshold and its basis, such as "80% of connections.max", or None if it is unknown.
 
@@ -132,7 +134,7 @@ def _signal_threshold(
         return None
     if signal.of is None:
         return float(level), ""
-    reference = _reference_figure(component, signal.of, known)
+    reference = _reference_value(component, signal.of, technology)
     if reference is None:
         return None
     value, name = reference
@@ -146,23 +148,29 @@ def _signal_threshold(
     return threshold, name if level == 1 else f"{level:.0%} of {name}"
 
 
-def _reference_figure(component: Component, field: str, known: Technology) -> tuple[float, str] | None:
+def _reference_value(component: Component, field: str, technology: Technology) -> tuple[float, str] | None:
     """Return the value of a field, or the technology's default for it, with its name. Return None without either."""
-    if field == "rpo" and stated(component.spec, "nodes") == 1:  # a backup keeps that promise: no copy can lag
+    if field == "rpo" and stated(component.spec, "nodes") == 1:  # there is no replica that could lag
         return None
-    value = stated(component.spec, field)
-    parts = [getattr(value, kind, None) for kind in KINDS]
-    whole = value if isinstance(value, float | int) else next((part for part in parts if part is not None), None)
-    default = next((default for default in known.defaults if default.field == field), None)
     name = field
-    if whole is None and default is not None:
+    value = stated(component.spec, field)
+    if not isinstance(value, float | int):  # it may have a target for each kind of failure
+        targets = [getattr(value, kind, None) for kind in KINDS]
+        value = next((target for target in targets if target is not None), None)
+    default = next((default for default in technology.defaults if default.field == field), None)
+    if value is None and default is not None:
         setting = named_setting(component, default.key)
-        whole, name = (default.value, f"the default {default.key}") if setting is None else (setting.value, default.key)
-    if not isinstance(whole, float | int):
+        if setting is None:
+            value = default.value
+            name = f"the default {default.key}"
+        else:
+            value = setting.value
+            name = default.key
+    if not isinstance(value, float | int):
         return None
     if field == "memory.size" and (shards := stated(component.spec, "shards")):
-        return whole / shards, "one shard's memory"
-    return float(whole), name
+        return value / shards, "one shard's memory"
+    return float(value), name
 
 
 def _probe_diagnostics(series: Series) -> Iterator[Look]:
@@ -189,7 +197,7 @@ def _caller_diagnostics(series: Series) -> Iterator[Look]:
 
 
 def _latency_diagnostic(shows: str, requests: Sequence[Requests], q: float, limit: float, why: str) -> Look:
-    """Return the look for a latency quantile above `limit`."""
+    """Return the diagnostic query for a latency quantile above `limit`."""
     quantiles = [*(source.quantile(q) for source in requests), *zero_if_only_probes(requests, is_timed=True)]
     diagnostic = _diagnostic(shows, quantiles, f"above {show(limit, 's')} ({why})", limit, known=False)
     # The alert counts slow requests, because a quantile is interpolated in its bucket and can be far too high.
@@ -205,7 +213,8 @@ def _lag_diagnostics(consume: Consume, series: Series, analyses: Analyses) -> It
     name = topic.name.partition("/")[2]
     rate = analyses.load.of_topic(topic)
     lag = allowed_lag(consume, analyses.objectives)
-    seconds, why = (USUAL_LAG, "") if lag is None else (lag.seconds, f"the {lag.field.removeprefix('slo.')} target of ")
+    seconds = USUAL_LAG if lag is None else lag.seconds
+    why = "" if lag is None else f"the {lag.field.removeprefix('slo.')} target of "
     if broker := series.broker_with("age", topic):
         queries = series.named(f"{broker}-age", topic=name)
         wrong = f"above {why}{show(seconds, 's')}"
@@ -262,20 +271,20 @@ def _request_diagnostics(series: Series, analyses: Analyses) -> Iterator[Look]:
     served = series.served()
     failing = [*(source.failure_share() for source in served), *zero_if_only_probes(served, is_timed=False)]
     by_route = served[0].by_route().failure_share()
-    promise = analyses.objectives.availability(component)
-    if promise is not None:
-        allowed = 1 - promise.value
-        wrong = f"above {show(allowed, 'fraction')} (the '{promise.flow.name}' SLO)"
+    slo = analyses.objectives.availability(component)
+    if slo is not None:
+        allowed = 1 - slo.value
+        wrong = f"above {show(allowed, 'fraction')} (the '{slo.flow.name}' SLO)"
         diagnostic = replace(_diagnostic(shows, failing, wrong, allowed, known=False), query=by_route)
-        yield _without_alert(diagnostic) if promise.flow.entry is component else diagnostic
+        yield _without_alert(diagnostic) if slo.flow.entry is component else diagnostic
     elif component.incoming or component.entered_by:
         yield replace(_diagnostic(shows, failing, "above 1%", 0.01), query=by_route)
-    promised = analyses.objectives.latency_at(component)
+    latency_targets = analyses.objectives.latency_at(component)
     usual = stated(component.spec, "latency.p99")
-    if usual and not promised:
+    if usual and not latency_targets:
         yield _latency_diagnostic("p99 of its answers", requests, 0.99, 2 * usual, "twice its latency.p99")
     watched: Sequence[Element] = component.entered_by or [component]
-    for limit in promised[-1:]:
+    for limit in latency_targets[-1:]:
         why = f"the '{limit.at.name}' SLO"
         diagnostic = _latency_diagnostic(f"{limit.name} of its answers", requests, limit.q, limit.seconds, why)
         diagnostic = replace(diagnostic, title=f"{limit.name} latency")
@@ -289,10 +298,15 @@ def _instance_diagnostics(series: Series, platform: Platform) -> Iterator[Look]:
     on_kubernetes = offers(series.component, "kubernetes")
     # Outside Kubernetes this works only for services: one exporter may report for all nodes of a store.
     scraped = platform in ("compose", "host", "ecs", "unknown") and isinstance(series.component, Service)
-    sources = [("ready-pods", "pod-restarts")] * on_kubernetes + [("targets-up", "process-restarts")] * scraped
-    if not sources:
+    if not on_kubernetes and not scraped:
         return
-    ready, restarts = (series.named(*names) for names in zip(*sources, strict=True))
+    ready, restarts = [], []
+    if on_kubernetes:
+        ready += series.named("ready-pods")
+        restarts += series.named("pod-restarts")
+    if scraped:
+        ready += series.named("targets-up")
+        restarts += series.named("process-restarts")
     if isinstance(count, int):
         yield _diagnostic("instances that are ready", ready, f"below {count}", count, known=False, is_above=False)
     limit = stated(spec, "memory.limit")

@@ -44,7 +44,7 @@ def _containment_steps(component: Component, lost: Impact) -> Iterator[Step]:
 
 
 def _redrive_steps(lost: Impact) -> Iterator[Step]:
-    """Yield a step for each topic whose messages the outage makes dead letters."""
+    """Yield a redrive step for each topic whose messages go to a dead-letter queue during the outage."""
     topics = (
         (messages.topic, f"'{messages.dead_letters}'" if messages.dead_letters else "the dead-letter queue")
         for messages in lost.messages
@@ -56,6 +56,7 @@ def _redrive_steps(lost: Impact) -> Iterator[Step]:
 
 
 def _cost_of_scaling(service: Component, current: int, count: int) -> str:
+    """Return the trade-off of scaling to `count`, with a warning if that doesn't relieve the busiest consumer."""
     needed = (replicas_that_relieve(consume, current) or 0 for consume in getattr(service, "consumes", ()))
     if (relief := max(needed, default=0)) > count:
         return f"extra compute, and the busiest consumer keeps as many partitions until there are {relief} instances"
@@ -68,8 +69,6 @@ def _scale_up_step(service: Component, commands: Commands, count: int) -> Step:
     do = f"if it is overloaded and its dependencies are healthy, scale to {count} instances"
     step = Step(do, "", _cost_of_scaling(service, current, count), f"scale back to {current} after the peak", ON_CALL)
     step = replace(step, afterwards="set the same count in the deployment files, or the next deploy may revert it")
-    is_scaled = stated(service.spec, "replicas.min") is not None or stated(service.spec, "autoscaling") not in (
-        None,
-        NONE,
-    )
+    has_replica_range = stated(service.spec, "replicas.min") is not None
+    is_scaled = has_replica_range or stated(service.spec, "autoscaling") not in (None, NONE)
     return with_command(commands, step, "autoscale" if is_scaled else "scale", count=count, current=current)
