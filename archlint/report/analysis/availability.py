@@ -31,13 +31,13 @@ class RoundedAvailability:
 
     @property
     def text(self) -> str:
-        figure = _format_percent(self.percent)
+        percentage = _format_percent(self.percent)
         if self.up_to is not None:
-            return f"{figure} to {_format_percent(self.up_to)}"
-        return figure if self.bound is None else f"{self.bound.value} {figure}"
+            return f"{percentage} to {_format_percent(self.up_to)}"
+        return percentage if self.bound is None else f"{self.bound.value} {percentage}"
 
     def ignoring_near_miss(self) -> RoundedAvailability:
-        """Return the same figure without the mark that it falls just short of its target."""
+        """Return the same availability without the mark that it falls just short of its target."""
         return replace(self, bound=None) if self.bound is Bound.JUST_UNDER else self
 
 
@@ -51,7 +51,7 @@ def chance_text(chance: float) -> str:
 
 
 def round_interval(ends: tuple[float, float], target: float | None) -> RoundedAvailability:
-    """Round an interval of availability to a range, or to one figure if the other end adds nothing."""
+    """Round an interval of availability to a range, or to a single value if the other end adds nothing."""
     lowest, highest = ends
     if not lowest:
         return _round_upper_bound(highest, target)
@@ -120,6 +120,6 @@ def _format_percent(percent: float) -> str:
 
 
 def round_up_availability(value: float) -> float:
-    """Round an availability up to the digits that `nines` shows, so that the shown figure is enough."""
+    """Round an availability up to the digits that `nines` shows, so that the displayed value is enough."""
     digit = 10.0 ** (math.floor(math.log10(max(1 - value, 1e-12))) - 1)
     return 1 - math.floor((1 - value) / digit + 1e-6) * digit

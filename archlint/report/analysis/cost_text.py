@@ -75,10 +75,10 @@ def _overload_warning(system: SystemPrice) -> str:
 def total_text(system: SystemPrice) -> str:
     """Return a system's monthly cost, with its budget and what the total lacks or assumes."""
     unpriced = {gap.component for gap in system.unpriced if not gap.part}
-    count = len((_not_fully_priced(system) | {price.component for price in system.components}) - {OTHERS})
+    component_count = len((_not_fully_priced(system) | {price.component for price in system.components}) - {OTHERS})
     period = "/month with assumed usage" if system.assumed else "/month"
     # A total that leaves out most of the system would mislead.
-    if not (system.components or system.transfers) or 2 * len(unpriced) > count:
+    if not (system.components or system.transfers) or 2 * len(unpriced) > component_count:
         text = "unknown"
     elif system.is_lower_bound:
         text = f"at least {usd(system.least)}{period}"

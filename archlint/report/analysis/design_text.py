@@ -153,13 +153,13 @@ def _alternative_text(other: Proposal, proposal: Proposal) -> str:
 
 
 def _near_miss_lines(design: Design) -> Iterator[str]:
-    """Yield the lines about a design that only an assumed figure rules out, and what to measure."""
+    """Yield the lines about a design that only an assumed value rules out, and what to measure."""
     near_miss = design.near_miss
     if near_miss is None:
         return
     notes = [f"{_cost_text(near_miss.proposal)}: {_changed_options(near_miss.proposal, design.proposal)}"]
-    for miss, figure in zip(near_miss.misses, near_miss.measure, strict=True):
-        notes.append(f"Ruled out: {miss}. Measure {figure}.")
+    for miss, measurement in zip(near_miss.misses, near_miss.measure, strict=True):
+        notes.append(f"Ruled out: {miss}. Measure {measurement}.")
     yield from _section_lines(
         f"Only an assumption rules out {'a cheaper' if design.proposal else 'this'} design", notes
     )
@@ -222,17 +222,17 @@ def _cost_text(proposal: Proposal) -> str:
 
 
 def _verdict_row(validation: Verdict) -> tuple[str, str, str]:
-    """Return the cells of a requirement: its text, the design's figure, and the verdict."""
+    """Return the cells of a requirement: its text, the design's value, and the verdict."""
     text = validation.asked if validation.constraint == "requires" else f"{validation.constraint} {validation.asked}"
     text = text if len(text) <= MAX_CELL else f"{text[: MAX_CELL - 3].rstrip(' ,')}..."
     # A system that isn't built yet has only default failure rates.
     is_likely = validation.constraint == "objective" and validation.verdict == "met"
-    verdict = ("likely" if is_likely else validation.verdict) + "*" * bool(validation.assumes)
-    return (
-        text,
-        validation.figure,
-        f"{verdict:<7} {'(verify)' if validation.obligation else ' '.join(validation.checks[:1])}",
-    )
+    verdict: str = "likely" if is_likely else validation.verdict
+    if validation.assumes:
+        verdict += "*"
+    first_check = validation.checks[0] if validation.checks else ""
+    evidence = "(verify)" if validation.obligation else first_check
+    return text, validation.figure, f"{verdict:<7} {evidence}"
 
 
 def _rejections(design: Design) -> Iterator[str]:

@@ -66,7 +66,7 @@ class _JsonWriter:
         pieces = list(chain.from_iterable(chain.from_iterable(pairs)))
         if not pieces:
             return [opening + closing]
-        pieces[0] = opening + pieces[0][1:]
+        pieces[0] = opening + pieces[0].removeprefix(",")
         pieces.append(self._indent + closing)
         return pieces if max(map(len, pieces)) > MAX_JOINED_LENGTH else ["".join(pieces)]
 
@@ -80,6 +80,7 @@ def _key_prefixes(indent: str, *names: str) -> list[tuple[str]]:
 def _encode_scalar(value: str | float | None) -> str:
     """Return a scalar as JSON. Floats are rounded to `DIGITS` digits; infinity and NaN become null."""
     if isinstance(value, float):
+        # Adding 0.0 turns -0.0 into 0.0.
         return repr(float(f"{value:.{DIGITS}g}") + 0.0) if math.isfinite(value) else "null"
     return encode_basestring(value) if isinstance(value, str) else json.dumps(value)
 

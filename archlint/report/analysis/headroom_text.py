@@ -59,16 +59,20 @@ def headroom_text(headroom: Headroom, options: RenderOptions = PLAIN, *, every: 
 
 def _headline(headroom: Headroom, options: RenderOptions) -> tuple[str, list[str]]:
     """Return as much of the verdict as fits on two lines, and the sentences that it leaves out."""
-    whole = list(verdict_sentences(headroom))
-    choices = [(whole[:count], whole[count:]) for count in range(len(whole), 0, -1)]
+    verdict = list(verdict_sentences(headroom))
+    # Each choice is (headline sentences, omitted sentences), from the longest headline to the shortest.
+    choices = [(verdict[:count], verdict[count:]) for count in range(len(verdict), 0, -1)]
     if headroom.stopped or headroom.exceeded_today or (headroom.other_limits and not headroom.limits):
-        choices.append((["A zone loss takes down part of the system" if headroom.stopped else "Over a limit"], whole))
+        choices.append((["A zone loss takes down part of the system" if headroom.stopped else "Over a limit"], verdict))
     elif headroom.limits:
         first = headroom.limits[0]
         zone = " without a zone" if headroom.after else ""
-        choices.append(([f"'{first.component}' saturates first{zone} (max load: {full_at_text(first)})"], whole))
-    texts = [(" ".join(f"{sentence}." for sentence in sentences), others) for sentences, others in choices]
-    return next((choice for choice in texts if len(paragraph(choice[0], options)) <= 2), texts[-1])
+        choices.append(([f"'{first.component}' saturates first{zone} (max load: {full_at_text(first)})"], verdict))
+    for sentences, omitted in choices:
+        headline = " ".join(f"{sentence}." for sentence in sentences)
+        if len(paragraph(headline, options)) <= 2:
+            return headline, omitted
+    return headline, omitted  # none fits, so use the shortest
 
 
 def _result_role(headroom: Headroom) -> str:
@@ -311,12 +315,14 @@ def how_to_raise(limit: CapacityLimit) -> str:
     The field's component is named if it is not the component of the limit.
     """
     route = limit.quota or limit.field
+    # Drop the section and the component's name, then whatever else the row already shows.
     field = route_below(route, 2)
     if not field:
         return limit.field
     _, component, *keys = split_route(route)
     if keys[:2] == ["topics", limit.component.rpartition("/")[2]]:
         field = route_below(field, 2) or field
+    # Shorten `calls[db].pool.size` to `pool.size`. A ceiling keeps its name.
     if not keys[0].startswith("ceilings"):
         field = field.removeprefix(f"{item_route(field)}.")
     if component not in limit.component.split("/"):

@@ -81,10 +81,12 @@ def _effect_outside_flows(impact: Impact) -> str:
 def _later_change_text(impact: Impact, state: str, names: list[str]) -> str:
     """Return an addition to the verdict if people end the failure or it gets worse later, or else ""."""
     for stage in impact.timeline[1:]:
-        fails = {flow.flow: flow.state in FAILING for flow in stage.flows}
-        if stage.by == "person" and state in FAILING and all(fails.get(name) is False for name in names):
+        changed = {flow.flow for flow in stage.flows}
+        failing = {flow.flow for flow in stage.flows if flow.state in FAILING}
+        recovered = changed - failing
+        if stage.by == "person" and state in FAILING and recovered.issuperset(names):
             return " until someone intervenes"
-        if stage.by == "expiry" and state != "down" and all(fails.get(name) for name in names):
+        if stage.by == "expiry" and state != "down" and failing.issuperset(names):
             return f". It gets worse after {show(stage.after or 0.0, 's')}"
     return ""
 
@@ -170,6 +172,7 @@ def failing_rate(flow: Affected) -> str:
     if not flow.rate:
         return ""
     rate = flow.rate * flow.failing_bound
-    unit, seconds = next((pair for pair in _PERIODS if rate * pair[1] >= 1), _PERIODS[-1])
+    # Use the shortest period in which at least one request fails.
+    unit, seconds = next(((unit, seconds) for unit, seconds in _PERIODS if rate * seconds >= 1), _PERIODS[-1])
     digits = 3 if rate * seconds >= 100 else 2
     return f"{show(float(f'{rate * seconds:.{digits}g}'))}/{unit}"

@@ -17,10 +17,10 @@ HEAD = (
 LONGEST_DESCRIPTION = 1050
 
 
-def as_openslo(promises: SloScope, mapping: MetricMapping, of: Flow | None = None) -> str:
+def as_openslo(scope: SloScope, mapping: MetricMapping, of: Flow | None = None) -> str:
     """Return OpenSLO YAML with a document for each objective. `of` selects one flow."""
     notes, documents = [], []
-    for objective, name in distinct_names(objectives_of(promises), with_system=False).items():
+    for objective, name in distinct_names(objectives_of(scope), with_system=False).items():
         if not is_selected(objective.flow, of):
             continue
         if _rounded_target(objective) < 1:

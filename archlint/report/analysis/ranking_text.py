@@ -87,6 +87,7 @@ def _remarks(loss: RankedSet) -> Iterator[str]:
 
 
 def _is_partial(loss: RankedSet) -> bool:
+    """Return whether no flow is certain to fail completely. `at_least` is only set if the share is uncertain."""
     return all(flow.at_least is not None for flow in loss.flows if flow.failing >= 1)
 
 

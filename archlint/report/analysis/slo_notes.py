@@ -94,11 +94,11 @@ def _uncounted_risks(flow: Promised) -> Iterator[str]:
 
 def _improvement_notes(flow: Promised) -> Iterator[str]:
     """Yield which single improvement would meet each target, or that none would."""
-    enough = next((spender for spender in flow.spenders if spender.needs is not None), None)
-    if enough is not None and enough.needs is not None and enough.works is not None:
+    source = next((spender for spender in flow.spenders if spender.needs is not None), None)
+    if source is not None and source.needs is not None and source.works is not None:
         # This isn't an instruction, because nobody can raise a provider's availability.
-        needs = ("at least " if flow.missing else "") + nines(round_up_availability(enough.needs))
-        yield f"To meet the SLO, {enough.quoted_name} needs {needs} availability (currently {nines(enough.works)})"
+        needs = ("at least " if flow.missing else "") + nines(round_up_availability(source.needs))
+        yield f"To meet the SLO, {source.quoted_name} needs {needs} availability (currently {nines(source.works)})"
     elif flow.met is False:
         yield "No single change meets the SLO. Improve several components, or lower the SLO"
     for latency in flow.latencies:

@@ -57,17 +57,17 @@ def other_misses(flow: Promised) -> Iterator[str]:
     """Yield a phrase for overload, and for the latency and full-response targets that are or may be missed."""
     if flow.saturated:
         yield "overloaded at peak"
-    others = [
+    targets = [
         (latency.quantile, latency.met)
         for latency in flow.latencies
         if latency.least or latency.mean or latency.most is not None
     ]
     if flow.full_answers is not None:
-        others.append(("full responses", flow.full_met))
+        targets.append(("full responses", flow.full_met))
     if flow.completion is not None:
-        others.append(("completion", flow.completion.met))
+        targets.append(("completion", flow.completion.met))
     for verdict, words in ((False, "misses"), (None, "may miss")):
-        if names := [name for name, met in others if met is verdict]:
+        if names := [name for name, met in targets if met is verdict]:
             yield f"{words} {' and '.join(names)}"
 
 
@@ -113,6 +113,7 @@ def at_slas_text(flow: Promised) -> str:
 def _lower_range(
     ends: tuple[float, float] | None, expected: tuple[float, float], target: float | None
 ) -> RoundedAvailability | None:
+    """Return the range `ends` rounded, or None unless it is still below `expected` after rounding."""
     if ends is None or (ends[0] >= expected[0] and ends[1] >= expected[1]):
         return None
     rounded = round_interval(ends, target)
@@ -146,7 +147,9 @@ def availability_result(flow: Promised) -> Result:
 def budget_result(flow: Promised) -> Result:
     """Return the expected and the allowed downtime in one SLO window."""
     window = flow.window or THIRTY_DAYS
-    most, least = ((1 - end) * window for end in flow.expected)
+    lowest, highest = flow.expected
+    most = (1 - lowest) * window
+    least = (1 - highest) * window
     allowed = _allowed_downtime(flow)
     # Rounding must not make a narrow miss or pass look like a tie.
     precise = allowed is not None and _minutes(allowed) in (_minutes(least), _minutes(most))
@@ -234,9 +237,12 @@ def windows_met_text(flow: Promised) -> str:
     if flow.kept is None or _is_chance_too_wide(flow):
         return ""
     low, high = map(chance_text, flow.kept)
-    if not flow.expected[0] or low == "0%" != high:
+    has_no_lower_bound = not flow.expected[0] or (low == "0%" and high != "0%")
+    if has_no_lower_bound:
         return f"at most {high}"
-    return f"at least {low}" if low != high == chance_text(1.0) else _format_range((low, high))
+    if low != high and high == chance_text(1.0):
+        return f"at least {low}"
+    return _format_range((low, high))
 
 
 def _is_chance_too_wide(flow: Promised) -> bool:

@@ -72,20 +72,27 @@ def _name_with_targets(flow: Promised, verdict: Cell) -> str:
 def _flow_tables(flows: Sequence[Promised], options: RenderOptions) -> Iterator[list[str]]:
     """Yield a table for each flow. All have the same rows: those that at least one flow has a value for."""
     targets = list(dict.fromkeys(result.label for flow in flows for result in target_results(flow)))
-    results = [_results(flow, targets) for flow in flows]
-    labels = {result.label for of_flow in results for result in of_flow if result.detail}
-    verdict_width = max(len(result.verdict.text) for of_flow in results for result in of_flow if result.verdict)
+    results_by_flow = [_results(flow, targets) for flow in flows]
+    labels_in_use = set()
+    verdict_width = 0
+    for results in results_by_flow:
+        for result in results:
+            if result.detail:
+                labels_in_use.add(result.label)
+            if result.verdict:
+                verdict_width = max(verdict_width, len(result.verdict.text))
     columns = (Column(), Column(min_width=verdict_width), Column())
-    for of_flow in results:
-        yield table(columns, [_row(result) for result in of_flow if result.label in labels], options, "  ")
+    for results in results_by_flow:
+        rows = [_row(result) for result in results if result.label in labels_in_use]
+        yield table(columns, rows, options, "  ")
 
 
 def _results(flow: Promised, targets: Sequence[str]) -> list[Result]:
-    own = {result.label: result for result in target_results(flow)}
+    by_label = {result.label: result for result in target_results(flow)}
     return [
         availability_result(flow),
         budget_result(flow),
-        *(own.get(label, Result(label, "", NO_SLO)) for label in targets),
+        *(by_label.get(label, Result(label, "", NO_SLO)) for label in targets),
         downtime_sources(flow),
         *outage_results(flow),
     ]

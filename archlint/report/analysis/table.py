@@ -41,16 +41,21 @@ def table(columns: Sequence[Column], rows: Sequence[Row], options: RenderOptions
     Long cells wrap within their column. If the table still doesn't fit, each row is printed as a short list.
     """
     cells = [[_escaped(cell) for cell in row] for row in rows]
-    used = [index for index in range(len(columns)) if any(row[index].text for row in cells)]
-    columns = [columns[index] for index in used]
-    body = [[row[index] for index in used] for row in cells]
+    non_empty = [index for index in range(len(columns)) if any(row[index].text for row in cells)]
+    columns = [columns[index] for index in non_empty]
+    body = [[row[index] for index in non_empty] for row in cells]
     has_header = any(column.title for column in columns)
     header = [[Cell(column.title, "strong") for column in columns]] if has_header else []
-    room = options.columns - len(indent) - len(_GAP) * (len(columns) - 1)
-    widths = _column_widths(columns, [*header, *body], room)
+    text_width = options.columns - len(indent) - len(_GAP) * (len(columns) - 1)
+    widths = _column_widths(columns, [*header, *body], text_width)
+    lines: list[str] = []
     if widths is None:
-        return [line for row in body for line in _stacked_lines(columns, row, options, indent)]
-    return [indent + line for row in (*header, *body) for line in _row_lines(columns, widths, row, options.color)]
+        for row in body:
+            lines += _stacked_lines(columns, row, options, indent)
+        return lines
+    for row in (*header, *body):
+        lines += _row_lines(columns, widths, row, options.color)
+    return [indent + line for line in lines]
 
 
 def _escaped(cell: Cell | str) -> Cell:

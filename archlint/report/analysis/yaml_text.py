@@ -24,7 +24,11 @@ class _Dumper(SafeDumper):
 
 def _represent_string(dumper: yaml.SafeDumper, text: str) -> yaml.ScalarNode:
     """Return the YAML node of a string: a block if it has line breaks, quoted if it could be misread."""
-    style = "|" if "\n" in text else None if _NEEDS_NO_QUOTES.fullmatch(text) else '"'
+    style = None
+    if "\n" in text:
+        style = "|"
+    elif not _NEEDS_NO_QUOTES.fullmatch(text):
+        style = '"'
     return dumper.represent_scalar("tag:yaml.org,2002:str", text, style=style)
 
 

@@ -1,4 +1,4 @@
-"""Divides a large system into groups, if it states too few.
+"""Divides a large system into groups, if it declares too few.
 
 Components that are deployed together stay together: in a namespace, a chart or a module. Without deployment files,
 components stay with their caller.
@@ -71,17 +71,18 @@ def _groups_by_deployment(
 def _groups_by_calls(calls: Calls[str]) -> Iterator[tuple[str, Sequence[str]]]:
     """Yield the name and members of groups, in which each component stays with its caller nearest to an entry."""
     callers = reachable(calls, [name for name in calls if not calls.predecessors(name)])
-    for name in calls:  # of a cycle that nothing enters
+    for name in calls:  # add the cycles that no entry reaches
         if name not in callers:
             callers |= {member: caller for member, caller in reachable(calls, [name]).items() if member not in callers}
-    below: dict[str | None, list[str]] = {}
+    ungrouped_by_caller: dict[str | None, list[str]] = {}
+    # Work from the leaves up. A subtree becomes a group once it is large enough, or else joins its caller.
     for name, caller in reversed(callers.items()):
-        members = [name, *below.pop(name, ())]
+        members = [name, *ungrouped_by_caller.pop(name, ())]
         if len(members) < MIN_MEMBERS:
-            below[caller] = [*members, *below.get(caller, ())]
+            ungrouped_by_caller[caller] = [*members, *ungrouped_by_caller.get(caller, ())]
         else:
             yield f"{name} group", members
-    yield OTHERS, below.get(None, [])
+    yield OTHERS, ungrouped_by_caller.get(None, [])
 
 
 def _split_large_group(name: str, parts: Sequence[GraphNode]) -> Iterator[tuple[str, Sequence[GraphNode]]]:

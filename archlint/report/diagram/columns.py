@@ -20,26 +20,27 @@ def columns(names: Sequence[Node], edges: Sequence[Edge], first: Collection[Node
         (target, source) if number in back_edges else (source, target) for number, (source, target) in enumerate(edges)
     ]
     successors = defaultdict(list)
-    open_callers = dict.fromkeys(names, 0)
+    unplaced_callers = dict.fromkeys(names, 0)
     for source, target in forward_edges:
         successors[source].append(target)
-        open_callers[target] += 1
+        unplaced_callers[target] += 1
     column = dict.fromkeys(names, 0)
-    ready = [name for name in names if not open_callers[name]]
+    ready = [name for name in names if not unplaced_callers[name]]
+    # Topological order: `ready` grows as each node's last caller is placed.
     for name in ready:
         for successor in successors[name]:
             column[successor] = max(column[successor], column[name] + 1)
-            open_callers[successor] -= 1
-            if not open_callers[successor]:
+            unplaced_callers[successor] -= 1
+            if not unplaced_callers[successor]:
                 ready.append(successor)
     called = {target for _, target in forward_edges}
     for name in names:  # what nobody calls stands next to what it calls
         if name not in called and successors[name]:
             column[name] = min(column[successor] for successor in successors[name]) - 1
-    alone = set(first) - {target for _, target in edges}
-    rest = [column[name] for name in names if name not in alone]
-    if alone and rest:
-        column = {name: 0 if name in alone else column[name] - min(rest) + 1 for name in names}
+    leftmost = set(first) - {target for _, target in edges}
+    other_columns = [column[name] for name in names if name not in leftmost]
+    if leftmost and other_columns:
+        column = {name: 0 if name in leftmost else column[name] - min(other_columns) + 1 for name in names}
     return column
 
 

@@ -21,58 +21,60 @@ _CLASSES = {"down": "down", "failing": "failing"}
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
-    """The style that all components of a picture share. `asked`: it shows a failure. `flat`: it shows only names."""
+class DisplayMode:
+    """What all components in a diagram show. If it is `flat`, they have no status line."""
 
-    asked: bool
+    shows_failure: bool
     flat: bool
 
     @staticmethod
-    def of(graph: Graph) -> Look:
+    def of(graph: Graph) -> DisplayMode:
         """Return the style for a graph: flat if it has neither a failure nor any load."""
         shows_failure = any(part.state for part in graph.parts)
-        return Look(
-            shows_failure, not shows_failure and not any(part.used is not None or part.rate for part in graph.parts)
-        )
+        has_load = any(part.used is not None or part.rate for part in graph.parts)
+        return DisplayMode(shows_failure, flat=not shows_failure and not has_load)
 
 
-def size_of(part: GraphNode, look: Look) -> Size:
+def size_of(part: GraphNode, display: DisplayMode) -> Size:
     """Return a component's width and height in pixels, to fit its name and status line up to a maximum.
 
     A longer name is shortened, and the tooltip has all of it.
     """
-    marks = 0.0 if look.asked else _marks_width(part) + (8 if part.kind == "broker" else 0)
-    if look.flat:
+    marks = 0.0
+    if not display.shows_failure:
+        marks = _marks_width(part) + (8 if part.kind == "broker" else 0)
+    if display.flat:
         return min(MAX_WIDTH, max(MIN_WIDTH - 24, text_width(part.name) + 26 + marks)), FLAT + lid_height(part.kind)
-    status_width = text_width(_status_text(part, look), 11) + 4 + marks
+    status_width = text_width(_status_text(part, display), 11) + 4 + marks
     return min(MAX_WIDTH, max(MIN_WIDTH, text_width(part.name) + 20, status_width + 20)), HEIGHT + lid_height(part.kind)
 
 
-def room_for_name(part: GraphNode, look: Look, size: Size) -> float:
+def room_for_name(part: GraphNode, display: DisplayMode, size: Size) -> float:
     """Return the width in pixels that is available for a component's name."""
-    return size[0] - 20 - (_marks_width(part) if look.flat else 0)
+    return size[0] - 20 - (_marks_width(part) if display.flat else 0)
 
 
-def draw_component(part: GraphNode, label: str, look: Look, size: Size, corner: Point) -> str:
+def draw_component(part: GraphNode, label: str, display: DisplayMode, size: Size, corner: Point) -> str:
     """Return the SVG of one component, with its top left at `corner`."""
     width, height = size
     lid_offset = lid_height(part.kind)
-    style = _CLASSES.get(part.state or "", "late" if part.state else "quiet" if look.asked else "")
-    status = _status_text(part, look)
+    unaffected_style = "quiet" if display.shows_failure else ""
+    style = _CLASSES.get(part.state, "late") if part.state else unaffected_style
+    status = _status_text(part, display)
     findings = f"{counted(part.errors, 'error')}, {counted(part.warnings, 'warning')}"
     counts = f"; {findings}" if part.errors or part.warnings else ""
     facts = f"{part.name}, {kind_and_place(part)}"
     if status:
-        facts += f"; {_status_text(part, look, ' used at peak')}"
+        facts += f"; {_status_text(part, display, ' used at peak')}"
     elements = [
         f'<g class="{style}" data-name="{escape(part.name)}" transform="translate({corner[0]:.1f} {corner[1]:.1f})">',
         f'<title>{escape(facts + counts)}</title><path class="shape" d="{outline(part.kind, width, height)}"/>',
         f'<text class="name" x="10" y="{19 + lid_offset:g}">{escape(label)}</text>',
     ]
-    if not look.flat:
+    if not display.flat:
         elements.append(f'<text class="said" x="10" y="{34.5 + lid_offset:g}">{escape(status)}</text>')
-    if not look.asked:
-        elements += _draw_finding_counts(part, width, (10.0 if look.flat else 25.5) + lid_offset)
+    if not display.shows_failure:
+        elements += _draw_finding_counts(part, width, (10.0 if display.flat else 25.5) + lid_offset)
         if part.used is not None:
             length = max(1.0, (width - 20) * min(part.used, 1.0))
             elements.append(
@@ -81,9 +83,9 @@ def draw_component(part: GraphNode, label: str, look: Look, size: Size, corner: 
     return "".join(elements) + "</g>"
 
 
-def _status_text(part: GraphNode, look: Look, usage_label: str = "") -> str:
+def _status_text(part: GraphNode, display: DisplayMode, usage_label: str = "") -> str:
     """Return the text under a component's name: its state after a failure, or its utilisation, or its rate."""
-    if look.asked or look.flat:
+    if display.shows_failure or display.flat:
         return part.state or ""
     qualifier = " (assumed)" if part.assumed else ""
     if part.used is not None:

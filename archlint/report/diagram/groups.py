@@ -133,7 +133,8 @@ def draw_group(card: Card, labels: Mapping[str, str], corner: Point, *, shows_fa
         length = (width - 2 * PAD) * min(fullest, 1.0)
         elements.append(f'<path class="use{" over" if fullest > 1 else ""}" d="M{PAD:g} 34.5h{length:.1f}"/>')
     for place, part in enumerate(card.parts):
-        position = PAD + place // card.rows * card.column, HEAD + place % card.rows * ROW
+        column, row = divmod(place, card.rows)
+        position = PAD + column * card.column, HEAD + row * ROW
         elements.append(_draw_member(part, labels[part.name], position, shows_failure=shows_failure))
     return "".join([*elements, *_draw_target_rows(card), "</g>"])
 
@@ -145,7 +146,8 @@ def _draw_target_rows(card: Card) -> Iterator[str]:
         yield f'<path class="rule" d="M0 {top + 1:g}h{card.width:g}"/>'
     for number, (style, text) in enumerate(card.lists):
         continues = number > 0 and card.lists[number - 1][0] == style
-        word = "" if continues else f'<text y="9">{"calls" if style == "call" else style}</text>'
+        label = "calls" if style == "call" else style
+        word = "" if continues else f'<text y="9">{label}</text>'
         yield (
             f'<g data-style="{style}" transform="translate({PAD:g} {top + PAD + number * ROW:g})">'
             f"<title>{escape(card.name)} {VERBS[style]} these groups</title>{word}"
@@ -155,9 +157,14 @@ def _draw_target_rows(card: Card) -> Iterator[str]:
 
 def _draw_member(part: GraphNode, label: str, corner: Point, *, shows_failure: bool) -> str:
     x, y = corner
-    severity = "error" if part.errors else "warning" if part.warnings else ""
+    severity = ""
     if shows_failure:
-        severity = "error" if part.state in ("down", "failing") else "warning" if part.state else ""
+        if part.state:
+            severity = "error" if part.state in ("down", "failing") else "warning"
+    elif part.errors:
+        severity = "error"
+    elif part.warnings:
+        severity = "warning"
     findings = f"{counted(part.errors, 'error')}, {counted(part.warnings, 'warning')}"
     status = part.state or (findings if severity else "no findings")
     style = "quiet" if shows_failure and not part.state else ""

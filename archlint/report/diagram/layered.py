@@ -1,8 +1,8 @@
 """A layered layout: break cycles, give each node a column, reduce crossings, align, and give each line its own track.
 
-A line that passes a column gets a slot there, as a node does, so that none runs under a label. Lines of one kind to one
-node share their slots: they join on the way, and a node that all others call has a few lines and not one from each.
-Lines that go back, in a cycle, never share anything with lines that go forward.
+A line that passes a column gets a waypoint there, which takes up space like a node, so no line runs under a label.
+Lines of one kind to one node share their waypoints, so a node that all others call has only a few lines. Lines that go
+back, in a cycle, never share anything with lines that go forward.
 
 K. Sugiyama, S. Tagawa, M. Toda, "Methods for visual understanding of hierarchical system structures", IEEE Transactions
 on Systems, Man, and Cybernetics 11(2), 1981.
@@ -19,7 +19,7 @@ from archlint.report.diagram.columns import Node, columns
 from archlint.report.diagram.levels import Bands, Gaps, Size, levels
 from archlint.report.diagram.order import order_columns
 from archlint.report.diagram.ports import Link, Ports, Trunk, Trunks, ports_of, trunks_of
-from archlint.report.diagram.routes import Slot, routes
+from archlint.report.diagram.routes import Waypoint, routes
 from archlint.report.diagram.tracks import Point, order_trunks, step_aside, tracks_of
 
 N = TypeVar("N", bound=Hashable)
@@ -28,11 +28,11 @@ Tracks: TypeAlias = Mapping[int, Mapping[Link, int]]
 
 
 JOINT = 7.0
-"""Pixels behind the edge of a slot at which lines join."""
+"""Pixels behind the edge of a waypoint at which lines join."""
 ARROW = 10.0
 """More pixels behind a column at which lines come back, so that their arrowheads stand clear of other lines."""
 ROOM, JOINING = 8.0, 4
-"""Height of a slot for each line that joins there, and for how many lines at most."""
+"""Height of a waypoint for each line that joins there, and for how many lines at most."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,21 +86,24 @@ def layout(
     edges_by_link = routes(edges, kinds, column)
     links = list(edges_by_link)
     size: dict[Node, Size] = dict(sizes.items())
-    for slot, joining in Counter(link.right for link in links).items():
-        if isinstance(slot, Slot):
-            column[slot], lane[slot], size[slot] = slot.column, lane[slot.to], (0, ROOM * min(joining, JOINING))
+    for waypoint, joining in Counter(link.right for link in links).items():
+        if isinstance(waypoint, Waypoint):
+            column[waypoint] = waypoint.column
+            lane[waypoint] = lane[waypoint.to]
+            size[waypoint] = (0, ROOM * min(joining, JOINING))
     pairs = list(dict.fromkeys((link.left, link.right) for link in links))
     ranks = order_columns(column, lane, pairs, order)
     y, bands = levels(ranks, size, lane, pairs, order, gaps)
     trunks = trunks_of(links, size)
     ports = ports_of(links, y, size)
     tracks = _assign_tracks(trunks, column, ports, y, size)
-    begin = int(len(ranks) > 1 and set(ranks[0]) <= set(first))
+    first_have_own_column = len(ranks) > 1 and set(ranks[0]) <= set(first)
+    label_column = 1 if first_have_own_column else 0
     label_widths = {bands[name][0] - gaps.lane / 2: width for name, width in (labels or {}).items()}
     x, turns, width = _horizontal_positions(
-        ranks, tracks, size, gaps, begin, _widest_crossed_labels(tracks, ports, label_widths)
+        ranks, tracks, size, gaps, label_column, _widest_crossed_labels(tracks, ports, label_widths)
     )
-    left = x[ranks[begin][0]]
+    left = x[ranks[label_column][0]]
     points = _link_points(ports, turns, x, size)
     return Layout(
         {node: (x[node], y[node]) for node in sizes},
@@ -146,12 +149,12 @@ def _horizontal_positions(
     tracks: Tracks,
     size: Mapping[Node, Size],
     gaps: Gaps,
-    begin: int,
+    label_column: int,
     crossed: Mapping[int, float],
 ) -> tuple[dict[Node, float], dict[Link, float], float]:
     """Return the left edge of each node, the x at which each link turns, and the total width.
 
-    Labels start at the column `begin`.
+    Labels start at the column `label_column`.
     """
     x = dict[Node, float]()
     turns = dict[Link, float]()
@@ -159,11 +162,11 @@ def _horizontal_positions(
     for number, rank in enumerate(ranks):
         x.update(dict.fromkeys(rank, left))
         left += max(size[node][0] for node in rank)
-        if number >= begin:
-            left = max(left, x[ranks[begin][0]] + crossed.get(number, 0.0))
+        if number >= label_column:
+            left = max(left, x[ranks[label_column][0]] + crossed.get(number, 0.0))
         if number < len(ranks) - 1:
             places = tracks.get(number, {})
-            left += ARROW if any(link.back and not isinstance(link.left, Slot) for link in places) else 0.0
+            left += ARROW if any(link.back and not isinstance(link.left, Waypoint) for link in places) else 0.0
             turns.update({link: left + gaps.gutter / 2 + place * gaps.track for link, place in places.items()})
             left += gaps.gutter + max(places.values(), default=0) * gaps.track
     return x, turns, left
@@ -172,14 +175,14 @@ def _horizontal_positions(
 def _link_points(
     ports: Ports, turns: Mapping[Link, float], x: Mapping[Node, float], size: Mapping[Node, Size]
 ) -> dict[Link, list[Point]]:
-    """Return the points of each link from left to right, up to its node or the exit of its slot."""
+    """Return the points of each link from left to right, up to its node or the exit of its waypoint."""
     leaves = {link.left: start for link, (start, _) in ports.items()}
     points = {}
     for link, (start, end) in ports.items():
-        left = x[link.left] + (2 * JOINT if isinstance(link.left, Slot) else size[link.left][0])
+        left = x[link.left] + (2 * JOINT if isinstance(link.left, Waypoint) else size[link.left][0])
         right = x[link.right]
         points[link] = [(left, start), (turns[link], start), (turns[link], end)]
-        if isinstance(link.right, Slot):
+        if isinstance(link.right, Waypoint):
             level = leaves[link.right]
             points[link] += (right + JOINT, end), (right + JOINT, level), (right + 2 * JOINT, level)
         else:
@@ -189,5 +192,5 @@ def _link_points(
 
 def _piece_of_link(link: Link, edges: Sequence[int], points: list[Point], trunk: Trunk) -> Piece:
     """Return a link as a piece to draw, with its points in the direction of the call."""
-    arrives = not isinstance(link.left if link.back else link.right, Slot)
+    arrives = not isinstance(link.left if link.back else link.right, Waypoint)
     return Piece(tuple(edges), points[::-1] if link.back else points, arrives, joins=trunk.gathers != link.back)

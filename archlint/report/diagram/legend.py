@@ -34,13 +34,12 @@ def legend(parts: Sequence[GraphNode], lines: Sequence[Line], width: float, *, g
     x = 0.0
     y = 0.0
     shows_failure = any(part.state for part in parts)
-    marks = (
-        _finding_and_load_entries(parts)
-        if not shows_failure
-        else _member_failure_entries(parts)
-        if grouped
-        else _failure_entries(parts)
-    )
+    if not shows_failure:
+        marks = _finding_and_load_entries(parts)
+    elif grouped:
+        marks = _member_failure_entries(parts)
+    else:
+        marks = _failure_entries(parts)
     for symbol, size, text in (*_line_entries(lines), *_shape_entries(parts), *marks):
         entry_width = size + 6 + text_width(text, 10.5)
         if x and x + entry_width > width:
@@ -77,7 +76,7 @@ def _finding_and_load_entries(parts: Sequence[GraphNode]) -> Iterator[Entry]:
     if any(part.used is not None for part in parts):
         yield '<path class="use" d="M0 5h16"/>', 16, USAGE_MEANING
     elif not any(part.rate for part in parts):
-        yield "", -6, "No load is declared."
+        yield "", -6, "No load is declared."  # -6 cancels the gap after a symbol
     if any(part.assumed for part in parts):
         yield "", -6, "assumed: load or capacity is not declared"
 

@@ -65,14 +65,16 @@ def _bands(cells: _Cells, size: Mapping[Node, Size], order: Sequence[str], gaps:
     return bands
 
 
-def _centre_in_bands(cells: _Cells, size: Mapping[Node, Size], bands: Bands, row: float) -> dict[Node, float]:
+def _centre_in_bands(cells: _Cells, size: Mapping[Node, Size], bands: Bands, row_gap: float) -> dict[Node, float]:
     """Return a first y for each node, with the nodes of each column centred in their band."""
     y = {}
     for (lane, _), cell in cells.items():
         top, bottom = bands[lane]
-        next_y = top + (bottom - top - sum(size[node][1] + row for node in cell) + row) / 2
+        next_y = top + (bottom - top - sum(size[node][1] + row_gap for node in cell) + row_gap) / 2
         for node in cell:
-            y[node], next_y = next_y, next_y + size[node][1] + row
+            _, height = size[node]
+            y[node] = next_y
+            next_y = next_y + height + row_gap
     return y
 
 
@@ -82,18 +84,24 @@ def _move_towards_neighbours(
     size: Mapping[Node, Size],
     y: dict[Node, float],
     band: tuple[float, float],
-    row: float,
+    row_gap: float,
 ) -> None:
     """Move the nodes of one cell towards the mean height of their neighbours, in order and inside the band."""
     ideal_y = {}
     for node in cell:
         linked = neighbours.get(node, [])
-        middle = sum(y[other] + size[other][1] / 2 for other in linked) / len(linked) if linked else 0.0
-        ideal_y[node] = middle - size[node][1] / 2 if linked else y[node]
-    low, high = band
+        if linked:
+            middle = sum(y[other] + size[other][1] / 2 for other in linked) / len(linked)
+            ideal_y[node] = middle - size[node][1] / 2
+        else:
+            ideal_y[node] = y[node]
+    # Push overlapping nodes down, then push them back up if they leave the band.
+    top, bottom = band
     for node in cell:
-        y[node] = low = max(ideal_y[node], low)
-        low += size[node][1] + row
+        _, height = size[node]
+        y[node] = max(ideal_y[node], top)
+        top = y[node] + (height + row_gap)
     for node in reversed(cell):
-        y[node] = min(y[node], high - size[node][1])
-        high = y[node] - row
+        _, height = size[node]
+        y[node] = min(y[node], bottom - height)
+        bottom = y[node] - row_gap

@@ -66,12 +66,14 @@ def draw_lines(lines: Sequence[Line], pieces: Iterable[Piece], hit: Collection[s
         target = escape(lines[piece.edges[0]].target)
         sources = dict.fromkeys(map(callers.__getitem__, piece.edges))
         failing = bool(failed) and not failed.isdisjoint(piece.edges)
-        state = "" if not hit else " hit" if failing else " idle"
+        state = ""
+        if hit:
+            state = " hit" if failing else " idle"
         subject = (
             f"{next(iter(sources))} {VERBS[style]}" if len(sources) == 1 else f"{len(sources)} components ({style}) to"
         )
         head = f' marker-end="url(#{_arrowhead_name(style)}{number})"' if piece.arrives else ""
-        # Dashes of lines that lie on each other must fall together, or they fill each other's gaps.
+        # The dashes of overlapping lines must line up, or they fill each other's gaps.
         phase = f' stroke-dashoffset="-{path_length(piece.points):.1f}"' if piece.joins else ""
         (upper if failing else lower).append(
             f'<path class="edge {style}{state}" data-from="{" ".join(sources)}" data-to="{target}" '

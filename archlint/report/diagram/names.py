@@ -16,14 +16,15 @@ def shorten_names(rooms: Mapping[str, float], size: float) -> dict[str, str]:
 
     First drop leading words that other names share. Then keep both ends, or the part that differs, or add a number.
     """
-    starts = Counter(name[:offset] for name in rooms for offset in _word_starts(name))
+    prefix_counts = Counter(name[:offset] for name in rooms for offset in _word_starts(name))
     labels = {
-        name: cut_middle(_drop_shared_prefix(name, starts, room, size), room, size) for name, room in rooms.items()
+        name: cut_middle(_drop_shared_prefix(name, prefix_counts, room, size), room, size)
+        for name, room in rooms.items()
     }
-    twins = defaultdict(list)
+    names_by_label = defaultdict(list)
     for name, text in labels.items():
-        twins[text].append(name)
-    for names in (names for names in twins.values() if len(names) > 1):
+        names_by_label[text].append(name)
+    for names in (names for names in names_by_label.values() if len(names) > 1):
         first_difference = len(commonprefix(names))  # noqa: RUF071
         labels.update({name: _shorten_around(name, first_difference, rooms[name], size) for name in names})
     counts = Counter(labels.values())
@@ -40,11 +41,11 @@ def _word_starts(name: str) -> list[int]:
     return [offset + 1 for offset, char in enumerate(name[:-1]) if char in "-_./"]
 
 
-def _drop_shared_prefix(name: str, starts: Mapping[str, int], room: float, size: float) -> str:
+def _drop_shared_prefix(name: str, prefix_counts: Mapping[str, int], room: float, size: float) -> str:
     """Return the name with as few of its shared leading words dropped as are needed to fit."""
     text = name
     for offset in _word_starts(name):
-        if text_width(text, size) > room + 1 and starts[name[:offset]] > 1:
+        if text_width(text, size) > room + 1 and prefix_counts[name[:offset]] > 1:
             text = GAP + name[offset:]
     return text
 
@@ -61,12 +62,12 @@ def cut_middle(text: str, room: float, size: float) -> str:
     return _prefix_that_fits(text, room - text_width(end, size), size) + GAP + end
 
 
-def _shorten_around(name: str, place: int, room: float, size: float) -> str:
-    """Shorten a name to its start and the word that contains the offset `place`."""
-    word = max(place - 3, *(name.rfind(mark, 0, place) + 1 for mark in "-_./ "))
-    start = _prefix_that_fits(name[:word], room / 3, size)
-    start += GAP if len(start) < word else ""
-    return start + cut_middle(name[word:], room - text_width(start, size), size)
+def _shorten_around(name: str, offset: int, room: float, size: float) -> str:
+    """Shorten a name to its start and the word that contains the offset `offset`."""
+    word_start = max(offset - 3, *(name.rfind(mark, 0, offset) + 1 for mark in "-_./ "))
+    start = _prefix_that_fits(name[:word_start], room / 3, size)
+    start += GAP if len(start) < word_start else ""
+    return start + cut_middle(name[word_start:], room - text_width(start, size), size)
 
 
 def _prefix_that_fits(text: str, room: float, size: float) -> str:

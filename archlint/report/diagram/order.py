@@ -31,11 +31,12 @@ class _Arrangement:
         self.ranks: list[list[Node]] = [[] for _ in range(max(column.values()) + 1)]
         for node, number in column.items():
             self.ranks[number].append(node)
-        self.near: dict[Node, tuple[list[Node], list[Node]]] = defaultdict(lambda: ([], []))
+        # Each node's neighbours by side: 0 is left, and 1 is right.
+        self.neighbours: dict[Node, tuple[list[Node], list[Node]]] = defaultdict(lambda: ([], []))
         for left, right in links:
-            self.near[right][0].append(left)
-            self.near[left][1].append(right)
-        self.at = {node: number for rank in self.ranks for number, node in enumerate(rank)}
+            self.neighbours[right][0].append(left)
+            self.neighbours[left][1].append(right)
+        self.position = {node: number for rank in self.ranks for number, node in enumerate(rank)}
 
     def best(self) -> list[list[Node]]:
         """Sweep back and forth over the columns, and return the order that had the fewest crossings."""
@@ -55,32 +56,39 @@ class _Arrangement:
         """Sort a column by the mean position of each node's neighbours on one side, then swap pairs that cross less."""
         middle = {}
         for node in rank:
-            neighbours = self.near[node][side]
+            neighbours = self.neighbours[node][side]
             middle[node] = (
-                sum(self.at[other] for other in neighbours) / len(neighbours) if neighbours else self.at[node]
+                sum(self.position[other] for other in neighbours) / len(neighbours)
+                if neighbours
+                else self.position[node]
             )
         rank.sort(key=lambda node: (self.lane[self.lanes[node]], middle[node]))
-        self.at.update({node: number for number, node in enumerate(rank)})
+        self.position.update({node: number for number, node in enumerate(rank)})
         for number in range(len(rank) - 1):
             upper, lower = rank[number : number + 2]
-            if self.lanes[upper] == self.lanes[lower] and self._crossings_between(
-                upper, lower
-            ) > self._crossings_between(lower, upper):
+            if self.lanes[upper] != self.lanes[lower]:
+                continue
+            if self._crossings_between(upper, lower) > self._crossings_between(lower, upper):
                 rank[number : number + 2] = lower, upper
-                self.at[upper] = number + 1
-                self.at[lower] = number
+                self.position[upper] = number + 1
+                self.position[lower] = number
 
     def _crossings_between(self, upper: Node, lower: Node) -> int:
         """Return how often the lines of two nodes cross, if `upper` is above `lower`."""
         return sum(
-            self.at[i] > self.at[j] for side in (0, 1) for i in self.near[upper][side] for j in self.near[lower][side]
+            self.position[of_upper] > self.position[of_lower]
+            for side in (0, 1)
+            for of_upper in self.neighbours[upper][side]
+            for of_lower in self.neighbours[lower][side]
         )
 
     def _count_crossings(self) -> int:
         count = 0
         ends = defaultdict[int, list[int]](list)
         # From top to bottom, a line crosses each earlier line that ends lower.
-        for column, _, end in sorted((self.column[a], self.at[a], self.at[b]) for a, b in self.links):
+        for column, _, end in sorted(
+            (self.column[left], self.position[left], self.position[right]) for left, right in self.links
+        ):
             count += len(ends[column]) - bisect_right(ends[column], end)
             insort(ends[column], end)
         return count

@@ -23,7 +23,7 @@ def kind_and_place(part: GraphNode) -> str:
 
 
 def place_notes(graph: Graph) -> list[str]:
-    """Return a sentence on each of the largest hosts whose guests are not framed with it."""
+    """Return sentences on what the largest hosts run, unless the diagram already frames their workloads."""
     groups = {part.name: part.group for part in graph.parts}
     has_frames = len(set(groups.values())) > 1
     hosts = {host for part in graph.parts for host in part.runs_on if not has_frames or part.group != f"on {host}"}

@@ -39,6 +39,8 @@ class Trunk(NamedTuple):
 
 Trunks: TypeAlias = Mapping[Link, Trunk]
 Ports: TypeAlias = dict[Link, list[float]]
+"""The y of each link's left and right end."""
+LEFT, RIGHT = 0, 1
 
 
 def _branching_trunk(link: Link) -> Trunk:
@@ -78,10 +80,14 @@ def ports_of(links: Sequence[Link], y: Mapping[Node, float], size: Mapping[Node,
     ports: Ports = {link: [0.0, 0.0] for link in links}
     middle = {node: top + size[node][1] / 2 for node, top in y.items()}
     crowded = _crowded_nodes(links, size)
-    for end in (0, 1):
+    for end in (LEFT, RIGHT):
         bundles_by_node: dict[Node, dict[Hashable, list[Link]]] = defaultdict(lambda: defaultdict(list))
         for link in links:
-            bundle = _branching_trunk(link) if end == 0 else _gathering_trunk(link) if link.right in crowded else link
+            bundle: Hashable = link  # links in one bundle share a port
+            if end == LEFT:
+                bundle = _branching_trunk(link)
+            elif link.right in crowded:
+                bundle = _gathering_trunk(link)
             bundles_by_node[link[end]][bundle].append(link)
         for node, bundles in bundles_by_node.items():
             _spread_ports(list(bundles.values()), end, ports, middle, size[node][1])
@@ -91,14 +97,14 @@ def ports_of(links: Sequence[Link], y: Mapping[Node, float], size: Mapping[Node,
 def _spread_ports(
     bundles: list[list[Link]], end: int, ports: Ports, middle: Mapping[Node, float], height: float
 ) -> None:
-    """Set the ports of the bundles at one side of a node, evenly around its middle. `end` is 0 for left ends."""
+    """Set the ports of the bundles at one side of a node, evenly around its middle. `end` is LEFT or RIGHT."""
     if len(bundles) > 1:
         bundles.sort(key=lambda bundle: sum(middle[link[1 - end]] for link in bundle) / len(bundle))
     step = min(STEP, height * SIDE / len(bundles))
     slack = height * 0.3 if len(bundles) == 1 else 0.5
     for number, bundle in enumerate(bundles):
         level = middle[bundle[0][end]] + (number - (len(bundles) - 1) / 2) * step
-        if end:  # no step for the sake of a few pixels
-            level = next((ports[link][0] for link in bundle if abs(ports[link][0] - level) < slack), level)
+        if end == RIGHT:  # keep a line straight if it would only bend by a few pixels
+            level = next((ports[link][LEFT] for link in bundle if abs(ports[link][LEFT] - level) < slack), level)
         for link in bundle:
             ports[link][end] = level

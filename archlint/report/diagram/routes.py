@@ -1,4 +1,4 @@
-"""Routes each edge through the columns, as links between neighbouring columns and slots in those it passes."""
+"""Routes each edge through the columns, as links between neighbouring columns and waypoints in those it passes."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from archlint.report.diagram.columns import Edge, Node
 from archlint.report.diagram.ports import Link
 
 
-class Slot(NamedTuple):
+class Waypoint(NamedTuple):
     """Where the lines of one kind to one node pass a column."""
 
     to: Node
@@ -20,32 +20,34 @@ class Slot(NamedTuple):
 def routes(edges: Sequence[Edge], kinds: Sequence[Hashable], column: Mapping[Node, int]) -> dict[Link, list[int]]:
     """Return each link with the indexes of the edges that use it."""
     edges_by_link: dict[Link, list[int]] = {}
-    passing: dict[Slot, list[int]] = {}
+    passing: dict[Waypoint, list[int]] = {}
     for number, (source, target) in enumerate(edges):
-        link, slot = _step(source, Slot(target, kinds[number], column[source]), column)
+        link, waypoint = _step(source, Waypoint(target, kinds[number], column[source]), column)
         edges_by_link.setdefault(link, []).append(number)
-        if slot is not None:
-            passing.setdefault(slot, []).append(number)
-        # Walk the way from a slot to its node only once: a thousand callers may share it.
-        while slot is not None:
-            link, slot = _step(slot, slot, column)
+        if waypoint is not None:
+            passing.setdefault(waypoint, []).append(number)
+        # Walk the way from a waypoint to its node only once: a thousand callers may share it.
+        while waypoint is not None:
+            link, waypoint = _step(waypoint, waypoint, column)
             if link in edges_by_link:
                 break
             edges_by_link[link] = []
-            if slot is not None:
-                passing.setdefault(slot, [])
-    for slot in sorted(passing, key=lambda slot: -abs(column[slot.to] - slot.column)):
-        link, next_slot = _step(slot, slot, column)
-        edges_by_link[link] = passing[slot]
-        if next_slot is not None:
-            passing[next_slot] += passing[slot]
+            if waypoint is not None:
+                passing.setdefault(waypoint, [])
+    # Pass the edges along the shared links, starting with the waypoints farthest from their target.
+    for waypoint in sorted(passing, key=lambda waypoint: -abs(column[waypoint.to] - waypoint.column)):
+        link, next_waypoint = _step(waypoint, waypoint, column)
+        edges_by_link[link] = passing[waypoint]
+        if next_waypoint is not None:
+            passing[next_waypoint] += passing[waypoint]
     return edges_by_link
 
 
-def _step(node: Node, position: Slot, column: Mapping[Node, int]) -> tuple[Link, Slot | None]:
-    """Return the link from a node to the next column towards the target, and its end slot (None on arrival)."""
+def _step(node: Node, position: Waypoint, column: Mapping[Node, int]) -> tuple[Link, Waypoint | None]:
+    """Return the link from a node to the next column towards the target, and its end waypoint (None on arrival)."""
     back = column[position.to] < position.column
     following = position.column + (-1 if back else 1)
-    slot = None if following == column[position.to] else Slot(position.to, position.kind, following)
-    end = position.to if slot is None else slot
-    return Link(end, node, position.kind, back) if back else Link(node, end, position.kind, back), slot
+    waypoint = None if following == column[position.to] else Waypoint(position.to, position.kind, following)
+    end = position.to if waypoint is None else waypoint
+    left, right = (end, node) if back else (node, end)
+    return Link(left, right, position.kind, back), waypoint

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from archlint.queries.graph import USERS, Graph, subgraph_of_group, with_group_titles
 from archlint.report.diagram.clusters import with_even_groups
-from archlint.report.diagram.components import Look, draw_component, room_for_name, size_of
+from archlint.report.diagram.components import DisplayMode, draw_component, room_for_name, size_of
 from archlint.report.diagram.drawing import Drawing
 from archlint.report.diagram.layered import Layout, layout
 from archlint.report.diagram.legend import legend
@@ -52,7 +52,9 @@ def opened_groups(graph: Graph) -> Iterator[tuple[str, str]]:
 
 def _draw_picture(graph: Graph, heading: Sequence[str], *, large: bool, alone: bool, number: str = "") -> str:
     """Return a whole SVG document with heading, notes and legend. `number` keeps its ids unique in a page."""
-    drawing = draw_by_groups(graph, SCREEN if alone else PAGE) if large else _draw_by_components(graph, number)
+    max_width = SCREEN if alone else PAGE
+    drawing = draw_by_groups(graph, max_width) if large else _draw_by_components(graph, number)
+    # Each row is (text, font size). The first line of the heading is larger.
     rows = [(text, 12 if row else 16) for row, text in enumerate(heading)]
     rows += [(note, 12) for note in (*drawing.notes, *place_notes(graph))]
     full_width = max(
@@ -71,18 +73,18 @@ def _draw_picture(graph: Graph, heading: Sequence[str], *, large: bool, alone: b
 
 def _is_large(graph: Graph) -> bool:
     """Return whether a graph has groups and too many components to draw each. `--by none` gives no groups."""
-    return len(graph.parts) > (LARGE_DRAFT if any(part.deployed_in for part in graph.parts) else LARGE) and any(
-        part.group for part in graph.parts
-    )
+    is_imported = any(part.deployed_in for part in graph.parts)
+    max_components = LARGE_DRAFT if is_imported else LARGE
+    return len(graph.parts) > max_components and any(part.group for part in graph.parts)
 
 
 def _draw_by_components(graph: Graph, number: str) -> Drawing:
     if not graph.parts:
         return Drawing((), (), 0.0, 0.0, 0.0)
-    look = Look.of(graph)
+    display = DisplayMode.of(graph)
     parts = {part.name: part for part in graph.parts}
-    sizes = {name: size_of(part, look) for name, part in parts.items()}
-    labels = shorten_names({name: room_for_name(part, look, sizes[name]) for name, part in parts.items()}, 13)
+    sizes = {name: size_of(part, display) for name, part in parts.items()}
+    labels = shorten_names({name: room_for_name(part, display, sizes[name]) for name, part in parts.items()}, 13)
     lanes = _lanes(graph)
     titles = shorten_names(dict.fromkeys(lanes.values(), MAX_TITLE_WIDTH), 12) if len(set(lanes.values())) > 1 else {}
     placed = layout(
@@ -97,7 +99,7 @@ def _draw_by_components(graph: Graph, number: str) -> Drawing:
     hit = {part.name for part in graph.parts if part.state}
     body = [*_draw_bands(placed, titles), *draw_lines(graph.lines, placed.pieces, hit, number)]
     body += [
-        draw_component(part, labels[name], look, sizes[name], placed.corners[name]) for name, part in parts.items()
+        draw_component(part, labels[name], display, sizes[name], placed.corners[name]) for name, part in parts.items()
     ]
     pad = PAD if titles else 0.0
     return Drawing(body, graph.lines, placed.width + pad, -HEAD if titles else 0.0, placed.height + pad)
@@ -111,7 +113,7 @@ def _lanes(graph: Graph) -> dict[str, str]:
     group = {part.name: part.group for part in graph.parts}
     called: dict[str, str] = {}
     for line in graph.lines:
-        if group[line.source] == USERS != group[line.target]:
+        if group[line.source] == USERS and group[line.target] != USERS:
             called.setdefault(line.source, group[line.target])
     others = [part for part in graph.parts if part.group != USERS]
     users = [part for part in graph.parts if part.group == USERS]

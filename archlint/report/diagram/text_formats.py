@@ -47,21 +47,21 @@ _DOT_SHAPES = {"datastore": "cylinder", "cache": "cylinder", "broker": "cds", "e
 
 def mermaid(graph: Graph) -> str:
     """Return the graph as a Mermaid flowchart, which GitHub and GitLab draw in Markdown."""
-    number = {part.name: f"n{place}" for place, part in enumerate(graph.parts)}
+    node_ids = {part.name: f"n{place}" for place, part in enumerate(graph.parts)}
     labels = _labels(graph)
     lines = ["flowchart LR"]
     for group, parts in _groups(graph):
         if group:
             lines.append(f"  subgraph g{len(lines)}[{_mermaid_text(group)}]")
-        lines += [f"    {number[part.name]}{mermaid_box(part.kind, labels[part.name])}" for part in parts]
+        lines += [f"    {node_ids[part.name]}{mermaid_box(part.kind, labels[part.name])}" for part in parts]
         if group:
             lines.append("  end")
-    lines += [f"  {number[line.source]} {_MERMAID[line.style]} {number[line.target]}" for line in graph.lines]
+    lines += [f"  {node_ids[line.source]} {_MERMAID[line.style]} {node_ids[line.target]}" for line in graph.lines]
     if caption := _caption(graph):
         lines += [f"  caption[{_mermaid_text(caption)}]", "  style caption fill:none,stroke:none"]
-    hit = [number[part.name] for part in graph.parts if part.errors or part.state == "down"]
-    if hit:
-        lines += ["  classDef bad stroke:#b63200,stroke-width:2px", f"  class {','.join(hit)} bad"]
+    highlighted = [node_ids[part.name] for part in graph.parts if part.errors or part.state == "down"]
+    if highlighted:
+        lines += ["  classDef bad stroke:#b63200,stroke-width:2px", f"  class {','.join(highlighted)} bad"]
     if len(graph.lines) > MOST_LINES or sum(map(len, lines)) + len(lines) > MOST_CHARACTERS:
         limits = f"Mermaid's default limit of {MOST_LINES} edges or {MOST_CHARACTERS:,} characters"
         lines.insert(1, f"  %% This graph exceeds {limits}. Narrow it with --around NAME, or use --format svg.")

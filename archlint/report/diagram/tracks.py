@@ -11,7 +11,7 @@ from typing import TypeAlias
 
 from archlint.report.diagram.columns import Node
 from archlint.report.diagram.levels import Size
-from archlint.report.diagram.ports import Link, Ports, Trunk, Trunks
+from archlint.report.diagram.ports import LEFT, RIGHT, Link, Ports, Trunk, Trunks
 
 CLEAR = 4.0
 """The distance in pixels from which two horizontal lines do not look like one."""
@@ -28,11 +28,12 @@ def order_trunks(links: Sequence[Link], trunks: Trunks, ports: Ports) -> Row:
     """Return the bending trunks between two columns, from left to right with few crossings, and their bent links."""
     bent: Row = defaultdict(list)
     for link in links:
-        if ports[link][0] != ports[link][1]:
+        if ports[link][LEFT] != ports[link][RIGHT]:
             bent[trunks[link]].append(link)
     keys = sorted(bent, key=lambda key: _vertical_span(bent[key], ports))
     spans = [_vertical_span(bent[key], ports) for key in keys]
-    starts, stops = ([sorted({ports[link][end] for link in bent[key]}) for key in keys] for end in (0, 1))
+    starts = [sorted({ports[link][LEFT] for link in bent[key]}) for key in keys]
+    stops = [sorted({ports[link][RIGHT] for link in bent[key]}) for key in keys]
 
     @cache
     def cost(left: int, right: int) -> int:
@@ -41,6 +42,7 @@ def order_trunks(links: Sequence[Link], trunks: Trunks, ports: Ports) -> Row:
         return crossed + 9 * sum(_count_between(stops[left], start - CLEAR, start + CLEAR) for start in starts[right])
 
     row = list(range(len(keys)))
+    # Swap neighbouring trunks until no swap lowers the penalty.
     for _ in range(PASSES):
         before = list(row)
         for number in range(len(row) - 1):
@@ -65,27 +67,27 @@ def step_aside(
     links: Sequence[Link], row: Row, ports: Ports, y: Mapping[Node, float], size: Mapping[Node, Size]
 ) -> None:
     """Move each right end that is level with the left end of another trunk, since both would look like one line."""
-    place = {link: number for number, bent in enumerate(row.values()) for link in bent}
-    starts = sorted({(ports[link][0], number) for link, number in place.items()})
-    sides: dict[Node, dict[float, list[Link]]] = defaultdict(lambda: defaultdict(list))
+    trunk_index = {link: number for number, bent in enumerate(row.values()) for link in bent}
+    starts = sorted({(ports[link][LEFT], number) for link, number in trunk_index.items()})
+    bundles_by_node: dict[Node, dict[float, list[Link]]] = defaultdict(lambda: defaultdict(list))
     for link in links:
-        sides[link.right][ports[link][1]].append(link)
-    for node, side in sides.items():
+        bundles_by_node[link.right][ports[link][RIGHT]].append(link)
+    for node, bundles in bundles_by_node.items():
         top = y[node]
         bottom = y[node] + size[node][1]
         near_starts = starts[bisect_left(starts, (top - CLEAR,)) : bisect_left(starts, (bottom + CLEAR,))]
-        for level, bundle in side.items():
-            bundle_places = [place[link] for link in bundle if link in place]
-            later = [
-                start
-                for start, number in near_starts
-                if bundle_places and number > min(bundle_places) and number not in bundle_places
-            ]
-            if any(abs(start - level) < CLEAR for start in later):
-                others = [ports[other[0]][1] for other in side.values() if other is not bundle]
-                free = _nearest_free_height(level, [*later, *others], top, bottom)
+        for level, bundle in bundles.items():
+            own_trunks = [trunk_index[link] for link in bundle if link in trunk_index]
+            if not own_trunks:  # all of its lines are straight
+                continue
+            # Only a trunk further right has a left end long enough to overlap this right end.
+            first_trunk = min(own_trunks)
+            later_starts = [start for start, number in near_starts if number > first_trunk and number not in own_trunks]
+            if any(abs(start - level) < CLEAR for start in later_starts):
+                other_ends = [ports[other[0]][RIGHT] for other in bundles.values() if other is not bundle]
+                free = _nearest_free_height(level, [*later_starts, *other_ends], top, bottom)
                 for link in bundle:
-                    ports[link][1] = free
+                    ports[link][RIGHT] = free
 
 
 def _nearest_free_height(level: float, occupied: Sequence[float], top: float, bottom: float) -> float:
@@ -135,20 +137,13 @@ def path(points: Sequence[Point]) -> str:
     """Return SVG path data through the points, with rounded turns."""
     points = _corners(points)
     commands = f"M{points[0][0]:.1f} {points[0][1]:.1f}"
-    for (previous, corner), (_, following) in pairwise(pairwise(points)):
-        before = abs(previous[0] - corner[0]) + abs(previous[1] - corner[1])
-        after = abs(following[0] - corner[0]) + abs(following[1] - corner[1])
+    for (previous_x, previous_y), (x, y), (next_x, next_y) in zip(points, points[1:], points[2:], strict=False):
+        before = abs(previous_x - x) + abs(previous_y - y)
+        after = abs(next_x - x) + abs(next_y - y)
         radius = min(RADIUS, before / 2, after / 2)
-        turn_start = (
-            corner[0] + (previous[0] - corner[0]) * radius / before,
-            corner[1] + (previous[1] - corner[1]) * radius / before,
-        )
-        turn_end = (
-            corner[0] + (following[0] - corner[0]) * radius / after,
-            corner[1] + (following[1] - corner[1]) * radius / after,
-        )
-        commands += (
-            f"L{turn_start[0]:.1f} {turn_start[1]:.1f}Q{corner[0]:.1f} {corner[1]:.1f} "
-            f"{turn_end[0]:.1f} {turn_end[1]:.1f}"
-        )
+        start_x = x + (previous_x - x) * radius / before
+        start_y = y + (previous_y - y) * radius / before
+        end_x = x + (next_x - x) * radius / after
+        end_y = y + (next_y - y) * radius / after
+        commands += f"L{start_x:.1f} {start_y:.1f}Q{x:.1f} {y:.1f} {end_x:.1f} {end_y:.1f}"
     return f"{commands}L{points[-1][0]:.1f} {points[-1][1]:.1f}"

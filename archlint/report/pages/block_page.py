@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from archlint.plugin import Check
 
 _DISAGREEING = 'This catalogue began as a set of rules of thumb ("the framework"). The sources correct these:'
-_UNJUDGED = "No check covers this directly."
+_NOT_CHECKED = "No check covers this directly."
 
 
 def explanation_of_block(block: Block, checks: Iterable[Check], names: Callable[[str], str]) -> Explanation:
@@ -45,7 +45,10 @@ def _sections(block: Block, checks: Sequence[Check], names: Callable[[str], str]
         return bullets(f"{names(other.block)}{other.when and f', {other.when}'}: {other.effect}" for other in partners)
 
     corrections = f"{paragraph(_DISAGREEING)}\n\n{bullets(block.corrections)}" if block.corrections else ""
-    check_list = bullets(f"{c.code} {c.name} ({c.severity.label}): {page_of(c).summary}" for c in checks)
+    check_list = bullets(
+        f"{check.code} {check.name} ({check.severity.label}): {page_of(check).summary}" for check in checks
+    )
+    coverage_note = block.unseen or ("" if check_list else _NOT_CHECKED)
     return {
         "When to use it": paragraph(block.trigger),
         "Provided by" if block.layer == "capability" else "Built from": bullets(map(names, block.provided_by)),
@@ -58,8 +61,8 @@ def _sections(block: Block, checks: Sequence[Check], names: Callable[[str], str]
         "Cost": paragraph(block.cost),
         "Avoid": bullets(block.avoid),
         "How to test it": bullets(block.proof),
-        "Migration steps": "\n".join(f"{n}. {step}" for n, step in enumerate(block.migration, 1)),
+        "Migration steps": "\n".join(f"{number}. {step}" for number, step in enumerate(block.migration, 1)),
         "Corrections": corrections,
         "Sources": bullets(map(citation, block.sources)),
-        "Checks": "\n\n".join(filter(None, (check_list, paragraph(block.unseen or ("" if check_list else _UNJUDGED))))),
+        "Checks": "\n\n".join(filter(None, (check_list, paragraph(coverage_note)))),
     }

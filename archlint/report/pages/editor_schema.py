@@ -78,13 +78,15 @@ def _with_page(schema: Schema, field: Field) -> Schema:
         page += [f"Where to look: {question.found}.", question.in_full("it")]
     page.append(f"`archlint explain {route_without_names(field.route)}`")
     offered = {"examples": [_number_or_text(question.example)]} if question and question.example[0].isdigit() else {}
-    # An example on the field itself would be inserted with its key, and stand there as a fact. And a key is completed
-    # with its colon only where the field has `type` or `anyOf`.
+    # The example goes inside `anyOf`, or editors would insert it with the key as if it were the real value. They also
+    # only complete a key with its colon if the field has `type` or `anyOf`.
     return {**schema, "markdownDescription": "\n\n".join(page), "anyOf": [offered]}
 
 
 def _number_or_text(text: str) -> str | int | float:
-    return int(text) if text.isdigit() else float(text) if text.replace(".", "", 1).isdigit() else text
+    if text.isdigit():
+        return int(text)
+    return float(text) if text.replace(".", "", 1).isdigit() else text
 
 
 def _with_messages(schema: Schema, definitions: Schema, name: str = "") -> Schema:

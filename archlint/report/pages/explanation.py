@@ -68,12 +68,12 @@ def explanation_of(
         "module": check.module,
     }
     law_names = {law.id: law.name for law in laws}
-    shown = {
+    text_properties = {
         "based on": [f"{name} ({law_id})" for law_id, name in law_names.items()],
         "related incidents": [incident.id for incident in incidents if incident.code == check.code],
     }
     documented = _with_protections(page_of(check), protections_of(check.code))
-    page = _build_page(check, documented, properties | shown, properties | {"laws": list(law_names)})
+    page = _build_page(check, documented, properties | text_properties, properties | {"laws": list(law_names)})
     return _with_rules(page, check, rule) if check.rules else page
 
 
@@ -114,9 +114,9 @@ def explanation_of_error(error: ManifestError) -> Explanation:
 
 
 def _build_page(
-    topic: Check | ManifestError, page: Page, shown: dict[str, Any], properties: dict[str, Any]
+    topic: Check | ManifestError, page: Page, text_properties: dict[str, Any], properties: dict[str, Any]
 ) -> Explanation:
-    """Return the page of a check or manifest error. `shown` has the facts for text, `properties` those for JSON."""
+    """Return the page of a check or manifest error. `properties` are for JSON, and `text_properties` for text."""
     sections = {heading: text for heading, text in page.sections.items() if text}
     examples = {heading: text for heading, text in (("Risky", page.risky), ("Safe", page.safe)) if text}
     item = {"id": topic.code, "name": topic.name, "summary": page.summary, **properties}
@@ -124,7 +124,7 @@ def _build_page(
     first = {heading: sections[heading] for heading in _FIRST_SECTIONS if heading in sections}
     details = {heading: text for heading, text in sections.items() if heading not in first}
     title = f"{topic.code} {topic.name}"
-    return Explanation("check", title, page.summary, shown, first, examples, item, details=details)
+    return Explanation("check", title, page.summary, text_properties, first, examples, item, details=details)
 
 
 def render_explanation(explanation: Explanation, format: str, width: int = _WIDTH) -> str:

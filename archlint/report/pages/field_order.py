@@ -16,10 +16,11 @@ _KINDS_OF_DEFAULTS = {"call": "calls", "service": "services", "store": "datastor
 def group_fields(element: Field, parts: Sequence[Field]) -> dict[str, list[Field]]:
     """Return the fields by heading. Those of a small mapping are one group, in the order of the language."""
     key = route_without_names(element.route).rpartition(".")[2]
-    usual = _keys_by_row().get(_KINDS_OF_DEFAULTS.get(key, key))
-    if usual is None:
+    common_keys = _keys_by_row().get(_KINDS_OF_DEFAULTS.get(key, key))
+    if common_keys is None:
         return {"Fields": list(parts)}
-    headings = {USUAL: usual} | {name: keys for name, keys in _keys_by_row().items() if name[0].isupper()}
+    # In field_order.tsv, capitalised rows are headings. The others list one kind's most common keys.
+    headings = {USUAL: common_keys} | {name: keys for name, keys in _keys_by_row().items() if name[0].isupper()}
     remaining = {part.key: part for part in parts}
     groups = {heading: [remaining.pop(key) for key in keys if key in remaining] for heading, keys in headings.items()}
     groups[_OTHERS] = list(remaining.values())

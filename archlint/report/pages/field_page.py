@@ -34,7 +34,7 @@ def explanation_of_field(field: Field, checks: Iterable[Check], others: Iterable
             "found in": question.found,
             "worst answer": question.at_stake(),
         }
-    shown = {_LABELS.get(key, key): value for key, value in properties.items() if value}
+    text_properties = {_LABELS.get(key, key): value for key, value in properties.items() if value}
     # Kept for JSON compatibility only: the list misses checks that read the field through a helper or an analysis.
     properties["read by"] = readers(field, checks)
     parts = parts_of(field)
@@ -46,7 +46,10 @@ def explanation_of_field(field: Field, checks: Iterable[Check], others: Iterable
     description = field.description or manifest_fields()[field.route.rstrip(".*")].description
     item = {"route": field.route, "description": description, **properties, "parts": [part.key for part in parts]}
     item["others"] = [other.route for other in different]
-    return Explanation("field", field.route, description, shown, {k: v for k, v in sections.items() if v}, {}, item)
+    sections = {heading: text for heading, text in sections.items() if text}
+    return Explanation(
+        "field", field.route, description, properties=text_properties, sections=sections, examples={}, item=item
+    )
 
 
 def readers(field: Field, checks: Iterable[Check]) -> list[str]:

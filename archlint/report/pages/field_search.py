@@ -25,10 +25,11 @@ def fields_named(topic: str) -> list[Field]:
     if not words:
         return []
     if " " in topic.strip():  # `pool size`; in a sentence no word is the name of a component
-        return [field for route in _routes_ending_with(words) if (field := manifest_fields()[route]).key == words[-1]]
+        candidates = [manifest_fields()[route] for route in _routes_ending_with(words)]
+        return [field for field in candidates if field.key == words[-1]]
     from_root = list(_routes_below("", words))
     by_ending = _routes_ending_with(words) if len(words) == 1 or not from_root else []
-    routes = from_root + by_ending or _with_a_list_left_out(words)
+    routes = (from_root + by_ending) or _with_a_list_left_out(words)
     if not routes and words[0] not in manifest_fields():  # as a question shows it: `orders-db.backup`
         routes = _routes_in_items(words[1:], "")
     return [manifest_fields()[route] for route in dict.fromkeys(routes)]
@@ -76,8 +77,10 @@ def _routes_below(route: str, words: Sequence[str]) -> Iterator[str]:
     if not parts_of(fields[item]):  # the keys of `settings` have dots of their own
         yield from _routes_below(item, words[1:] if f"{item}.*" in fields else ())
         return
+    # The item's name may have been left out, as in `services.replicas`.
     if words[0] != "*":
         yield from _routes_below(item, words)
+    # Or the word is the item's name, unless it is the last word and also a known key.
     if len(words) > 1 or words[0] == "*" or words[0] not in _routes_by_key():
         yield from _routes_below(item, words[1:])
 
@@ -98,7 +101,10 @@ def _routes_in_items(words: Sequence[str], section: str) -> list[str]:
 def _with_a_list_left_out(words: Sequence[str]) -> list[str]:
     """Return the routes for words that skip a list: `services.web.pool.size` for `services.web.calls[db].pool.size`."""
     section = next((f"{key}." for key in _spellings(words[0]) if key in manifest_fields()), None)
-    return [] if section is None else _routes_in_items(words[1:], section) or _routes_in_items(words[2:], section)
+    if section is None:
+        return []
+    # The second word may be a key, or a component's name.
+    return _routes_in_items(words[1:], section) or _routes_in_items(words[2:], section)
 
 
 def _likeliest_first(routes: list[str], words: Sequence[str]) -> list[str]:
@@ -106,9 +112,9 @@ def _likeliest_first(routes: list[str], words: Sequence[str]) -> list[str]:
         section = route.partition(".")[0]
         return (
             section == "defaults",
-            manifest_fields()[route].own.count(".") >= len(words),
+            manifest_fields()[route].own.count(".") >= len(words),  # nested more deeply than what was typed
             route not in _question_routes(),
-            (*_USUAL_SECTIONS, section).index(section),
+            (*_USUAL_SECTIONS, section).index(section),  # other sections come last
             not route.endswith(".calls.*.timeout"),  # the commonest of all timeouts
             route.count("."),
         )

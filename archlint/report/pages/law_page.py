@@ -46,7 +46,9 @@ def _sections(law: Law, checks: Sequence[Check]) -> dict[str, str]:
         "Consequences": paragraph(law.costs),
         "Corrections": corrections,
         "Sources": bullets(map(citation, law.sources)),
-        "Checks": bullets(f"{c.code} {c.name} ({c.severity.label}): {page_of(c).summary}" for c in checks),
+        "Checks": bullets(
+            f"{check.code} {check.name} ({check.severity.label}): {page_of(check).summary}" for check in checks
+        ),
     }
 
 

@@ -50,9 +50,9 @@ def _json_list(items: Sequence[Item]) -> str:
 
 
 def split_by_value(key: str, limits: Iterable[Item]) -> dict[str, list[Item]]:
-    """Return the limits that have a figure under `key`, and the others under `KEY_without_value`.
+    """Return the limits that have a value under `key`, and the others under `KEY_without_value`.
 
-    Scripts compute with `value`, so it is a number wherever it stands.
+    Scripts compute with `value`, so it must never be null.
     """
     with_value, without_value = [], []
     for limit in limits:
@@ -79,10 +79,10 @@ def check_items(checks: Iterable[Check], errors: Iterable[ManifestError], laws: 
     items = [
         *(_check_item(check, laws) for check in checks),
         *(
-            {"id": e.code, "name": e.name, "severity": e.severity.label, "subject": "Manifest",
-             "summary": e.summary, "needs": [], "subsumes": [], "laws": [], "status": "stable", "since": "0.1",
+            {"id": error.code, "name": error.name, "severity": error.severity.label, "subject": "Manifest",
+             "summary": error.summary, "needs": [], "subsumes": [], "laws": [], "status": "stable", "since": "0.1",
              "default": True}
-            for e in errors
+            for error in errors
         ),
     ]  # fmt: skip
     return sorted(items, key=lambda item: str(item["id"]))
@@ -185,7 +185,7 @@ def law_item(law: Law, checks: Iterable[Check]) -> Item:
 
 
 def block_item(block: Block, checks: Iterable[Check]) -> Item:
-    """Return a building block as a catalogue item, with the codes of the `checks` that judge it."""
+    """Return a building block as a catalogue item, with the codes of the `checks` that cover it."""
     return {
         "id": block.id,
         "name": block.name,

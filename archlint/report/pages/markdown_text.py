@@ -33,6 +33,7 @@ def escaped(text: str) -> str:
 def escaped_with_fields(text: str) -> str:
     """Return the text escaped, except that fields in backticks stay code."""
     parts = _FIELD.split(_on_one_line(text))
+    # `split` puts the matched fields at the odd positions.
     return "".join(part if position % 2 else _escape(part) for position, part in enumerate(parts))
 
 

@@ -40,12 +40,16 @@ def as_text(
     lines = [*wrap(proof_verdict(rows), WIDTH), *required, ""]
     end = _closing_lines(rows, experiments, today)
     blocks = [_experiment_lines(number, group, color) for number, group in enumerate(experiments[:SHOWN], 1)]
-    for block in reversed(blocks):  # one more line says what is left
-        if len(lines) + sum(len(part) for other in blocks for part in other) + len(end) >= LINES:
-            block.pop()
-    lines += [line for block in blocks for part in block for line in part]
+    # Drop the methods, last first, until everything fits with one line to spare for "Not shown".
+    height = len(lines) + sum(len(claim) + len(method) for claim, method in blocks) + len(end)
+    for _, method in reversed(blocks):
+        if height >= LINES:
+            height -= len(method)
+            method.clear()
+    for claim, method in blocks:
+        lines += claim + method
     if hidden := len(experiments) - len(blocks):
-        end[0:0] = [f"Not shown: {counted(hidden, 'more experiment')} (`--format json` lists all)."]
+        lines.append(f"Not shown: {counted(hidden, 'more experiment')} (`--format json` lists all).")
     return "\n".join([*lines, *end]) + "\n"
 
 
@@ -56,11 +60,16 @@ def proof_verdict(rows: Sequence[Row]) -> str:
     if not counts:
         return "The only claim is proven." if total == 1 else f"All {total} claims are proven."
     if len(counts) > 1:
-        reasons = [f"{count} {STATE_PHRASES[state][count > 1]}" for state, count in counts.items()]
+        reasons = [f"{count} {_state_phrase(state, count)}" for state, count in counts.items()]
         return f"{sum(counts.values())} of {total} claims are not proven: {listed(reasons)}."
     ((state, count),) = counts.items()
     subject = "The only claim" if total == 1 else f"{count} of {total} claims"
-    return f"{subject} {STATE_PHRASES[state][count > 1]}."
+    return f"{subject} {_state_phrase(state, count)}."
+
+
+def _state_phrase(state: State, count: int) -> str:
+    singular, plural = STATE_PHRASES[state]
+    return plural if count > 1 else singular
 
 
 def other_claims_text(group: Sequence[Row]) -> str:

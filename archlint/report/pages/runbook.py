@@ -22,8 +22,8 @@ from archlint.report.pages.markdown_text import bullets, escaped, escaped_with_f
 from archlint.report.pages.runbook_page import (
     affected_lines,
     as_sentence,
-    fields_to_state,
     first_steps,
+    missing_fields,
     owner_text,
     page_blocks,
     short_page_blocks,
@@ -36,9 +36,9 @@ INDEX = "README.md"
 ALERTS = "alerts.yaml"
 NAMED = 6
 """The most components that a document names for a symptom or a missing field."""
-SIGNS = 5
+MAX_LEADING_SYMPTOMS = 5
 """The most symptoms that stand before the first page."""
-_WHERE_TO_LOOK = "Where to look, by symptom:"
+_SYMPTOM_LIST_TITLE = "Where to look, by symptom:"
 _ORDER = "Highest impact first, as in `archlint impact`. Zones and regions have no page."
 _NOT_TESTED = 'Treat failovers, fallbacks and restores not listed in "Last drills" as untested.'
 
@@ -73,12 +73,12 @@ def as_markdown(pages: Sequence[RunbookPage], today: datetime.date, *, is_whole:
         blocks = [block for page in pages for block in page_blocks(page)]
         return _document([*blocks, "---", _NOT_TESTED, *_missing_field_blocks(pages)], today)
     shared = _shared_warnings(pages)
-    signs = _pages_by_sign({page: page.seen for page in pages})
+    symptoms = _pages_by_symptom({page: page.seen for page in pages})
     # A long index would push the first page off the screen.
-    is_short = len(signs) <= SIGNS
+    is_short = len(symptoms) <= MAX_LEADING_SYMPTOMS
     blocks = [
         "# Runbook",
-        *(_sign_blocks(signs, NAMED) if is_short else ['To start from what users see, go to "By symptom".']),
+        *(_symptom_blocks(symptoms, NAMED) if is_short else ['To start from what users see, go to "By symptom".']),
         f"{_ORDER}\nRun `archlint runbook --of NAME` for all of a component's queries and steps.",
     ]
     explained: set[Step] = set()
@@ -87,14 +87,14 @@ def as_markdown(pages: Sequence[RunbookPage], today: datetime.date, *, is_whole:
         explained.update(step for step in first_steps(page) if step.known or step.kind == "rollback")
     blocks += section("# What not to do", bullets(_shared_warning_text(*warning) for warning in shared.items()))
     if not is_short:
-        blocks += section("# By symptom", *_sign_blocks(signs, None))
+        blocks += section("# By symptom", *_symptom_blocks(symptoms, None))
     return _document(blocks, today)
 
 
-def _sign_blocks(signs: Mapping[str, Sequence[str]], most: int | None) -> list[str]:
-    """Return the list that leads from what users see to at most `most` pages."""
-    lines = (escaped(f"{sign}: check {listed(names, most=most)}.") for sign, names in signs.items())
-    return titled_list(_WHERE_TO_LOOK, lines)
+def _symptom_blocks(symptoms: Mapping[str, Sequence[str]], most: int | None) -> list[str]:
+    """Return a list of symptoms, each with at most `most` components to check."""
+    lines = (escaped(f"{symptom}: check {listed(names, most=most)}.") for symptom, names in symptoms.items())
+    return titled_list(_SYMPTOM_LIST_TITLE, lines)
 
 
 def _document(blocks: Iterable[str], today: datetime.date) -> str:
@@ -115,10 +115,10 @@ def _shared_warning_text(warning: Line, names: Sequence[str]) -> str:
 
 
 def _missing_field_blocks(pages: Sequence[RunbookPage]) -> list[str]:
-    """Return what the manifest can state to make the pages fuller, each field once."""
+    """Return a list of the manifest fields that would complete the pages."""
     names_by_field: dict[str, list[str]] = {}
     for page in pages:
-        for field in fields_to_state(page):
+        for field in missing_fields(page):
             names_by_field.setdefault(field, []).append(page.name)
     if len(pages) == 1:
         return titled_list("To complete this page, add to the manifest:", names_by_field)
@@ -160,17 +160,17 @@ def _table(heads: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
     return "\n".join([f"| {' | '.join(heads)} |", "|---" * len(heads) + "|", *lines]) if lines else ""
 
 
-def _lookup_rows(signs: Mapping[RunbookPage, Sequence[str]], links: Mapping[str, str]) -> Iterator[tuple[str, str]]:
-    for sign, names in _pages_by_sign(signs).items():
-        yield escaped(sign), ", ".join(links[name] for name in names)
+def _lookup_rows(symptoms: Mapping[RunbookPage, Sequence[str]], links: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    for symptom, names in _pages_by_symptom(symptoms).items():
+        yield escaped(symptom), ", ".join(links[name] for name in names)
 
 
-def _pages_by_sign(signs: Mapping[RunbookPage, Sequence[str]]) -> dict[str, list[str]]:
+def _pages_by_symptom(symptoms: Mapping[RunbookPage, Sequence[str]]) -> dict[str, list[str]]:
     """Return the names of the pages for each symptom, the worst loss first."""
     names: dict[str, list[str]] = {}
-    for page in sorted(signs, key=lambda page: page.rank):
-        for sign in signs[page]:
-            names.setdefault(sign, []).append(page.name)
+    for page in sorted(symptoms, key=lambda page: page.rank):
+        for symptom in symptoms[page]:
+            names.setdefault(symptom, []).append(page.name)
     return names
 
 

@@ -32,25 +32,30 @@ def page_blocks(page: RunbookPage) -> list[str]:
     about = [*(line for line in page.meaning if not line.answers), *(line for line in page.impact if line not in shown)]
     return [
         *_head_blocks(page, first_steps(page), warnings_of(page)),
-        *titled_list(escaped(f"Overview ({page.runs}, {page.file}:{page.line}):"), _stated_texts(about)),
+        *titled_list(escaped(f"Overview ({page.runs}, {page.file}:{page.line}):"), _fact_texts(about)),
         *section("## Diagnosis", "\n".join(_diagnosis_lines(page.diagnostics)), _NO_DATA if page.diagnostics else ""),
         *titled_list("Known risks:", (escaped_with_fields(risk.text) for risk in page.risks)),
-        *titled_list("Limits:", _stated_texts(page.limits)),
+        *titled_list("Limits:", _fact_texts(page.limits)),
         *section("## Mitigation", _steps_block(_later_steps(page))),
-        *section("## Last drills", bullets(_stated_texts(drills))),
+        *section("## Last drills", bullets(_fact_texts(drills))),
     ]
 
 
 def short_page_blocks(page: RunbookPage, shared_warnings: Container[Line], explained: Container[Step]) -> list[str]:
-    """Return the start of a page, its worst weak point, and the further steps that follow from its manifest.
+    """Return a page's short form: its opening, its worst known risk, and the steps specific to this system.
 
     The cost of a step that an earlier page has `explained` is left out.
     """
     first = [replace(step, cost="", undo="") if step in explained else step for step in first_steps(page)]
     warnings = [warning for warning in warnings_of(page) if warning not in shared_warnings]
-    weakness = [paragraph(f"Known risk: {escaped_with_fields(risk.text)}") for risk in page.risks[:1]]
-    steps = _steps_block(step for step in _later_steps(page) if not step.known)
-    return [*_head_blocks(page, first, warnings), *weakness, *([f"Other steps:\n{steps}"] if steps else [])]
+    blocks = _head_blocks(page, first, warnings)
+    if page.risks:
+        blocks.append(paragraph(f"Known risk: {escaped_with_fields(page.risks[0].text)}"))
+    # `known` marks general advice about the technology.
+    specific_steps = [step for step in _later_steps(page) if not step.known]
+    if specific_steps:
+        blocks.append(f"Other steps:\n{_steps_block(specific_steps)}")
+    return blocks
 
 
 def affected_lines(page: RunbookPage) -> list[Line]:
@@ -65,7 +70,7 @@ def time_lines(page: RunbookPage) -> list[Line]:
 
 
 def first_steps(page: RunbookPage) -> list[Step]:
-    """Return what to do first when the component is down. Where no step is for that, its first safe one."""
+    """Return the steps to try first when the component is down, or otherwise its first safe step."""
     safe = [step for step in _useful_steps(page) if not step.is_forbidden]
     return [step for step in safe if step.is_first] or safe[:1]
 
@@ -89,8 +94,9 @@ def _head_blocks(page: RunbookPage, first: Iterable[Step], warnings: Iterable[Li
     """Return the title, who is affected, how long there is, whom to call, the first steps and what not to do."""
     name = escaped(page.name)
     facts = [_joined("Impact", affected_lines(page)), _joined("Urgency", time_lines(page))]
-    facts += _stated_texts(line for line in page.meaning if line.answers)
-    facts += [f"Escalate to: {owner}."] if (owner := owner_text(page)) else []
+    facts += _fact_texts(line for line in page.meaning if line.answers)
+    if owner := owner_text(page):
+        facts.append(f"Escalate to: {owner}.")
     steps = _steps_block(first) or "1. Escalate to its owner, because no step is known to be safe."
     avoid = bullets(escaped_with_fields(warning.text) for warning in warnings)
     return section(f"# {name}", *titled_list(f"If '{name}' is down:", facts), f"First steps:\n{steps}", avoid)
@@ -105,27 +111,27 @@ def _steps_block(steps: Iterable[Step]) -> str:
     return "\n".join(_step_lines(steps))
 
 
-def fields_to_state(page: RunbookPage) -> list[str]:
-    """Return in Markdown what the manifest can state to make the page fuller."""
+def missing_fields(page: RunbookPage) -> list[str]:
+    """Return the manifest fields that would complete the page, in Markdown."""
     lines = (page.owner, *page.impact, *page.avoid, *page.limits, *page.drills)
     fields = [f"`{line.field}`" for line in lines if line.field]
     return list(dict.fromkeys([*fields, *(step.needs for step in page.steps if step.needs)]))
 
 
 def owner_text(page: RunbookPage) -> str:
-    """Return the owner of a page with the contact, or "" if none is stated."""
+    """Return the owner of a page with the contact, or "" if none is set."""
     if page.owner.field:
         return ""
     return escaped(f"{page.owner.text} ({page.contact})" if page.contact else page.owner.text)
 
 
-def _stated_texts(lines: Iterable[Line]) -> Iterator[str]:
+def _fact_texts(lines: Iterable[Line]) -> Iterator[str]:
     """Yield the escaped text of each line, except for lines that only ask for a field."""
     return (escaped(line.text) for line in lines if not line.field)
 
 
 def as_sentence(text: str) -> str:
-    """Return the text as an escaped sentence with a capital and a full stop. A percentile such as p99 stays small."""
+    """Return the text as an escaped, capitalised sentence. A percentile such as p99 stays in lower case."""
     is_percentile = text[1:2].isdigit()
     return f"{escaped(text if is_percentile else text[:1].upper() + text[1:])}."
 

@@ -76,8 +76,10 @@ def explanation_of_symptom(text: str, catalogue: Catalogue, checks: Iterable[Che
     }
     items = [{"name": match.name, "text": match.says, "meaning": match.means} for match in matches]
     # The error of one technology says more than the problem that it belongs to.
+    # A score above 1 is an exact match.
     is_specific = sum(match.is_own and match.score > 1 for match in limits) == 1
     best = limits[0] if is_specific else max(matches, key=lambda match: match.score)
+    # A common error wins, unless that exact match is a limit of the same technology.
     if common and not (is_specific and limits[0].name.startswith(f"{errors[0].origin.lower()}/")):
         best = common[0]
     title = f'"{text}"'
@@ -120,9 +122,8 @@ def _best_matches(matches: Iterable[Match]) -> list[Match]:
     for match in matches:
         if match.score >= ENOUGH and match.score > (best[match.name].score if match.name in best else 0):
             best[match.name] = match
-    return sorted(best.values(), key=lambda match: (-match.score, not match.is_own, len(match.says), match.name))[
-        :SHOWN
-    ]
+    ranked = sorted(best.values(), key=lambda match: (-match.score, not match.is_own, len(match.says), match.name))
+    return ranked[:SHOWN]
 
 
 def _score(text: str, words: frozenset[str], line: str) -> float:

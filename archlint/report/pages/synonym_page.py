@@ -41,9 +41,13 @@ def field_of_synonym(word: str) -> Field | None:
 
 
 def _fields_of(row: Synonym) -> Iterator[Field]:
-    """Yield the field of the row for each kind that has it; for a free key, the mapping that holds it."""
-    route = row.route[:1] if row.route[:1] in (("settings",), ("domains",)) else row.route
-    for kind in row.kinds if route else ():
+    """Yield the manifest field that a synonym means in each kind of element that has it."""
+    route = row.route
+    if not route:
+        return
+    if route[0] in ("settings", "domains"):  # their keys are free-form, so only the mapping has a page
+        route = route[:1]
+    for kind in row.kinds:
         for holder in _parent_routes(kind, row.start):
             field = field_at(f"{holder}.{'.'.join(route)}".lstrip("."))
             if field is not None and field.key == route[-1]:
@@ -51,7 +55,10 @@ def _fields_of(row: Synonym) -> Iterator[Field]:
 
 
 def _parent_routes(kind: str, start: str) -> list[str]:
-    """Return the routes of the mappings at which the field of a row may begin."""
+    """Return the routes of the mappings that a synonym's route is relative to.
+
+    `start` is "" for the element of this kind, ".." for its parent, or else an absolute route.
+    """
     if start not in ("", ".."):
         return [start]
     if kind == "manifest":

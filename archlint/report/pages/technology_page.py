@@ -1,4 +1,4 @@
-"""The pages of a technology and of a limit: each figure with its kind, its condition and its source."""
+"""The pages of a technology and of a limit: each value with its kind, its condition and its source."""
 
 from __future__ import annotations
 
@@ -129,19 +129,19 @@ _NOUNS = {
 
 
 def _heading(limit: Limit) -> str:
-    """Return the heading of a limit's entry: its figure, kind and condition."""
-    figure = _figure(limit)
-    return f"{figure[:1].upper()}{figure[1:]} ({_kind_and_condition(limit)})"
+    """Return the heading of a limit's entry: its value, kind and condition."""
+    value_text = _value_text(limit)
+    return f"{value_text[:1].upper()}{value_text[1:]} ({_kind_and_condition(limit)})"
 
 
-def _kind_and_condition(limit: Limit) -> str:
+def _kind_and_condition(limit: Limit, kind_suffix: str = "") -> str:
     """Return the kind of a limit, when it holds, and whether it is only a rule of thumb."""
     condition = str(limit.condition)
     framework = "a rule of thumb" if limit.provenance == "framework" else ""
-    return ", ".join(filter(None, (limit.kind, condition, framework)))
+    return ", ".join(filter(None, (limit.kind + kind_suffix, condition, framework)))
 
 
-def _figure(limit: Limit) -> str:
+def _value_text(limit: Limit) -> str:
     """Return the value of a limit in words, such as "at most 100 connections"."""
     if limit.is_set_by_account:
         return f"an account-specific quota of {limit.unit}"
@@ -152,32 +152,31 @@ def _figure(limit: Limit) -> str:
 
 
 def _limit_lines(technology: Technology) -> Iterator[str]:
-    """Yield a line for each limit. The figures of all plans share one."""
+    """Yield a line for each limit. The values of all plans share one."""
     for _, group in groupby(technology.limits, key=lambda limit: (limit.id, limit.kind, limit.condition.mode)):
         limits = list(group)
         if limits[0].condition.tier not in technology.plans.names:
             yield from map(_limit_line, limits)
             continue
-        figures = "; ".join(
-            f"{', '.join(str(limit.condition.tier) for limit in same)}: {figure}"
-            for figure, same in groupby(limits, key=_figure_of_plan)
+        values_by_plan = "; ".join(
+            f"{', '.join(str(limit.condition.tier) for limit in same)}: {value_text}"
+            for value_text, same in groupby(limits, key=_plan_value_text)
         )
         first = limits[0]
-        yield _limit_line(first._replace(condition=first.condition._replace(tier=None)), f"[{figures}]")
+        yield _limit_line(first._replace(condition=first.condition._replace(tier=None)), f"[{values_by_plan}]")
 
 
-def _figure_of_plan(limit: Limit) -> str:
+def _plan_value_text(limit: Limit) -> str:
     return "not published" if limit.is_set_by_account else _format_amount(limit.value, limit.unit)
 
 
-def _limit_line(limit: Limit, figures: str = "") -> str:
-    """Return a limit in one line: id, figure, scope, kind, source and confidence."""
+def _limit_line(limit: Limit, values_by_plan: str = "") -> str:
+    """Return a limit in one line: id, value, scope, kind, source and confidence."""
     source = f"{limit.source.title}, {limit.source.year}"
     key = f" of `{limit.key}`" if limit.kind == "default" and limit.key else ""
-    kind = _kind_and_condition(limit).replace(limit.kind, limit.kind + key, 1)
-    line = (
-        f"{limit.id}: {figures or _figure(limit)} per {limit.scope} ({kind}); {source}; confidence {limit.confidence}"
-    )
+    kind = _kind_and_condition(limit, kind_suffix=key)
+    value = values_by_plan or _value_text(limit)
+    line = f"{limit.id}: {value} per {limit.scope} ({kind}); {source}; confidence {limit.confidence}"
     return f"{line}; not checked: {limit.not_compared}" if limit.not_compared else line
 
 
@@ -187,9 +186,9 @@ def _raising_facts(limit: Limit) -> Iterator[str]:
         return
     factor = UNITS[limit.unit].factor
     if math.isfinite(raising.up_to):
-        yield f"safe maximum: {_figure(limit._replace(value=raising.up_to / factor))}"
+        yield f"safe maximum: {_value_text(limit._replace(value=raising.up_to / factor))}"
     if raising.requires:
-        above = f" above {_figure(limit._replace(value=raising.above / factor))}" if raising.above else ""
+        above = f" above {_value_text(limit._replace(value=raising.above / factor))}" if raising.above else ""
         yield f"to raise it{above}: {raising.requires}"
     if raising.source is not None:
         yield f"source for raising it: {citation(raising.source)}"
@@ -225,7 +224,7 @@ _ZEROS = {"default": "the default", "unlimited": "no limit"}
 
 
 def _provenance(limit: Limit) -> str:
-    """Return in words whether a limit is a rule of thumb, not verified, or stated by its source."""
+    """Return in words whether a limit is a rule of thumb, not verified, or confirmed by its source."""
     if limit.provenance == "framework":
         return "a rule of thumb without a primary source"
     return "confirmed by the source" if limit.is_verified else "unverified, so never reported as an error"
@@ -233,8 +232,10 @@ def _provenance(limit: Limit) -> str:
 
 def _rule_of_thumb_note(limits: Sequence[Limit]) -> str:
     """Return whether sources overrule a limit's rule of thumb, in words, or "" if it has no such rule."""
-    rough = [_figure(limit) for limit in limits if limit.provenance == "framework"]
-    sourced = [f"{_figure(limit)} ({_kind_and_condition(limit)})" for limit in limits if limit.provenance == "source"]
+    rough = [_value_text(limit) for limit in limits if limit.provenance == "framework"]
+    sourced = [
+        f"{_value_text(limit)} ({_kind_and_condition(limit)})" for limit in limits if limit.provenance == "source"
+    ]
     if not rough:
         return ""
     framework = f"A rule of thumb says {' and '.join(rough)}"
@@ -264,9 +265,9 @@ def _default_value_text(default: Default) -> str:
 
 
 def _format_amount(value: float, unit: str) -> str:
-    figure = f"{json_number(value):,}"
+    value_text = f"{json_number(value):,}"
     noun = singular(unit) if value == 1 else unit
-    return f"{figure}{'' if unit in ('', '%') else ' '}{noun}"
+    return f"{value_text}{'' if unit in ('', '%') else ' '}{noun}"
 
 
 def _default_item(default: Default) -> dict[str, Any]:
