@@ -1,4 +1,4 @@
-"""Marks the values of a drafted manifest that nobody stated, and turns these marks into `origins`."""
+"""Marks the assumed values in a drafted manifest, and turns these marks into `origins`."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from archlint.records import NamedTuple
 
 
 class Assumed(NamedTuple):
-    """A value that nobody stated, and where it comes from."""
+    """A value that the requirements don't set, with its source."""
 
     value: Any
     source: str

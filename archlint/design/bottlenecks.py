@@ -25,23 +25,30 @@ class Bottleneck:
 
 
 def bottleneck(analyses: Analyses, request: Request) -> Bottleneck | None:
-    """Return the first limit that `headroom` finds in the manifest of a design, or None. A budget is no part."""
+    """Return the first limit that `headroom` finds in the manifest of a design, or None. It ignores the budget."""
     for multiple in MULTIPLES:
         sweep = Sweep(analyses, request, RESOURCES.keys() - {"DEC004"}, multiple)
-        if walls := all_limits(sweep, LimitBuilder(sweep.today), zone_loss=False):
-            return Bottleneck(walls[0].component, walls[0].at)
+        if limits := all_limits(sweep, LimitBuilder(sweep.today), zone_loss=False):
+            return Bottleneck(limits[0].component, limits[0].at)
     return None
 
 
 def bottleneck_after_loss(analyses: Analyses, kind: str) -> Bottleneck | None:
-    """Return the part that is full first at full scale without any one zone or region, as `impact` counts it.
+    """Return the component that saturates first, at full scale, after the worst loss of one zone or region.
 
     `kind` is "zone" or "region". If there is only one of them, nothing is lost.
     """
-    figures = analyses.outages
-    domains = {domain for component in figures.losses.components for domain in figures.losses.shares(component)}
-    places = [domain for domain in domains if domain.kind == kind]
-    losses = [Loss(domains=frozenset({place})) for place in places] if len(places) > 1 else [Loss()]
-    fullest = filter(None, (fullest_after(figures, loss) for loss in losses))
-    parts = (Bottleneck(component.label, 1 / share) for share, component in fullest if share)
-    return min(parts, key=lambda part: (part.times, part.part), default=None)
+    outages = analyses.outages
+    places = set()
+    for component in outages.losses.components:
+        places |= {domain for domain in outages.losses.shares(component) if domain.kind == kind}
+    losses = [Loss()]
+    if len(places) > 1:
+        losses = [Loss(domains=frozenset({place})) for place in places]
+    bottlenecks = []
+    for loss in losses:
+        if fullest := fullest_after(outages, loss):
+            usage, component = fullest
+            if usage:
+                bottlenecks.append(Bottleneck(component.label, 1 / usage))
+    return min(bottlenecks, key=lambda candidate: (candidate.times, candidate.part), default=None)

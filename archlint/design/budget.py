@@ -34,7 +34,8 @@ def budget_obligation(plan: Plan, cost: float, is_priced: bool) -> str | None:
 def egress_cost(plan: Plan) -> float:
     """Return the most USD a month for sending the responses, if the users are on the internet."""
     load = plan.load
-    sent = load.searches + load.reads * (not plan.choice.edge) + load.writes * load.fan_out
+    direct_reads = 0.0 if plan.choice.edge else load.reads  # the CDN's traffic is priced separately
+    sent = load.searches + direct_reads + load.writes * load.fan_out
     return plan.offers.bill(None, "to-internet", sent * load.mean_share * load.record * MONTH)
 
 

@@ -55,25 +55,34 @@ def how_provided(plan: Plan, capability: str) -> str:
 
 
 def why_not_provided(plan: Plan, capability: str) -> str | None:
-    """Return why the plan does not provide a capability, with the deciding figure, or None if it does."""
+    """Return why the plan does not provide a capability, with the deciding number, or None if it does."""
     return _consistency_gap(plan, capability) or _ordering_gap(plan, capability) or _quality_gap(plan, capability)
 
 
 def _consistency_gap(plan: Plan, capability: str) -> str | None:
     """Return why the plan does not provide a capability of consistency, or None if it does or this is not one."""
     choice = plan.choice
-    age = TTL + 300 + LAG if choice.cached else LAG if choice.from_replicas or choice.copies_later else 0.0
-    stale = f"reads may be {written(TTL if age > LAG else age, 'duration')} stale"
+    max_age, reported_age = 0.0, 0.0  # of the data that a read returns, in seconds
+    if choice.cached:
+        max_age = TTL + 300 + LAG  # the TTL has 5m of jitter
+        reported_age = TTL
+    elif choice.from_replicas or choice.copies_later:
+        max_age, reported_age = LAG, LAG
+    stale = f"reads may be {written(reported_age, 'duration')} stale"
     if capability in STRONG_NEEDS and not choice.is_strong:
-        return f"{stale}, but must see the latest write" if age else "resolves conflicts by last-write-wins"
-    # A replica can wait until it has the last position that a session has seen; a cache cannot.
-    at_home = choice.homed and not choice.cached and capability != "CausalOrder"
-    if capability in FRESH_NEEDS and age and not choice.is_strong and choice.reads != "replicas" and not at_home:
-        return f"{stale}, but must see the latest write"
-    if capability == "BoundedStaleness" and not choice.is_strong and age > (plan.asked.figure_of(capability) or 0):
-        return stale
-    if capability == "BoundedStaleness" and plan.index and (plan.asked.figure_of(capability) or 0) < INDEX_LAG:
-        return f"search results may lag by {written(INDEX_LAG, 'duration')}"
+        return f"{stale}, but must see the latest write" if max_age else "resolves conflicts by last-write-wins"
+    if capability in FRESH_NEEDS and max_age and not choice.is_strong:
+        # A replica can wait until it has the last position that a session has seen; a cache cannot.
+        can_wait = choice.reads == "replicas"
+        reads_at_home = choice.homed and not choice.cached and capability != "CausalOrder"
+        if not can_wait and not reads_at_home:
+            return f"{stale}, but must see the latest write"
+    if capability == "BoundedStaleness":
+        allowed_age = plan.asked.parameter_of(capability) or 0
+        if not choice.is_strong and max_age > allowed_age:
+            return stale
+        if plan.index and allowed_age < INDEX_LAG:
+            return f"search results may lag by {written(INDEX_LAG, 'duration')}"
     if capability == "CausalOrder" and plan.index:
         return f"searches may see changes from the last {written(INDEX_LAG, 'duration')} out of order"
     if capability == "SerializableTransaction" and choice.store.model != "relational":

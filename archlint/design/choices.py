@@ -46,9 +46,10 @@ class Layout:
         return "region" if self.is_wide else "zone"
 
     def filled(self, nodes: int) -> list[str]:
-        """Return the zones that get one of so many nodes, or all zones for 0 nodes."""
-        # Copies fill the zones in turn, so the regions take turns too.
-        return sorted(self.places, key=lambda zone: self.zones_of(region_of(zone)).index(zone))[: nodes or None]
+        """Return the zones in which this many nodes are placed, or all zones if `nodes` is 0."""
+        # Take every region's first zone, then every region's second zone, and so on.
+        zones = sorted(self.places, key=lambda zone: self.zones_of(region_of(zone)).index(zone))
+        return zones[:nodes] if nodes else zones
 
     def zones_of(self, region: str) -> list[str]:
         return [place for place in self.places if region_of(place) == region]
@@ -59,7 +60,7 @@ READS = {"store": "no cache", "replicas": "read replicas", "cache": "a cache", "
 
 @dataclass(frozen=True, slots=True)
 class KeyHandling:
-    """What a design does about a stated busiest key. The store and the cache `split` it into so many keys.
+    """How a design handles a declared busiest key. The store and the cache divide it into `split` keys.
 
     With `makes_room`, shards are sized for it, and a topic that it would fill does not place its messages by key.
     """
@@ -78,7 +79,7 @@ class Choice:
     """One design, before it is sized. `reads` is a key of `READS`.
 
     `homed`: each record has one region that serves it. `edge`: a CDN gets all reads first.
-    `serverless`: functions run the code. `keys` is None if the requirements state no busiest key.
+    `serverless`: functions run the code. `keys` is None if the requirements set no busiest key.
     `extra_standby`: the store has a standby that neither the layout nor a capability calls for.
     """
 
@@ -139,17 +140,22 @@ class Choice:
 
     def named(self) -> tuple[tuple[str, str], ...]:
         """Return each part of the choice as a pair of its kind and its description, such as ("zones", "3 zones")."""
-        return (
+        parts = [
             ("regions", counted(len(self.layout.regions), "region")),
             ("zones", counted(self.layout.zones, "zone")),
             ("store", self.store.name),
             ("cache", READS[self.reads]),
             ("code", "functions" if self.serverless else "machines"),
-            *((("queue", self.broker.name),) if self.broker else ()),
-            *((("homes", "a home region for each record"),) if self.homed else ()),
-            *((("edge", "a CDN for pages"),) if self.edge else ()),
-            *((("keys", self.keys.name),) if self.keys else ()),
-        )
+        ]
+        if self.broker:
+            parts.append(("queue", self.broker.name))
+        if self.homed:
+            parts.append(("homes", "a home region for each record"))
+        if self.edge:
+            parts.append(("edge", "a CDN for pages"))
+        if self.keys:
+            parts.append(("keys", self.keys.name))
+        return tuple(parts)
 
 
 def choices(requirements: Requirements, load: Workload) -> Iterator[Choice]:
@@ -158,7 +164,7 @@ def choices(requirements: Requirements, load: Workload) -> Iterator[Choice]:
     needs_queue = load.published or (requirements.externals and load.writes)
     queue_options = [(broker, False) for broker in (cloud.brokers if needs_queue else (None,))]
     queue_options += [(broker, True) for broker in cloud.brokers if load.may_stream]
-    for layout, store, reads, queue_option in itertools.product(
+    for layout, store, reads, (broker, streamed) in itertools.product(
         layouts(requirements), requirements.allowed, READS, queue_options
     ):
         if reads == "store" or (load.reads and _supports_reads(store, reads)):
@@ -176,7 +182,7 @@ def choices(requirements: Requirements, load: Workload) -> Iterator[Choice]:
                 and reads in ("store", "cache")
             )
             yield from (
-                Choice(layout, store, reads, *queue_option, homed, edge, serverless, keys, standby)
+                Choice(layout, store, reads, broker, streamed, homed, edge, serverless, keys, standby)
                 for homed, edge, serverless, keys, standby in itertools.product(
                     homes, edges, functions, _key_options(store, load), standbys
                 )
@@ -204,22 +210,26 @@ def may_run_on_one_node(store: Store, layout: Layout, load: Workload) -> bool:
 
 def may_have_homes(requirements: Requirements, load: Workload) -> bool:
     """Return whether each record may have one home region that serves it."""
+    if not requirements.regions:
+        return False
+    if requirements.home_regions is not None:
+        return requirements.home_regions
     # Only the owners know whether users of two regions change the same account or seat.
-    return bool(requirements.regions) and (
-        not load.strong if requirements.home_regions is None else requirements.home_regions
-    )
+    return not load.strong
 
 
 def is_small_enough_for_functions(load: Workload) -> bool:
     """Return whether the load has no open connections and is low enough for functions, not counting edge hits."""
-    return (
-        load.peak - load.reads * load.cacheable * load.edge_hits
-    ) * load.most <= MAX_FUNCTIONS_RATE and not load.connections
+    edge_hit_rate = load.reads * load.cacheable * load.edge_hits
+    highest_rate = (load.peak - edge_hit_rate) * load.most
+    return highest_rate <= MAX_FUNCTIONS_RATE and not load.connections
 
 
 def _supports_reads(store: Store, reads: str) -> bool:
     """Return whether the store can be combined with this way of reading: a cache, read replicas, or both."""
-    return store is not MEMORYDB and store.model != "time-series" if reads == "cache" else store.is_postgresql
+    if reads == "cache":
+        return store is not MEMORYDB and store.model != "time-series"
+    return store.is_postgresql
 
 
 def layouts(requirements: Requirements) -> Iterator[Layout]:
@@ -239,7 +249,8 @@ def layouts(requirements: Requirements) -> Iterator[Layout]:
 
 def _allowed_zones(region: str, requirements: Requirements) -> list[str]:
     """Return the zones of the region that the requirements name, or else its first three."""
-    return [place for place in requirements.regions if region_of(place) == region != place] or zones_in(region)
+    named_zones = [place for place in requirements.regions if region_of(place) == region and place != region]
+    return named_zones or zones_in(region)
 
 
 def why_unfit(choice: Choice, load: Workload) -> str | None:

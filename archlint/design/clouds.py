@@ -70,7 +70,12 @@ class Store:
     @property
     def names(self) -> tuple[str, ...]:
         """Return the names by which requirements can refer to this store."""
-        return (self.technology, *["postgresql"] * self.is_postgresql, *["self-hosted"] * (not self.managed))
+        names = [self.technology]
+        if self.is_postgresql:
+            names.append("postgresql")
+        if not self.managed:
+            names.append("self-hosted")
+        return tuple(names)
 
     def is_one_of(self, names: Collection[str]) -> bool:
         return any(name in names for name in self.names)

@@ -49,6 +49,7 @@ def smallest_clash(requirements: Requirements, constraints: Sequence[str], searc
     needed = tuple(constraint for constraint in constraints if constraint not in (*decisive, *dropped))
     if decisive:
         return Clash(tuple(decisive), needed, (), requirements)
+    # There are several separate conflicts. Put back each dropped constraint that isn't part of one.
     for constraint in tuple(dropped):
         fewer = [other for other in dropped if other != constraint]
         if all(search(without([*fewer, name])).is_possible() for name in needed):
@@ -59,7 +60,7 @@ def smallest_clash(requirements: Requirements, constraints: Sequence[str], searc
 def possible_if_relaxed(constraint: str, requirements: Requirements, search: Searching) -> str:
     """Return what is possible if one constraint is relaxed and all others hold, such as "2s is possible".
 
-    The text is empty if there is no suggestion. A figure is rounded so that it can be used as a requirement.
+    The text is empty if there is no suggestion. A number is rounded so that it can be used as a requirement.
     """
     relaxed = search(requirements.without(constraint))
     if constraint == "objective":
@@ -74,7 +75,7 @@ def possible_if_relaxed(constraint: str, requirements: Requirements, search: Sea
     if best is None:
         return ""
     if constraint == "budget":
-        return f"{money(math.ceil(rounded_up(best.figures.usd, 3)))}/month is possible"
+        return f"{money(math.ceil(rounded_up(best.score.usd, 3)))}/month is possible"
     if constraint == "externals":
         later = replace(
             requirements, externals=tuple(replace(external, later=True) for external in requirements.externals)
@@ -115,10 +116,10 @@ def _highest_possible_key_share(requirements: Requirements, search: Searching) -
     return f"{written_share(shares[first])} is possible" if first < len(shares) else ""
 
 
-def format_constraint(requirements: Requirements, constraint: str) -> str:
+def format_constraint(requirements: Requirements, constraint: str, budget_unit: str = "USD/month") -> str:
     """Return the value of a constraint as people write it."""
     if constraint.startswith("requires."):
-        return constraint.partition(".")[2]
+        return constraint.removeprefix("requires.")
     value = getattr(requirements, constraint)
     if constraint in ("latency_p99", "rpo", "rto"):
         return exact(value, "duration")
@@ -127,7 +128,7 @@ def format_constraint(requirements: Requirements, constraint: str) -> str:
     if constraint == "busiest_key":
         return exact_share(value)
     if constraint == "budget":
-        return f"{value:,.0f} USD/month"
+        return f"{value:,.0f} {budget_unit}"
     if constraint == "data":
         return exact(value, "bytes")
     if constraint == "surge":

@@ -63,7 +63,7 @@ class BusiestKey:
 
 
 def paths_of_share(sections: Fields) -> Iterator[Path]:
-    """Yield the paths at which a drafted manifest states the share of its busiest key."""
+    """Yield the paths at which a drafted manifest sets the share of its busiest key."""
     paths = ((*part, "partition_key", "hottest") for part in _KEYED_PARTS)
     return (path for path in paths if value_at(sections, path) is not ABSENT)
 

@@ -98,11 +98,14 @@ EXTERNAL: Mapping[str, Field] = {
 }
 
 
-def figure_in(label: str) -> float | None:
+def parameter_in(label: str) -> float | None:
     """Return the 2 of `FaultTolerance(2)` or the seconds of `BoundedStaleness(5s)`, or None for other labels."""
     match = re.fullmatch(r"FaultTolerance\(([1-9])\)|BoundedStaleness\((.+)\)", label)
+    if match is None:
+        return None
+    faults, staleness = match.groups()
     try:
-        return None if match is None else float(match[1]) if match[1] else parse_quantity(match[2], "duration")
+        return float(faults) if faults else parse_quantity(staleness, "duration")
     except ValueError:
         return None
 
@@ -159,7 +162,8 @@ def _name_problem(word: str, key: str) -> str | None:
         )
     capability = word.partition("(")[0].strip()
     if capability in CAPABILITIES:
-        is_valid = figure_in(word) is not None or word == capability != "BoundedStaleness"
+        needs_parameter = capability == "BoundedStaleness"
+        is_valid = parameter_in(word) is not None or (word == capability and not needs_parameter)
         return None if is_valid else f"write `{word}` as `{_EXAMPLES.get(capability, capability)}`"
     hint = did_you_mean(capability, CAPABILITIES, _SIMILARITY)
     return f"unknown capability `{word}` (see `archlint catalog capabilities`){hint}"

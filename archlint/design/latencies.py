@@ -38,6 +38,7 @@ def request_time(rate: float, processor: float, vcpu: int, answers: tuple[Latenc
 
 
 def _delay_above_median(answer: Latency) -> Delay:
+    """Return the exponential delay that, added to the median for half of the calls, reproduces their p99."""
     return Delay(0.5, (answer.p99 - answer.p50) / math.log(50))
 
 
@@ -58,10 +59,11 @@ def _quantile_of_equal_delays(calls: int, tail: float) -> float:
     chances = [math.comb(calls, delayed) / 2**calls for delayed in range(1, calls + 1)]
     low = 0.0
     high = calls + 10.0
-    for _ in range(24):
+    for _ in range(24):  # bisection
         time = (low + high) / 2
         term = math.exp(-time)
-        erlang_tail = total = 0.0
+        erlang_tail = 0.0
+        total = 0.0
         for delayed, chance in enumerate(chances, 1):
             erlang_tail += term
             total += chance * erlang_tail
@@ -76,6 +78,7 @@ def tail_time(delays: Sequence[Delay], tail: float) -> float:
     for delay in sorted((delay for delay in delays if delay.mean > 0), key=lambda delay: delay.mean):
         # The closed form needs means that differ.
         parts.append(Delay(delay.chance, max(delay.mean, 1.001 * parts[-1].mean)) if parts else delay)
+    # The probability that the sum exceeds t is the sum of weight x exp(-t / mean) over these terms.
     terms = [
         (
             delay.chance * math.prod(1 + p * mean / (delay.mean - mean) for p, mean in parts if mean != delay.mean),
@@ -85,7 +88,7 @@ def tail_time(delays: Sequence[Delay], tail: float) -> float:
     ]
     low = 0.0
     high = math.log(len(parts) / tail) * sum(delay.mean for delay in parts)
-    for _ in range(24):
+    for _ in range(24):  # bisection
         time = (low + high) / 2
         is_too_short = sum(weight * math.exp(-time / mean) for weight, mean in terms) > tail
         low, high = (time, high) if is_too_short else (low, time)

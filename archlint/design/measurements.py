@@ -30,9 +30,10 @@ class Measurement:
         )
 
     def until_answered(self, offers: Offers) -> float:
-        """Return the value to use until the owners state one: the usual time, or the worst throughput."""
+        """Return the value to use until the owners set one: the usual time, or the worst throughput."""
         # Partitions cost nothing, so there are enough for the worst throughput.
-        return self.published(offers)[1 if self.dimension == "duration" else 2]
+        _, typical, worst = self.published(offers)
+        return typical if self.dimension == "duration" else worst
 
     def shown(self, value: float) -> str:
         """Return a value of this measurement as text with its unit."""

@@ -1,4 +1,4 @@
-"""Finds cheaper designs that miss a requirement only narrowly, and only by a figure that nobody has measured."""
+"""Finds cheaper designs that miss a requirement only narrowly, and only by a value that nobody has measured."""
 
 from __future__ import annotations
 
@@ -26,22 +26,22 @@ def near_misses(search: Search, cost: float) -> Iterator[tuple[ScoredPlan, list[
         if plan.usd > MAX_COST_SHARE * cost:
             return
         misses = list(misses_without_analysis(plan))
-        if plan.choice in search.refused or not _are_narrow(misses):
+        if plan.choice in search.failed_checks or not _are_narrow(misses):
             continue
-        figures = search.scorer.figures(plan)
-        misses += misses_from_analysis(plan, figures)
-        is_near = misses and _are_narrow(misses) and figures.usd <= MAX_COST_SHARE * cost
+        score = search.scorer.score(plan)
+        misses += misses_from_analysis(plan, score)
+        is_near = misses and _are_narrow(misses) and score.usd <= MAX_COST_SHARE * cost
         if is_near and search.scorer.key_finding(plan) is None:
-            yield ScoredPlan(plan, figures), list({miss.constraint: miss for miss in misses}.values())
+            yield ScoredPlan(plan, score), list({miss.constraint: miss for miss in misses}.values())
 
 
 def _are_narrow(misses: list[Miss]) -> bool:
-    """Return whether all misses rest on assumed figures that are only slightly over their limits."""
+    """Return whether all misses depend on assumed values that are only slightly over their limits."""
     return all(miss.assumed_ratio <= MAX_MISS_RATIO for miss in misses)
 
 
-def figure_to_measure(search: Search, candidate: ScoredPlan, miss: Miss) -> str:
-    """Return a text with the assumed figure behind a miss, and the value that would meet the requirement."""
+def what_to_measure(search: Search, candidate: ScoredPlan, miss: Miss) -> str:
+    """Describe the assumption behind a miss, and the value that would meet the requirement."""
     plan = candidate.plan
     if miss.constraint == "objective":
         return _downtime_to_measure(search, candidate)
@@ -62,9 +62,9 @@ def _downtime_to_measure(search: Search, candidate: ScoredPlan) -> str:
     analyses = search.scorer.analyses(candidate.plan)
     flows = (analyses.availability.of(flow) for system in analyses.systems.values() for flow in system.flows.values())
     worst = min(flows, key=lambda flow: flow.at("usual").low)
-    excess = ((objective_of(search.asked) or 0) - candidate.figures.availability) * YEAR
+    excess = ((objective_of(search.asked) or 0) - candidate.score.availability) * YEAR
     name = "the whole system"
-    assumed = (1 - candidate.figures.availability) * YEAR
+    assumed = (1 - candidate.score.availability) * YEAR
     for part in worst.contributions(1):
         if part.downtime > excess:
             name = part.part.quoted_label if isinstance(part.part, Domain) else f"'{part.label}'"

@@ -48,7 +48,8 @@ class Offers:
     def of(self, provider: str) -> Offers:
         """Return the offers of the named provider."""
         if provider not in self._others:
-            other = self._others[provider] = copy.copy(self)
+            other = copy.copy(self)  # shares the catalogue and the caches
+            self._others[provider] = other
             other.provider = provider
             other.cloud = CLOUDS[provider]
         return self._others[provider]
@@ -60,14 +61,13 @@ class Offers:
         """
         if (technology, names) not in self._machines:
             listed = self._data.prices.machines(technology)
-            matches = (
-                named(listed, machine_name) or [self._custom_machine(technology, machine_name)]
-                for name in names
-                for machine_name in _machine_names(name)
-            )
-            self._machines[technology, names] = tuple(
-                price if price.is_own else price.scaled(1 / factor_of(price.region)) for price, *_ in matches
-            )
+            prices = []
+            for pattern in names:
+                for name in _machine_names(pattern):
+                    matches = named(listed, name)
+                    price = matches[0] if matches else self._custom_machine(technology, name)
+                    prices.append(price if price.is_own else price.scaled(1 / factor_of(price.region)))
+            self._machines[technology, names] = tuple(prices)
         return self._machines[technology, names]
 
     def _custom_machine(self, technology: str | None, name: str) -> Price:
@@ -153,15 +153,18 @@ class Offers:
 
         Of several editions the lowest SLA counts, unless one edition is made for several regions.
         """
-        multi_region_limits = ("sla_three_regions",) * (regions > 2) + (
-            "sla_global_tables",
-            "sla_multi_region_writes",
-        ) * (regions > 1)
+        multi_region_limits = []
+        if regions > 2:
+            multi_region_limits.append("sla_three_regions")
+        if regions > 1:
+            multi_region_limits += ["sla_global_tables", "sla_multi_region_writes"]
         best = self.limit(technology, *multi_region_limits, "sla_multi_az", "sla_multi_cluster")
         entry = self.knowledge.technology(technology) if technology and best is None else None
         if entry is None:
             return best
-        return (self.limit if regions > 1 and "multi-region" in entry.modes else self.least)(technology, "sla")
+        if regions > 1 and "multi-region" in entry.modes:
+            return self.limit(technology, "sla")
+        return self.least(technology, "sla")
 
     def least(self, technology: str | None, name: str) -> float | None:
         """Return the lowest value of a limit that differs by edition, or None if it is not documented."""

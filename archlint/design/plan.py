@@ -1,4 +1,4 @@
-"""Sizes a choice into a plan, which has all figures that the manifest of a design states."""
+"""Sizes a choice into a plan, which has every number that the design's manifest needs."""
 
 from __future__ import annotations
 
@@ -119,17 +119,19 @@ class Plan:
 
     @property
     def usd(self) -> float:
-        """Return a lower bound of the cost in USD a month: with the least transfer, less rounding errors."""
-        return 0.995 * min(1.0, *map(factor_of, self.layout.regions)) * self.billed + self.people
+        """Return a lower bound on the monthly cost in USD, with minimal data transfer and 0.5% off for rounding."""
+        cheapest_region_factor = min(1.0, *map(factor_of, self.layout.regions))
+        return 0.995 * cheapest_region_factor * self.billed + self.people
 
     @property
     def cells(self) -> int:
         """Return the number of cells that the instances and store nodes must be split into."""
-        return ceil_to_multiple(max(self.service.count / CELL[0], self.store.nodes / CELL[1]))
+        max_instances, max_nodes = CELL
+        return ceil_to_multiple(max(self.service.count / max_instances, self.store.nodes / max_nodes))
 
     @property
     def counts_by_sla(self) -> bool:
-        """Return whether the store has no standby, so that its SLA caps the availability that the plan may promise."""
+        """Return whether the store has no standby, so that its SLA caps the plan's availability."""
         return self.choice.store.by_contract and len(self.layout.places) == 1
 
     @property
@@ -155,7 +157,8 @@ class Plan:
 
         A store without nodes counts as five nodes.
         """
-        return max(1800.0, self.load.data / max(1, self.store.nodes // self.store.copies or 5) / 200e6)
+        parallel_nodes = (self.store.nodes // self.store.copies) or 5
+        return max(1800.0, self.load.data / parallel_nodes / 200e6)
 
     @property
     def rto(self) -> float:
@@ -198,7 +201,7 @@ class Planner:
         self._deferred_rate = load.writes * math.fsum(map(share_from_queue, requirements.externals))
         self._loads = {False: load, True: replace(load, streamed=True)}
         self._stored = load_for_store(load)
-        # Many choices have the same of these.
+        # Many choices share these results.
         self._fleets = cache(self._size_fleets)
         self._cache = cache(lambda layout: size_cache(layout, load, offers))
         self._log = cache(
@@ -230,19 +233,17 @@ class Planner:
         cached = self._cache(layout) if choice.cached else None
         index = self._index(layout) if load.searches else None
         billed += 0.0 if index is None else index.usd(self.offers.disk("search"))
-        worker = self._size_consumers(choice, load.writes * load.published, load.processor * BATCHED_CPU_SHARE)
+        published_rate = load.writes if load.published else 0.0
+        worker = self._size_consumers(choice, published_rate, load.processor * BATCHED_CPU_SHARE)
         slowest = QUEUED_TIMEOUT_FACTOR * max((external.p99 for external in self.asked.externals), default=0.0)
         retrier = self._size_consumers(choice, self._deferred_rate, load.processor, slowest)
         consumers = tuple(self._consumer_groups(choice, write, worker, retrier))
         partitions = sum(group.needed for group in consumers)
-        log, broker_cost = self._size_broker(choice, self._deferred_rate + load.writes * load.published, partitions)
+        log, broker_cost = self._size_broker(choice, self._deferred_rate + published_rate, partitions)
         gateway = self._size_gateway(layout)
         billed += math.fsum(size.usd for size in (service, cached, worker, retrier, gateway) if size is not None)
-        billed += (
-            broker_cost
-            + self._entry_cost(choice.edge, choice.serverless)
-            + self._transfer_cost(layout) * (not choice.serverless)
-        )
+        transfer_cost = 0.0 if choice.serverless else self._transfer_cost(layout)
+        billed += broker_cost + self._entry_cost(choice.edge, choice.serverless) + transfer_cost
         return Plan(
             choice, self.asked, load, self.offers, service, store, cached, log, index, worker, retrier, gateway,
             service_time, write, read, p50, p99, billed, tuple(self._staff_work(choice, store)), consumers,
@@ -283,7 +284,7 @@ class Planner:
         month = self.load.mean_share * MONTH
         cdn = cloud.cdn.seller
         objects = cloud.objects.seller
-        pages = (load.reads + load.pages) * month * edge
+        pages = (load.reads + load.pages) * month if edge else 0.0
         if serverless:
             traffic = sum(
                 bill(product.seller, "requests", load.peak * month)
@@ -341,15 +342,16 @@ class Planner:
         """Return the instances of the API, and its p50 and p99 in seconds."""
         load = self.load
         queries = math.ceil(load.queries)
-        asked = (read, self.offers.latency("elasticache")) if choice.cached else (read,)
+        read_latencies = (read, self.offers.latency("elasticache")) if choice.cached else (read,)
         flows = (
             (load.writes, (self.offers.latency("msk") if choice.streamed else in_sequence(write, queries),)),
-            (load.reads, tuple(in_sequence(answer, queries) for answer in asked)),
+            (load.reads, tuple(in_sequence(answer, queries) for answer in read_latencies)),
             (load.searches, (search_latency(load),)),
         )
-        waiting = max(load.store_writes * write.mean * (not choice.streamed), load.store_reads * read.mean) / load.peak
-        answers = tuple(answers for rate, answers in flows if rate)
-        size, p50, p99 = self._instances(choice.layout, answers, waiting if choice.store.machines else 0.0)
+        writes_in_flight = 0.0 if choice.streamed else load.store_writes * write.mean
+        connection_hold = max(writes_in_flight, load.store_reads * read.mean) / load.peak
+        latencies = tuple(latencies for rate, latencies in flows if rate)
+        size, p50, p99 = self._instances(choice.layout, latencies, connection_hold if choice.store.machines else 0.0)
         if choice.serverless:  # enough of them also if each external takes its whole timeout
             service_time += math.fsum(external.p99 for external in self.asked.waited) * load.calling / load.peak
             return (
@@ -369,6 +371,7 @@ class Planner:
         load = self.load
         limit = self.asked.latency_p99 or math.inf
         step = len(layout.places)
+        # Only the first flow calls the externals.
         waits = [math.fsum(external.p99 for external in self.asked.waited), 0.0, 0.0]
 
         def latency(size: Size, count: int, tail: float = 0.01, wait_share: float = 1.0) -> float:
@@ -379,9 +382,9 @@ class Planner:
                 for answers, wait in zip(flows, waits, strict=False)
             )
 
-        def fast_enough_size(size: Size, usd: float) -> Size | None:
+        def fast_enough_size(size: Size, max_cost: float) -> Size | None:
             """Return the size with the fewest instances that meets the latency for less than `usd`, or None."""
-            counts = range(size.fewest, math.ceil(usd / (size.machine.amount or 1.0)), step)
+            counts = range(size.fewest, math.ceil(max_cost / (size.machine.amount or 1.0)), step)
             if not counts or latency(size, counts[-1]) > limit:
                 return None
             count = counts[bisect_left(counts, True, key=lambda count: latency(size, count) <= limit)]
@@ -393,20 +396,23 @@ class Planner:
             min(sizes, key=lambda size: size.each)
         ]
         best = sizes[0]
-        usd = 10 * sizes[-1].usd
+        max_cost = 10 * sizes[-1].usd
         # More instances than the load needs make the queue shorter.
-        if latency(best, best.fewest) > limit >= latency(best, 10**9):
+        unlimited_instances = 10**9
+        if latency(best, best.fewest) > limit >= latency(best, unlimited_instances):
             for size in sizes:
-                if (larger := fast_enough_size(size, usd)) is not None:
+                if (larger := fast_enough_size(size, max_cost)) is not None:
                     best = larger
-                    usd = larger.usd - 0.01
-        return best, latency(best, best.fewest, 0.5, 0.25), latency(best, best.fewest)
+                    max_cost = larger.usd - 0.01
+        return best, latency(best, best.fewest, tail=0.5, wait_share=0.25), latency(best, best.fewest)
 
     def _store_latencies(self, choice: Choice, size: StoreSize) -> tuple[Latency, Latency]:
         """Return the latency of a write and of a read of the store, as the farthest region sees them."""
         store = choice.store
         (home, *others) = choice.layout.regions
-        replication = "none" if size.copies == 1 else "sync" if store.leader else "quorum"
+        replication = "none"
+        if size.copies != 1:
+            replication = "sync" if store.leader else "quorum"
         write = self.offers.latency(store.technology, replication)
         read = self.offers.latency(store.technology)
         if not others or choice.homed or store.writes == "anywhere":

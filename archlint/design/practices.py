@@ -23,7 +23,7 @@ from archlint.records import dataclass
 
 @dataclass(frozen=True, slots=True)
 class Practice:
-    """Work of the team, which a manifest states in the field at `route`, if `applies` to the mapping that has it.
+    """Work that the team must do if the manifest has a field at `route` whose parent mapping passes `applies`.
 
     `instruction` may use the fields of the first such mapping, and `{parts}`: what they all belong to or lead to.
     `without` are the fields of these mappings if nobody does the work; None deletes one. If it is empty, the practice
@@ -221,7 +221,7 @@ PRACTICES = (
 
 
 def to_build(plan: Plan, sections: Fields, scorer: Scorer) -> list[ToBuild]:
-    """Return the practices that the plan's manifest states. Those that a requirement depends on come first."""
+    """Return the practices that the plan's manifest relies on. Those that a requirement depends on come first."""
     manifest = unmarked(sections)
     holding = _capabilities_that_hold(scorer.analyses_of(manifest)) if plan.asked.requires else set()
     items = []
@@ -249,6 +249,7 @@ def _instruction(practice: Practice, paths: list[Path], manifest: Fields) -> str
 
 def _part_of(path: Path, manifest: Fields) -> str:
     """Return the target of the call, publish or consume that has the field at `path`; else its component."""
+    # A link's path looks like ("services", "api", "calls", 0, ...).
     if len(path) > 3 and isinstance(path[3], int):
         link = value_at(manifest, path[:4])
         return str(link.get("to") or link["from"])

@@ -50,10 +50,10 @@ def amount(value: float) -> int | str:
 
 
 def money(usd: float) -> str:
-    return f"{money_figure(usd)} USD"
+    return f"{money_digits(usd)} USD"
 
 
-def money_figure(usd: float) -> str:
+def money_digits(usd: float) -> str:
     """Format an amount without its currency, rounded to three digits, and at least 1."""
     # The assumptions support only two of the digits, and nothing is free.
     return f"{max(1.0, float(f'{usd:.3g}')):,.0f}"
@@ -70,6 +70,6 @@ def rounded_duration(seconds: float) -> str:
 
 
 def two_digits(value: float) -> float:
-    """Return the value rounded down to two significant digits, so that it can be promised."""
+    """Return the value rounded down to two significant digits, so that it never overstates."""
     step = 10.0 ** (math.floor(math.log10(value)) - 1)
     return float(f"{math.floor(value / step + 1e-9) * step:.2g}")

@@ -1,4 +1,4 @@
-"""Describes the parts of a design, each with the figure that requires it, and what its owners still have to do."""
+"""Describes the parts of a design, each with the number that requires it, and what its owners still have to do."""
 
 from __future__ import annotations
 
@@ -84,11 +84,12 @@ def _entry_parts(plan: Plan) -> Iterator[DesignChoice]:
         )
     if not plan.choice.serverless:
         yield DesignChoice(
-            "balancer", cloud.balancer.name, f"in each region, behind {cloud.router}" * plan.layout.is_wide
+            "balancer", cloud.balancer.name, f"in each region, behind {cloud.router}" if plan.layout.is_wide else ""
         )
         yield DesignChoice("service", _describe_machines(plan.service), f"{written(plan.service.each, 'rate')} each")
     else:
-        yield from [DesignChoice("balancer", cloud.gateway.name)] if cloud.gateway else ()
+        if cloud.gateway:
+            yield DesignChoice("balancer", cloud.gateway.name)
         start = (
             f"up to {plan.service.count} concurrent executions; a cold start takes {written(COLD_START, 'duration')}"
         )
@@ -113,23 +114,14 @@ def _data_parts(plan: Plan) -> Iterator[DesignChoice]:
     load = plan.load
     cloud = plan.cloud
     options = dict(plan.choice.named())
-    small = "; your code can handle joins on up to 1GB of data" * (not load.by_key and load.data <= MAX_SCANNED_BYTES)
-    units = f"{provisioned_units(plan.choice, load):,} request units per second in each region"
-    if (partitions := cosmos_partitions(load)) > 10:
-        per_partition = provisioned_units(plan.choice, load) // partitions
-        room = "the busiest key" if load.hottest else "random variation but not a hot key"
-        units += f"; each of its {partitions:,} partitions gets {per_partition:,}, with room for {room}"
-    yield DesignChoice(
-        "store",
-        options["store"],
-        {"units": units, "requests": "billed per request" + small}.get(plan.choice.store.sold, ""),
-    )
+    yield DesignChoice("store", options["store"], _describe_store_billing(plan))
     if plan.store.machine is not None:
         shards = f" in {plan.store.shards:,} shards" if plan.store.shards > 1 else ""
         nodes = f"{ordered_nodes(plan.choice, plan.store):,} x {plan.store.machine.item}{shards}"
-        opened = f"; {store_connections(plan):,} of {max_connections(plan):,} connections"
-        is_direct = plan.choice.store.is_postgresql and not needs_pooler(plan)
-        yield DesignChoice("store nodes", nodes, _describe_store_load(plan) + opened * is_direct)
+        usage = _describe_store_load(plan)
+        if plan.choice.store.is_postgresql and not needs_pooler(plan):
+            usage += f"; {store_connections(plan):,} of {max_connections(plan):,} connections"
+        yield DesignChoice("store nodes", nodes, usage)
     if load.queries > 1:
         rates = f"reads at {written(load.store_reads, 'rate')}, writes at {written(load.store_writes, 'rate')}"
         yield DesignChoice("queries", f"{load.queries:g} per request", rates)
@@ -153,12 +145,34 @@ def _data_parts(plan: Plan) -> Iterator[DesignChoice]:
         yield DesignChoice("search nodes", f"{plan.index.nodes:,} x {plan.index.machine.item}")
     if load.file:
         files = f"{written(load.files, 'bytes')} in files of {written(load.file, 'bytes')}"
-        files += f"; assumes a hit ratio of {HIT_RATIO:.0%}" * bool(load.downloads)
-        files += "; stored in one region, so unavailable while that region is down" * plan.layout.is_wide
-        yield DesignChoice("files", cloud.objects.name + f" behind {cloud.cdn.name}" * bool(load.downloads), files)
+        products = cloud.objects.name
+        if load.downloads:
+            products += f" behind {cloud.cdn.name}"
+            files += f"; assumes a hit ratio of {HIT_RATIO:.0%}"
+        if plan.layout.is_wide:
+            files += "; stored in one region, so unavailable while that region is down"
+        yield DesignChoice("files", products, files)
     if load.cold:
         packed = "" if load.file else f", compressed {COMPRESSION:g} to 1"
         yield DesignChoice("cold data", f"{cloud.objects.name}, {cloud.cold[1]}", written(load.cold, "bytes") + packed)
+
+
+def _describe_store_billing(plan: Plan) -> str:
+    """Return how a store that is sold by requests or request units is billed, or "" for any other store."""
+    load = plan.load
+    if plan.choice.store.sold == "requests":
+        if not load.by_key and load.data <= MAX_SCANNED_BYTES:
+            return "billed per request; your code can handle joins on up to 1GB of data"
+        return "billed per request"
+    if plan.choice.store.sold != "units":
+        return ""
+    units = provisioned_units(plan.choice, load)
+    text = f"{units:,} request units per second in each region"
+    partitions = cosmos_partitions(load)
+    if partitions > 10:
+        room = "the busiest key" if load.hottest else "random variation but not a hot key"
+        text += f"; each of its {partitions:,} partitions gets {units // partitions:,}, with room for {room}"
+    return text
 
 
 def _messaging_parts(plan: Plan) -> Iterator[DesignChoice]:

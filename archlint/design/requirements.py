@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from archlint.design.clouds import CLOUDS, Store
-from archlint.design.keys import FIELDS, figure_in, problems_in, values_of
+from archlint.design.keys import FIELDS, parameter_in, problems_in, values_of
 from archlint.design.latencies import MAX_QUERIES
 from archlint.knowledge.planning.places import region_of
 from archlint.knowledge.planning.regions import provider_at
@@ -27,15 +27,15 @@ class External:
 
     @property
     def p99(self) -> float:
-        """Return the stated p99 latency in seconds, or else an assumed 250ms."""
+        """Return the declared p99 latency in seconds, or else an assumed 250ms."""
         return self.latency_p99 or 0.25
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Requirements:
-    """The requirements in canonical units. A field is None or empty if it is not stated.
+    """The requirements in canonical units. A field is None or empty if it is not set.
 
-    If `reads` is stated, `peak` is the rate of writes.
+    If `reads` is set, `peak` is the rate of writes.
     """
 
     peak: float
@@ -106,15 +106,15 @@ class Requirements:
         """Return the external services that a request waits for."""
         return tuple(external for external in self.externals if not external.later)
 
-    def figure_of(self, capability: str) -> float | None:
+    def parameter_of(self, capability: str) -> float | None:
         """Return the 2 of a required `FaultTolerance(2)` or the seconds of `BoundedStaleness(5s)`, else None."""
-        return next((figure_in(label) for label in self.requires if label.startswith(f"{capability}(")), None)
+        return next((parameter_in(label) for label in self.requires if label.startswith(f"{capability}(")), None)
 
     @property
     def constraints(self) -> tuple[str, ...]:
-        """Return the names of the stated constraints that could be dropped. Each capability is a separate one."""
-        stated = (name for name in CONSTRAINTS if getattr(self, name) not in (None, ()))
-        return (*stated, *(f"requires.{capability}" for capability in self.requires))
+        """Return the names of the declared constraints that could be dropped. Each capability is a separate one."""
+        names = (name for name in CONSTRAINTS if getattr(self, name) not in (None, ()))
+        return (*names, *(f"requires.{capability}" for capability in self.requires))
 
 
 CONSTRAINTS = (
@@ -155,14 +155,14 @@ def requirements_of(source: bytes, name: str) -> tuple[Requirements | None, Docu
     return _requirements(dict(values_of(document.data, FIELDS)), name), document
 
 
-def _contradictions(stated: Mapping[str, Any]) -> Iterator[Problem]:
-    """Yield a problem for each stated value that contradicts another, or that needs a key which is missing."""
-    requirements = _requirements(dict(stated), "")
+def _contradictions(values: Mapping[str, Any]) -> Iterator[Problem]:
+    """Yield a problem for each declared value that contradicts another, or that needs a key which is missing."""
+    requirements = _requirements(dict(values), "")
     total = requirements.peak + (requirements.reads or 0.0)
     if not total:
         yield Problem("MAN002", "`writes` or `reads` must be greater than 0", ("writes",))
-    for key, limit in (("mean", total), ("searches", total), ("writes", stated.get("peak", total))):
-        if stated.get(key, 0.0) > limit:
+    for key, limit in (("mean", total), ("searches", total), ("writes", values.get("peak", total))):
+        if values.get(key, 0.0) > limit:
             yield Problem("MAN002", f"`{key}` can't exceed the peak request rate", (key,))
     if requirements.reads is not None and total >= (requirements.searches or 0.0) > requirements.reads:
         yield Problem("MAN002", "`searches` can't exceed `reads`, because searches count as reads", ("searches",))
@@ -177,10 +177,10 @@ def _contradictions(stated: Mapping[str, Any]) -> Iterator[Problem]:
         requirements.connections or any(external.later for external in requirements.externals)
     ):
         yield Problem("MAN002", "`connections` and `later: true` only apply to writes, but `writes` is 0", ("writes",))
-    if not 1 <= stated.get("queries_per_request", 1) <= MAX_QUERIES:
+    if not 1 <= values.get("queries_per_request", 1) <= MAX_QUERIES:
         yield Problem("MAN002", f"`queries_per_request` must be between 1 and {MAX_QUERIES}", ("queries_per_request",))
     for key, needed in _NEEDS.items():
-        if key in stated and needed not in stated:
+        if key in values and needed not in values:
             yield Problem("MAN002", f"`{key}` requires `{needed}`", (key,))
     yield from _provider_problems(requirements)
 
@@ -210,11 +210,11 @@ def _valid_name(text: str) -> str:
     return re.sub(r"[^A-Za-z0-9._]+", "-", text).strip("-._")
 
 
-def _external(stated: dict[str, Any]) -> External:
-    """Return the External of the stated fields, with a name that clashes with no component of the design."""
-    name = _valid_name(stated.pop("name")) or "external"
+def _external(values: dict[str, Any]) -> External:
+    """Return the External of the declared fields, with a name that clashes with no component of the design."""
+    name = _valid_name(values.pop("name")) or "external"
     is_taken = name in _RESERVED_NAMES or name.startswith("x-")  # such a key of a manifest is an extension
-    return External(f"external-{name}" if is_taken else name, **stated)
+    return External(f"external-{name}" if is_taken else name, **values)
 
 
 _RESERVED_NAMES = frozenset((
@@ -224,18 +224,17 @@ _RESERVED_NAMES = frozenset((
 """Names that a design gives to its own components."""
 
 
-def _requirements(stated: dict[str, Any], file: str) -> Requirements:
+def _requirements(values: dict[str, Any], file: str) -> Requirements:
     """Return the Requirements of parsed values, with the name and the provider filled in."""
-    writes = stated.pop("writes", None)
-    peak = stated.get("peak")
-    # Next to `reads`, `peak` means the writes. If only `writes` and `peak` are stated, the rest of the peak are reads.
+    writes = values.pop("writes", None)
+    peak = values.get("peak")
+    # Next to `reads`, `peak` means the writes. If only `writes` and `peak` are set, the rest of the peak are reads.
     if writes is not None:
-        stated["peak"] = writes
-        stated.setdefault("reads", max(0.0, peak - writes) if peak is not None else 0.0)
+        values["peak"] = writes
+        values.setdefault("reads", max(0.0, peak - writes) if peak is not None else 0.0)
     name_match = re.search(r"(?<![^/\\])([^/\\]{1,255})\.requirements\.\w+$", file)
-    stated["name"] = (
-        _valid_name(stated.get("name") or stated.get("domain") or (name_match[1] if name_match else "")) or "app"
-    )
-    stated["externals"] = tuple(_external(dict(external)) for external in stated.get("externals", ()))
-    stated.setdefault("provider", provider_at(region_of(stated["regions"][0])) if "regions" in stated else "aws")
-    return Requirements(**stated)
+    name_in_file = name_match[1] if name_match else ""  # `shop` in `docs/shop.requirements.yaml`
+    values["name"] = _valid_name(values.get("name") or values.get("domain") or name_in_file) or "app"
+    values["externals"] = tuple(_external(dict(external)) for external in values.get("externals", ()))
+    values.setdefault("provider", provider_at(region_of(values["regions"][0])) if "regions" in values else "aws")
+    return Requirements(**values)

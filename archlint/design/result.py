@@ -16,7 +16,7 @@ from archlint.design.drafting.fields import Fields
 from archlint.design.drafting.manifest import manifest_of
 from archlint.design.hot_keys import BusiestKey, KeyTrials, paths_of_share
 from archlint.design.measurements import MEASUREMENTS
-from archlint.design.near_misses import figure_to_measure, near_misses
+from archlint.design.near_misses import near_misses, what_to_measure
 from archlint.design.offers import Offers
 from archlint.design.plan import Plan
 from archlint.design.practices import ToBuild, to_build
@@ -49,7 +49,7 @@ from archlint.records import dataclass, replace
 
 
 @dataclass(frozen=True, slots=True)
-class AssumedFigure:
+class AssumedValue:
     """An assumed value in the manifest, with its path and source."""
 
     path: str
@@ -136,7 +136,7 @@ class Design:
     validation: tuple[Verdict, ...]
     rejected: tuple[Rejected, ...]
     alternatives: tuple[Proposal, ...]
-    assumptions: tuple[AssumedFigure, ...]
+    assumptions: tuple[AssumedValue, ...]
     ask: tuple[str, ...]
     obligations: tuple[str, ...]
     conflict: tuple[Conflict, ...]
@@ -178,18 +178,18 @@ def design(requirements: Requirements, request: Request, alternatives: int = 0) 
     `request` has the date, and the technologies and prices to use. Raises CatalogueError if these are invalid.
     """
     search = Search(requirements, Scorer(request.today, Offers(request.technologies, request.prices)))
-    while len(search.refused) < MAX_REFUSED_DESIGNS and (best := search.cheapest()) is not None:
+    while len(search.failed_checks) < MAX_FAILED_CHECKS and (best := search.cheapest()) is not None:
         report = _check_strictly(best.plan, request)
         blocking = next((finding for finding in report.findings if _rules_out_design(finding, best.plan)), None)
         if blocking is None:
             answer = _answer_with_design(search, best, report, alternatives, request)
-            return replace(answer, near_miss=_near_miss(search, best.figures.usd, request))
-        search.refused[best.plan.choice] = f"{blocking.summary or blocking.message} ({blocking.code})"
+            return replace(answer, near_miss=_near_miss(search, best.score.usd, request))
+        search.failed_checks[best.plan.choice] = f"{blocking.summary or blocking.message} ({blocking.code})"
     return replace(_answer_without_design(search), near_miss=_near_miss(search, math.inf, request))
 
 
 def _check_strictly(plan: Plan, request: Request) -> Report:
-    """Return the report of a full check of the plan's manifest, in which assumed figures count as facts."""
+    """Return the report of a full check of the plan's manifest, in which assumed values count as facts."""
     # With `origins`, a finding that needs an estimate would be at most a warning, and the design would pass.
     text = manifest_text(manifest_of(plan), ())
     return run(replace(request, paths=("-",), stdin=text.encode()))
@@ -200,12 +200,12 @@ def _near_miss(search: Search, cost: float, request: Request) -> NearMiss | None
 
     `cost` is the USD a month of the chosen design. The result is None if no such design is clearly cheaper.
     """
-    for candidate, misses in islice(near_misses(search, cost), MAX_REFUSED_DESIGNS):
+    for candidate, misses in islice(near_misses(search, cost), MAX_FAILED_CHECKS):
         relaxed = reduce(Requirements.without, (miss.constraint for miss in misses), search.asked)
         report = _check_strictly(replace(candidate.plan, asked=relaxed), request)
         if not any(_rules_out_design(finding, candidate.plan) for finding in report.findings):
-            measure = tuple(figure_to_measure(search, candidate, miss) for miss in misses)
-            return NearMiss(_proposal(candidate), tuple(miss.said for miss in misses), measure)
+            measure = tuple(what_to_measure(search, candidate, miss) for miss in misses)
+            return NearMiss(_proposal(candidate), tuple(miss.reason for miss in misses), measure)
     return None
 
 
@@ -220,7 +220,7 @@ def _answer_with_design(
     weakest = bottleneck(analyses, request)
     unpriced = (*(f"{gap.name} ({gap.reason})" for gap in bill.gaps), *unpriced_of(plan))
     key = _busiest_key(plan, sections, search.scorer)
-    verdicts = (*verdicts_of(plan, best.figures, report, analyses, weakest, is_priced=not unpriced), *key_verdicts(key))
+    verdicts = (*verdicts_of(plan, best.score, report, analyses, weakest, is_priced=not unpriced), *key_verdicts(key))
     others = []
     if alternatives:
         # Ask for one extra, because the chosen plan may be among them.
@@ -234,16 +234,16 @@ def _answer_with_design(
         validation=verdicts,
         rejected=tuple(Rejected(*option) for option in (*search.rejected(best), *left_out(plan))),
         alternatives=tuple(sorted(map(_proposal, others), key=lambda proposal: proposal.cost)),
-        assumptions=tuple(_assumed_figures(sections)),
+        assumptions=tuple(_listed_assumptions(sections)),
         ask=tuple(assumption.of for assumption in open_assumptions(plan)),
-        obligations=(*obligations_of(plan), *unproven_requirements(plan).values(), *_open_figures(verdicts)),
+        obligations=(*obligations_of(plan), *unproven_requirements(plan).values(), *_open_obligations(verdicts)),
         conflict=(),
         beside=(),
         questions=tuple(map(str, questions)),
         _questions=questions,
         kept=min((flow.kept[0] for flow in objectives(analyses).flows if flow.kept), default=None),
         egress=egress_cost(plan),
-        unanswered=tuple(unanswered_of(plan, best.figures.usd)),
+        unanswered=tuple(unanswered_of(plan, best.score.usd)),
         primitives=tuple(primitives_of(plan)),
         patterns=tuple(patterns_of(plan)),
         bottleneck=weakest,
@@ -266,13 +266,13 @@ def _busiest_key(plan: Plan, sections: Fields, scorer: Scorer) -> BusiestKey:
     return BusiestKey(plan.load.key, plan.asked.busiest_key, most, above, paths)
 
 
-def _assumed_figures(sections: Fields) -> Iterator[AssumedFigure]:
+def _listed_assumptions(sections: Fields) -> Iterator[AssumedValue]:
     plain = unmarked(sections)
     for path, assumed in assumed_values(sections):
-        yield AssumedFigure(format_route(path, plain), flow_style(unmarked(assumed)), assumed.source)
+        yield AssumedValue(format_route(path, plain), flow_style(unmarked(assumed)), assumed.source)
 
 
-def _open_figures(verdicts: tuple[Verdict, ...]) -> list[str]:
+def _open_obligations(verdicts: tuple[Verdict, ...]) -> list[str]:
     """Return a sentence for what must still be shown before the SLO, budget or busiest key counts as met."""
     titles = {"objective": "Availability", "budget": "Budget", "busiest_key": "Busiest key"}
     rows = (row for row in verdicts if row.constraint in titles and row.obligation)
@@ -288,12 +288,12 @@ def _billed_parts(bill: Bill) -> tuple[Billed, ...]:
 DECISIVE = frozenset(("CAP010", "LAW081"))
 """Checks whose warnings, like errors, mean that a design does not do what it was chosen for."""
 _LIMIT_CHECKS = frozenset(("LIM001", "LIM002", "LIM160"))
-"""Checks whose exposure is a figure divided by its documented limit."""
+"""Checks whose exposure is a value divided by its documented limit."""
 _BEYOND_RECOMMENDED = "LIM004"
 _LOST_QUORUM = "LAW152"
 _STICKY_PARTITION_KEY = "sticky"
-MAX_REFUSED_DESIGNS = 12
-"""How many designs the full check may refuse before the search gives up."""
+MAX_FAILED_CHECKS = 12
+"""How many designs the full check may reject before the search gives up."""
 
 
 def _rules_out_design(finding: ReportedFinding, plan: Plan) -> bool:
@@ -316,9 +316,9 @@ def _rests_on_default(finding: ReportedFinding) -> bool:
 def _proposal(candidate: ScoredPlan) -> Proposal:
     """Return the summary of a design for the answer: its parts, cost, availability and latency."""
     plan = candidate.plan
-    figures = candidate.figures
+    score = candidate.score
     return Proposal(
-        tuple(parts_of(plan)), figures.usd, plan.people, figures.expected, figures.p99, figures.weight, figures.at_slas
+        tuple(parts_of(plan)), score.usd, plan.people, score.expected, score.p99, score.weight, score.at_slas
     )
 
 
@@ -328,8 +328,9 @@ def _answer_without_design(failed: Search) -> Design:
     search = cache(failed.again)
     domain_constrains = failed.load.related or failed.load.scanned or "search" in failed.load.words
     constraints = [name for name in requirements.constraints if name != "domain" or domain_constrains]
-    constraints += ["data"] * ((requirements.data or 0.0) > USUAL_DATA)
-    clash = smallest_clash(requirements, constraints if len(failed.refused) < MAX_REFUSED_DESIGNS else (), search)
+    if (requirements.data or 0.0) > USUAL_DATA:
+        constraints.append("data")
+    clash = smallest_clash(requirements, constraints if len(failed.failed_checks) < MAX_FAILED_CHECKS else (), search)
     depends_on_sizes = failed.plans and ("budget" in clash.named or clash.named == ("latency_p99",))
     unmeasured = []
     questions: tuple[RequirementQuestion, ...] = ()

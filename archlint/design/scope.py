@@ -74,12 +74,15 @@ def not_tried(requirements: Requirements, load: Workload, offers: Offers) -> Ite
         and not is_small_enough_for_functions(load)
     ):
         yield "a CDN for reads that are the same for all users: set `cacheable`"
-    others = [f"functions above {written(MAX_FUNCTIONS_RATE, 'rate')} or with long-lived connections"] * (
-        not is_small_enough_for_functions(load)
-    )
-    others += ["the datastore's built-in text search"] * bool(load.searches)
-    others += ["Cloud SQL Enterprise Plus", "AlloyDB"] * (offers.provider == "gcp")
-    others += ["feeds built from many keys"] * bool(load.words & {"feed", "timeline"})
+    others = []
+    if not is_small_enough_for_functions(load):
+        others.append(f"functions above {written(MAX_FUNCTIONS_RATE, 'rate')} or with long-lived connections")
+    if load.searches:
+        others.append("the datastore's built-in text search")
+    if offers.provider == "gcp":
+        others += ["Cloud SQL Enterprise Plus", "AlloyDB"]
+    if load.words & {"feed", "timeline"}:
+        others.append("feeds built from many keys")
     others += ["containers", "multiple services or datastores", "a passive standby region", "reserved pricing"]
     yield f"{', '.join(others)}, and providers other than {offers.cloud.name}"
 

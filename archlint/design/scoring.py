@@ -18,7 +18,15 @@ from archlint.design.drafting.messages import drops_key, partitions
 from archlint.design.hot_keys import KeyFinding, KeyTrials
 from archlint.design.offers import Offers
 from archlint.design.plan import LATE_SHARE, Plan
-from archlint.design.quantities import exact, format_availability, money, rounded_duration, written, written_share
+from archlint.design.quantities import (
+    exact,
+    format_availability,
+    money,
+    money_digits,
+    rounded_duration,
+    written,
+    written_share,
+)
 from archlint.design.sizing import MAX_BUSY
 from archlint.design.workload import STRONG_DOMAINS, objective_of
 from archlint.design.writing import manifest_text
@@ -28,12 +36,12 @@ from archlint.system.workspace import link
 from archlint.time_units import YEAR
 
 ONE_ZONE_SLA, FUNCTIONS_SLA = 0.999, 0.9995
-"""The highest availability that a provider promises for anything in one zone, and for functions."""
+"""The highest availability that a provider's SLA gives for anything in one zone, and for functions."""
 
 
 @dataclass(frozen=True, slots=True)
 class DesignScore:
-    """The figures of a design.
+    """The numbers by which designs are compared.
 
     USD a month including staff, the lowest availability of a flow, p99 in seconds, and the number of things to operate.
     `expected` is the estimated availability, and `at_slas` the one if providers only meet their SLAs. Plans are chosen
@@ -55,18 +63,18 @@ class DesignScore:
 
 @dataclass(frozen=True, slots=True)
 class Miss:
-    """A constraint that a plan does not meet. `said` says by how much, in words.
+    """A constraint that a plan does not meet. `reason` says by how much, in words.
 
-    `assumed_ratio` is the figure divided by its limit, if the figure is assumed. An SLA or a price is not assumed.
+    `assumed_ratio` is the value divided by its limit, if the value is assumed. An SLA or a price is not assumed.
     """
 
     constraint: str
-    said: str
+    reason: str
     assumed_ratio: float = math.inf
 
 
 class Scorer:
-    """Computes the figures of each plan once, whatever the requirements are."""
+    """Scores each plan once, whatever the requirements are."""
 
     def __init__(self, today: datetime.date, offers: Offers) -> None:
         self.today = today
@@ -74,7 +82,7 @@ class Scorer:
         self._scores: dict[object, tuple[float, float, float]] = {}
         self._key_findings: dict[object, KeyFinding | None] = {}
 
-    def figures(self, plan: Plan) -> DesignScore:
+    def score(self, plan: Plan) -> DesignScore:
         """Return the cost, availability, p99 and weight of a plan. The result is cached."""
         # What a plan does about its busiest key changes only its store and its people.
         choice = plan.choice if plan.choice.keys is None else replace(plan.choice, keys=None)
@@ -92,23 +100,23 @@ class Scorer:
         return self.analyses_of(manifest_of(plan))
 
     def key_finding(self, plan: Plan) -> KeyFinding | None:
-        """Return a finding by which the stated busiest key is too much for a plan, or None."""
+        """Return a finding that shows that the declared busiest key overloads the plan, or None."""
         if not plan.load.hottest:
             return None
         # Hundreds of plans share a few stores and logs, so the result is cached for each of the two.
         choice = plan.choice
-        store = plan.load, choice.store, choice.split, plan.store, plan.cache
+        store_key = plan.load, choice.store, choice.split, plan.store, plan.cache
         consumers = tuple((group.needed, group.machines, drops_key(plan, group)) for group in plan.consumers)
-        log = plan.load, choice.broker, plan.log, consumers
-        known = self._key_findings
-        if finding := known.get(log) or known.get(store):
+        log_key = plan.load, choice.broker, plan.log, consumers
+        cached = self._key_findings
+        if finding := cached.get(log_key) or cached.get(store_key):
             return finding
-        if store not in known or log not in known:
+        if store_key not in cached or log_key not in cached:
             findings = KeyTrials(manifest_of(plan), self.analyses_of).findings_at(plan.load.hottest)
             certain = [finding for finding in findings if not finding.is_doubtful]
-            known[log] = next((finding for finding in certain if finding.part.startswith("log")), None)
-            known[store] = next((finding for finding in certain if not finding.part.startswith("log")), None)
-        return known[log] or known[store]
+            cached[log_key] = next((finding for finding in certain if finding.part.startswith("log")), None)
+            cached[store_key] = next((finding for finding in certain if not finding.part.startswith("log")), None)
+        return cached[log_key] or cached[store_key]
 
     def analyses_of(self, sections: Fields) -> Analyses:
         """Return the analyses of a drafted manifest."""
@@ -118,7 +126,7 @@ class Scorer:
 
     def _bill_and_availability(self, plan: Plan) -> tuple[float, float, float]:
         """Return a plan's USD a month without people, its expected availability, and that at the providers' SLAs."""
-        # Full answers have to keep the objective: else to require reduced ones would make a design cheaper.
+        # Full responses must meet the SLO, or requiring graceful degradation would make a design cheaper.
         analyses = self.analyses(
             replace(plan, load=replace(plan.load, needs=plan.load.needs - {"GracefulDegradation"}))
         )
@@ -156,7 +164,7 @@ def max_availability(plan: Plan) -> float:
 
 
 def _store_sla(plan: Plan) -> float:
-    """Return the availability that the provider promises for the plan's store, or 1 if it promises none."""
+    """Return the provider's SLA for the plan's store, or 1 if there is none."""
     technology = plan.choice.store.technology
     single_zone_sla = plan.offers.limit(technology, "sla_single_az") if len(plan.layout.places) == 1 else None
     return single_zone_sla or plan.offers.sla(technology, len(plan.layout.regions)) or 1.0
@@ -190,7 +198,9 @@ def misses_without_analysis(plan: Plan) -> Iterator[Miss]:
             ratio = value / limit if limit and name != "rpo" else math.inf
             yield Miss(name, f"{template.format(rounded_duration(value))} (target {exact(limit, 'duration')})", ratio)
     for external in requirements.externals:
-        calls = (plan.load.writes * (1 + LATE_SHARE * (not external.later)) or plan.load.calling) * plan.load.surge
+        # A call that a request waits for is repeated from the queue if it times out.
+        calls_per_write = 1 if external.later else 1 + LATE_SHARE
+        calls = (plan.load.writes * calls_per_write or plan.load.calling) * plan.load.surge
         if external.rate_limit is not None and exceeds(calls, external.rate_limit):
             yield Miss(
                 "externals",
@@ -205,15 +215,22 @@ def misses_without_analysis(plan: Plan) -> Iterator[Miss]:
 
 def _memory_misses(plan: Plan) -> Iterator[Miss]:
     """Yield a miss if the cache or in-memory store needs more shards than a cluster has room for."""
-    shards = plan.store.shards if plan.choice.store is MEMORYDB else 0 if plan.cache is None else plan.cache.count // 2
-    max_shards = 0.7 * (plan.offers.limit("elasticache", "shards") or 0) if shards else 0
+    if plan.choice.store is MEMORYDB:
+        shards = plan.store.shards
+    elif plan.cache is not None:
+        shards = plan.cache.count // 2
+    else:
+        return
+    max_shards = 0.7 * (plan.offers.limit("elasticache", "shards") or 0)
     if shards > max_shards:
         yield Miss("peak", f"needs {shards:,} in-memory shards, but more than {max_shards:,.0f} leaves no room to grow")
 
 
 def _total_order_misses(plan: Plan) -> Iterator[Miss]:
     """Yield a miss if TotalOrder is required and its single consumer is slower than the messages arrive."""
-    for group in plan.consumers if "TotalOrder" in plan.load.needs else ():
+    if "TotalOrder" not in plan.load.needs:
+        return
+    for group in plan.consumers:
         if group.rate >= group.pace:
             pace = f"{written(group.pace, 'rate')} ({written(group.time, 'duration')} each)"
             yield Miss(
@@ -223,7 +240,9 @@ def _total_order_misses(plan: Plan) -> Iterator[Miss]:
 
 def _key_order_misses(plan: Plan) -> Iterator[Miss]:
     """Yield a miss if the messages of the busiest key must stay in order, and one consumer is too slow for them."""
-    for group in plan.consumers if plan.load.keeps_order else ():
+    if not plan.load.keeps_order:
+        return
+    for group in plan.consumers:
         rate = plan.load.hottest * group.rate / plan.load.most
         if exceeds(rate, group.pace):
             pace = written(group.pace, "rate")
@@ -239,9 +258,10 @@ def _key_shard_misses(plan: Plan) -> Iterator[Miss]:
     if not plan.load.hottest or shards == 1:
         return
     writes = plan.load.store_writes * with_other_keys(plan.load.hottest / plan.choice.split, shards)
-    if exceeds(writes, takes := plan.store.writes / shards):
+    shard_capacity = plan.store.writes / shards
+    if exceeds(writes, shard_capacity):
         gets = f"the busiest key's shard receives writes at {written(writes, 'rate')}"
-        yield Miss("busiest_key", f"{gets}, but handles only {written(takes, 'rate')}")
+        yield Miss("busiest_key", f"{gets}, but handles only {written(shard_capacity, 'rate')}")
 
 
 def _queue_misses(plan: Plan) -> Iterator[Miss]:
@@ -263,7 +283,7 @@ def _log_misses(plan: Plan) -> Iterator[Miss]:
     """Yield a miss if the plan needs more partitions than are recommended for a Kafka cluster."""
     if plan.log is None:
         return
-    # Kafka's only advice for a cluster dates from ZooKeeper: the figure for KRaft is one run in a laboratory.
+    # Kafka's only advice for a cluster dates from ZooKeeper: the KRaft number comes from a single benchmark.
     advised = plan.offers.least("kafka", "partitions_per_cluster")
     # Each cell has its own cluster.
     count = math.ceil(sum(partitions(plan, group) for group in plan.consumers) / plan.cells)
@@ -277,7 +297,7 @@ def _log_misses(plan: Plan) -> Iterator[Miss]:
 
 def staff_cost_remark(plan: Plan) -> str:
     """Return a remark such as " (incl. 6,000 for staff)", or an empty string if the plan needs no staff."""
-    return f" (incl. {money(plan.people).removesuffix(' USD')} for staff)" if plan.people else ""
+    return f" (incl. {money_digits(plan.people)} for staff)" if plan.people else ""
 
 
 def _objective_misses(plan: Plan) -> Iterator[Miss]:
@@ -286,21 +306,19 @@ def _objective_misses(plan: Plan) -> Iterator[Miss]:
     if objective is None:
         return
     asked_text = f"(target {written_share(objective)})"
-    # Nobody should promise more than the provider of the database does (LAW102).
+    # An SLO shouldn't be higher than the database's SLA (LAW102).
     if exceeds(1 - _store_sla(plan), 1 - objective):
         yield Miss("objective", f"its SLA is {written_share(_store_sla(plan))} {asked_text}")
     elif exceeds(1 - max_availability(plan), 1 - objective) or objective >= 1:
+        bound = max_availability(plan)
+        ratio = _assumed_ratio(plan, bound, objective)
         basis = "expected"
         if plan.layout.zones == 1:
             basis = "based on single-zone SLAs"
+            bound += 1e-6  # `max_availability` is just below that SLA
         elif plan.choice.serverless:
             basis = "based on the SLA for functions"
-        yield Miss(
-            "objective",
-            f"less than {format_availability(max_availability(plan) + 1e-6 * (plan.layout.zones == 1))} {basis} "
-            f"{asked_text}",
-            _assumed_ratio(plan, max_availability(plan), objective),
-        )
+        yield Miss("objective", f"less than {format_availability(bound)} {basis} {asked_text}", ratio)
 
 
 def _assumed_ratio(plan: Plan, availability: float, objective: float) -> float:
@@ -310,16 +328,16 @@ def _assumed_ratio(plan: Plan, availability: float, objective: float) -> float:
     return (1 - availability) / (1 - objective)
 
 
-def misses_from_analysis(plan: Plan, figures: DesignScore) -> Iterator[Miss]:
-    """Yield the misses of the objective and the budget that the analysed figures of a plan show."""
+def misses_from_analysis(plan: Plan, score: DesignScore) -> Iterator[Miss]:
+    """Yield a miss if the plan's score is below the SLO or above the budget."""
     objective = objective_of(plan.asked)
     budget = plan.asked.budget
-    if objective is not None and exceeds(1 - figures.availability, 1 - objective):
-        basis = "based on SLAs" if figures.availability < figures.expected else "expected"
+    if objective is not None and exceeds(1 - score.availability, 1 - objective):
+        basis = "based on SLAs" if score.availability < score.expected else "expected"
         yield Miss(
             "objective",
-            f"{format_availability(figures.availability)} {basis} (target {written_share(objective)})",
-            _assumed_ratio(plan, figures.availability, objective),
+            f"{format_availability(score.availability)} {basis} (target {written_share(objective)})",
+            _assumed_ratio(plan, score.availability, objective),
         )
-    if budget is not None and exceeds(figures.usd, budget):
-        yield Miss("budget", f"{money(figures.usd)}/month{staff_cost_remark(plan)}, over the {budget:,.0f} budget")
+    if budget is not None and exceeds(score.usd, budget):
+        yield Miss("budget", f"{money(score.usd)}/month{staff_cost_remark(plan)}, over the {budget:,.0f} budget")

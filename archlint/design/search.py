@@ -27,10 +27,8 @@ from archlint.records import dataclass
 
 @dataclass(frozen=True, slots=True)
 class ScoredPlan:
-    """A plan with its analysed figures."""
-
     plan: Plan
-    figures: DesignScore
+    score: DesignScore
 
 
 class Search:
@@ -44,8 +42,8 @@ class Search:
         self._choices = {choice: why_unfit(choice, self.load) for choice in choices(requirements, self.load)}
         self.unfit = {choice: reason for choice, reason in self._choices.items() if reason}
         self._planner = Planner(requirements, self.load, self.offers)
-        self.refused: dict[Choice, str] = {}
-        """By what a full check found wrong."""
+        self.failed_checks: dict[Choice, str] = {}
+        """The choices that failed a full check, each with the finding."""
 
     @cached_property
     def plans(self) -> list[Plan]:
@@ -60,42 +58,42 @@ class Search:
         first: dict[object, Plan] = {}
         for choice in (choice for choice, reason in self._choices.items() if not reason):
             plan = self._planner.plan(choice)
-            twin = first.setdefault(
-                (_structure(plan), choice.store.name, choice.reads, choice.broker, choice.keys), plan
-            )
-            if twin is plan or twin.service != plan.service or plan.p99 <= (self.asked.latency_p99 or 0) < twin.p99:
+            key = _structure(plan), choice.store.name, choice.reads, choice.broker, choice.keys
+            twin = first.setdefault(key, plan)  # the first plan that differs only in its regions
+            is_needed_for_latency = plan.p99 <= (self.asked.latency_p99 or 0) < twin.p99
+            if twin is plan or twin.service != plan.service or is_needed_for_latency:
                 yield plan
 
     def again(self, requirements: Requirements) -> Search:
-        """Return a search for other requirements of the same system. Choices that the check refused stay refused."""
+        """Return a search for other requirements of the same system. Choices that failed a check stay rejected."""
         search = Search(requirements, self.scorer)
-        search.refused = self.refused
+        search.failed_checks = self.failed_checks
         return search
 
     def miss(self, plan: Plan) -> Miss | None:
         """Return the first constraint that the plan misses, or None. The analyses run only if nothing else decides."""
-        if plan.choice in self.refused:
-            return Miss("check", self.refused[plan.choice])
+        if plan.choice in self.failed_checks:
+            return Miss("check", self.failed_checks[plan.choice])
         if miss := next(misses_without_analysis(plan), None):
             return miss
         if finding := self.scorer.key_finding(plan):
             return Miss("busiest_key", f"the busiest key overloads '{finding.part}' ({finding.code})")
-        return next(misses_from_analysis(plan, self.scorer.figures(plan)), None)
+        return next(misses_from_analysis(plan, self.scorer.score(plan)), None)
 
     def cheapest(self) -> ScoredPlan | None:
-        """Return the cheapest plan that meets all requirements, with its figures, or None."""
+        """Return the cheapest plan that meets all requirements, with its score, or None."""
         best: ScoredPlan | None = None
         for plan in self.plans:
             # The cost of a plan before its analysis is a lower bound, so no later plan can be cheaper.
-            if best is not None and plan.usd >= best.figures.usd:
+            if best is not None and plan.usd >= best.score.usd:
                 break
-            if not self.miss(plan) and (best is None or self.scorer.figures(plan).usd < best.figures.usd - 1e-6):
-                best = ScoredPlan(plan, self.scorer.figures(plan))
+            if not self.miss(plan) and (best is None or self.scorer.score(plan).usd < best.score.usd - 1e-6):
+                best = ScoredPlan(plan, self.scorer.score(plan))
         return best
 
-    def first(self, figure: Callable[[Plan], float]) -> Plan | None:
-        """Return the plan with the lowest `figure` among those that meet all requirements, or None."""
-        return next((plan for plan in sorted(self.plans, key=figure) if not self.miss(plan)), None)
+    def first(self, measure: Callable[[Plan], float]) -> Plan | None:
+        """Return the plan with the lowest `measure` among those that meet all requirements, or None."""
+        return next((plan for plan in sorted(self.plans, key=measure) if not self.miss(plan)), None)
 
     def alternatives(self, count: int) -> list[ScoredPlan]:
         """Return up to `count` valid designs that no other beats in cost, availability, latency and work at once.
@@ -103,21 +101,26 @@ class Search:
         The cheapest of each store and number of regions comes before its variants.
         """
         valid: list[ScoredPlan] = []
-        best: list[ScoredPlan] = []
+        pareto_front: list[ScoredPlan] = []
         for plan in self.plans:
-            if (
-                len({_store_and_region_count(candidate.plan) for candidate in best if candidate.figures.usd < plan.usd})
-                >= count
-            ):
+            cheaper_kinds = {
+                _store_and_region_count(scored.plan) for scored in pareto_front if scored.score.usd < plan.usd
+            }
+            if len(cheaper_kinds) >= count:
                 break
             if not any(_beats(candidate, plan) for candidate in valid) and not self.miss(plan):
-                valid.append(ScoredPlan(plan, self.scorer.figures(plan)))
-                best = list(front([*best, valid[-1]], lambda candidate: candidate.figures.measures))
-        best.sort(key=lambda candidate: candidate.figures.measures)
-        kinds = [_store_and_region_count(candidate.plan) for candidate in best]
-        return [best[index] for index in sorted(range(len(best)), key=lambda index: kinds[index] in kinds[:index])][
-            :count
-        ]
+                valid.append(ScoredPlan(plan, self.scorer.score(plan)))
+                pareto_front = list(front([*pareto_front, valid[-1]], lambda candidate: candidate.score.measures))
+        pareto_front.sort(key=lambda candidate: candidate.score.measures)
+        cheapest_by_kind: dict[tuple[str, int], ScoredPlan] = {}
+        variants = []
+        for candidate in pareto_front:
+            kind = _store_and_region_count(candidate.plan)
+            if kind in cheapest_by_kind:
+                variants.append(candidate)
+            else:
+                cheapest_by_kind[kind] = candidate
+        return [*cheapest_by_kind.values(), *variants][:count]
 
     def is_possible(self) -> bool:
         """Return whether any plan meets all requirements."""
@@ -129,17 +132,18 @@ class Search:
         The closest design is the cheapest of those with the fewest misses. Both parts of a pair are texts.
         """
         by_constraint: dict[str, tuple[str, str]] = {}
+        relevant = constraints or ["peak"]
         for plan in sorted(self.plans, key=lambda plan: len(list(misses_without_analysis(plan)))):
-            if (miss := self.miss(plan)) and miss.constraint in (*(constraints or ["peak"]), "check"):
-                by_constraint.setdefault(
-                    miss.constraint, (", ".join(option for _, option in plan.choice.named()), miss.said)
-                )
+            miss = self.miss(plan)
+            if miss and (miss.constraint in relevant or miss.constraint == "check"):
+                description = ", ".join(option for _, option in plan.choice.named())
+                by_constraint.setdefault(miss.constraint, (description, miss.reason))
         return list(by_constraint.values())
 
     def rejected(self, best: ScoredPlan) -> Iterator[tuple[str, str, str]]:
         """Yield the kind, the name and the reason for each option that the best design does not use.
 
-        An option is judged in a design that could work, if there is one, and of these in the one most like `best`.
+        Each option is evaluated in the design most like `best`, preferring designs that could work.
         """
         chosen_parts = set(best.plan.choice.named())
         plans = {plan.choice: plan for plan in self.plans}
@@ -160,23 +164,25 @@ class Search:
         ):
             for part in choice.named():
                 choice_by_part.setdefault(part, choice)
-        for part in sorted(choice_by_part.keys() - chosen_parts, key=lambda part: (_KINDS.index(part[0]), part[1])):
-            choice = choice_by_part[part]
+        unused = choice_by_part.keys() - chosen_parts
+        for kind, option in sorted(unused, key=lambda part: (_KINDS.index(part[0]), part[1])):
+            choice = choice_by_part[kind, option]
             reason = self.unfit.get(choice) or self._why_not_chosen(plans[choice], best)
-            if part[0] == "edge":
-                reason += f"; it would have {describe_edge_hits(self.load)}" * bool(self.load.cacheable)
-            has_other_store = part[0] != "store" and choice.store is not best.plan.choice.store
-            yield *part, f"with {choice.store.name}, {reason}" if has_other_store else reason
+            if kind == "edge" and self.load.cacheable:
+                reason += f"; it would have {describe_edge_hits(self.load)}"
+            if kind != "store" and choice.store is not best.plan.choice.store:
+                reason = f"with {choice.store.name}, {reason}"
+            yield kind, option, reason
 
     def _why_not_chosen(self, plan: Plan, best: ScoredPlan) -> str:
         """Return why a plan lost to the best one: the constraint that it misses, or its higher cost."""
         if miss := next(misses_without_analysis(plan), None):
-            return miss.said
-        if plan.usd > 1.5 * best.figures.usd:
+            return miss.reason
+        if plan.usd > 1.5 * best.score.usd:
             return f"at least {money(plan.usd)}/month{staff_cost_remark(plan)}"
         if miss := self.miss(plan):
-            return miss.said
-        extra_cost = self.scorer.figures(plan).usd - best.figures.usd
+            return miss.reason
+        extra_cost = self.scorer.score(plan).usd - best.score.usd
         return f"{money(extra_cost)}/month more" if extra_cost >= 1 else "costs about the same"
 
 
@@ -192,8 +198,8 @@ def _structure(plan: Plan) -> tuple[object, ...]:
 
 
 def _beats(known: ScoredPlan, plan: Plan) -> bool:
-    """Return whether a known design is as good in every figure as the best that the analyses could say of a plan."""
-    if known.figures.usd > plan.usd or known.figures.weight > weight_of(plan):
+    """Return whether a scored design is at least as good, in every measure, as an unscored plan could be."""
+    if known.score.usd > plan.usd or known.score.weight > weight_of(plan):
         return False
     other = known.plan
     has_same_nodes = plan.choice.store.managed or plan.store.nodes == other.store.nodes
@@ -203,13 +209,12 @@ def _beats(known: ScoredPlan, plan: Plan) -> bool:
     )
     best = DesignScore(
         plan.usd,
-        known.figures.availability if is_equally_available else max_availability(plan),
+        known.score.availability if is_equally_available else max_availability(plan),
         plan.p99,
         weight_of(plan),
     )
     return all(
-        known_figure <= best_figure
-        for known_figure, best_figure in zip(known.figures.measures, best.measures, strict=True)
+        known_value <= best_value for known_value, best_value in zip(known.score.measures, best.measures, strict=True)
     )
 
 
@@ -219,4 +224,5 @@ _KINDS = ("store", "regions", "zones", "homes", "code", "edge", "cache", "queue"
 def _distance(choice: Choice, parts: set[tuple[str, str]], is_unfit: bool) -> float:
     """Return how much a choice differs from these parts, weighted by kind, with a penalty if it is unfit."""
     weights = {"store": 2.0, "regions": 3.0}
-    return sum(weights.get(part[0], 1.0) for part in choice.named() if part not in parts) + 2.5 * is_unfit
+    distance = sum(weights.get(kind, 1.0) for kind, option in choice.named() if (kind, option) not in parts)
+    return distance + 2.5 if is_unfit else distance

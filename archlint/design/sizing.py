@@ -87,7 +87,7 @@ def fleets(
     for machine in machines:
         vcpu = machine.vcpu or 1
         machine_rate = float(f"{vcpu_rate * vcpu * target_utilisation(vcpu):.3g}")
-        # Large machines come only in numbers, so that one failure takes little.
+        # Use large machines only in large fleets, so that one failure removes little capacity.
         least = max(spread.least, min(60, 2 * vcpu) if vcpu > 4 else 0)
         least = max(least, ceil_to_multiple(peak / machine_rate) + 1)  # also in one zone, one of them may fail
         # The fewest machines serve the peak without one group, and a surge at once: new ones would come too late.
@@ -172,11 +172,13 @@ def size_with_leader(
 
     `rates` are the writes and the reads a second of one node. `max_bytes` is the data limit of a node.
     """
-    writes = rates[0]
-    reads = rates[1] * serving
-    busy = (demand.writes / writes + demand.reads / reads) / min(MAX_BUSY, target_utilisation(sustained_vcpu(machine)))
+    writes, reads_per_node = rates
+    reads = reads_per_node * serving
+    by_load = (demand.writes / writes + demand.reads / reads) / min(
+        MAX_BUSY, target_utilisation(sustained_vcpu(machine))
+    )
     by_data = demand.data * max(demand.hot / (machine.memory or math.inf), DISK_HEADROOM / max_bytes)
-    shards = ceil_to_multiple(max(demand.shards, demand.shards_for(busy), by_data))
+    shards = ceil_to_multiple(max(demand.shards, demand.shards_for(by_load), by_data))
     disk = rounded_disk(demand.data * DISK_HEADROOM / shards)
     return StoreSize(machine, shards * copies, shards, copies, shards * reads, shards * writes, disk)
 
@@ -193,23 +195,18 @@ def sizes_without_leader(
         vcpu = machine.vcpu or 1
         writes = rates[0] * vcpu
         reads = rates[1] * vcpu
-        busy = (demand.writes / writes + demand.reads / reads) / min(MAX_BUSY, target_utilisation(vcpu))
-        busy = spread.least * demand.shards_for(busy / spread.least)  # a key is on `least` nodes
+        by_load = (demand.writes / writes + demand.reads / reads) / min(MAX_BUSY, target_utilisation(vcpu))
+        by_load = spread.least * demand.shards_for(by_load / spread.least)  # a key is on `least` nodes
         by_data = max(
             total_bytes * demand.hot / (machine.memory or math.inf), total_bytes * DISK_HEADROOM / MAX_NODE_BYTES
         )
         nodes = ceil_to_multiple(
-            max(spread.least, vcpu / 2 if vcpu > 8 else 0, by_data, count_to_survive_loss(busy, spread.groups)),
+            max(spread.least, vcpu / 2 if vcpu > 8 else 0, by_data, count_to_survive_loss(by_load, spread.groups)),
             spread.places,
         )
+        disk = rounded_disk(total_bytes * DISK_HEADROOM / nodes)
         yield StoreSize(
-            machine,
-            nodes,
-            1,
-            spread.least,
-            nodes * reads,
-            nodes * writes,
-            rounded_disk(total_bytes * DISK_HEADROOM / nodes),
+            machine, nodes, shards=1, copies=spread.least, reads=nodes * reads, writes=nodes * writes, disk=disk
         )
 
 

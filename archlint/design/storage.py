@@ -39,7 +39,7 @@ CLUSTER_STAFF = 0.15
 READ_HEAVY, CROSSING, MOST_CROSSING = 100e3, 30e3, 4.0
 """Above READ_HEAVY reads a second from shards, each CROSSING more take an operator, up to MOST_CROSSING: estimates."""
 MIN_VCPU_TO_SPLIT = 16
-"""Processors of a primary above which no published figure shows more writes. A third shard comes only from there on."""
+"""The vCPUs above which no benchmark shows a primary taking more writes. Smaller ones get no third shard."""
 MAX_READ_COPIES = 15
 HIT_RATIO = 0.81
 """Reads that a cache answers: the general pool of Facebook (Atikoglu et al., 2012)."""
@@ -57,12 +57,16 @@ def demand_of(choice: Choice, load: Workload) -> Demand:
     """Return the writes, reads and bytes that the store is sized for, after growth and surge."""
     # Behind a cache, leave room for twice its misses.
     reads = load.store_reads * (2 * (1 - HIT_RATIO) if choice.cached else 1.0)
-    hot = 1 / (USABLE_MEMORY * 0.8) if choice.store is MEMORYDB else HOT_SHARE / 10 if load.events else HOT_SHARE
+    memory_per_byte = HOT_SHARE
+    if choice.store is MEMORYDB:  # all data is in memory, with room to spare
+        memory_per_byte = 1 / (USABLE_MEMORY * 0.8)
+    elif load.events:
+        memory_per_byte = HOT_SHARE / 10
     shards = 2 if "HorizontalScale" in load.needs else 1
     shards = max(shards, len(choice.layout.regions) if choice.homed else 1)
     data = stored_bytes(choice.store, load) * load.grown
     of_one_key = load.hottest / choice.split if choice.makes_room else 0.0
-    return Demand(load.store_writes * load.most, reads * load.most, data, hot, shards, of_one_key)
+    return Demand(load.store_writes * load.most, reads * load.most, data, memory_per_byte, shards, of_one_key)
 
 
 def stored_bytes(store: Store, load: Workload) -> float:
@@ -115,15 +119,17 @@ def size_store(choice: Choice, load: Workload, offers: Offers) -> tuple[StoreSiz
     if store.sold == "nodes":
         size = _size_managed_nodes(choice, demand, offers)
         return size, size.usd(0.0) + _usage_cost(choice, load, offers)
-    disk = offers.price(store.technology if store.managed else None, "storage") if has_disks(store) else 0.0
-    sizes = (_sizes_with_leader if store.leader else _sizes_without_leader)(choice, demand, load, offers)
+    seller = store.technology if store.managed else None
+    disk_price = offers.price(seller, "storage") if has_disks(store) else 0.0
+    sizes_of = _sizes_with_leader if store.leader else _sizes_without_leader
+    sizes = sizes_of(choice, demand, load, offers)
 
     def rank(size: StoreSize) -> tuple[float, float, int]:
-        usd = round(size.usd(disk) + OPERATOR_COST * store_staff(store, size, load), 2)
+        usd = round(size.usd(disk_price) + OPERATOR_COST * store_staff(store, size, load), 2)
         return size.overload_by_key(demand) if choice.makes_room else 0.0, usd, size.nodes
 
     best = min(sizes, key=rank)
-    return best, best.usd(disk) + _usage_cost(choice, load, offers)
+    return best, best.usd(disk_price) + _usage_cost(choice, load, offers)
 
 
 def has_disks(store: Store) -> bool:
@@ -133,11 +139,15 @@ def has_disks(store: Store) -> bool:
 
 def _size_table(choice: Choice, demand: Demand, load: Workload) -> StoreSize:
     """Return the capacity of a store without nodes, which is sold by requests or request units."""
-    if choice.store.sold == "requests" and choice.store.units == math.inf:
-        return StoreSize(None, 0, 1, 3, max(12e3, 4 * demand.reads), max(4e3, 4 * demand.writes), 0.0)
-    units = provisioned_units(choice, load) if choice.store.sold == "units" else choice.store.units
-    reads = units * max(1, len(choice.layout.regions) - 1) / request_units(0, 1, load.record)
-    return StoreSize(None, 0, 1, 3, reads, units / request_units(1, 0, load.record), 0.0)
+    if choice.store.sold == "requests" and choice.store.units == math.inf:  # scales on demand
+        reads = max(12e3, 4 * demand.reads)
+        writes = max(4e3, 4 * demand.writes)
+    else:
+        units = provisioned_units(choice, load) if choice.store.sold == "units" else choice.store.units
+        regions_after_loss = max(1, len(choice.layout.regions) - 1)
+        reads = units * regions_after_loss / request_units(writes=0, reads=1, record=load.record)
+        writes = units / request_units(writes=1, reads=0, record=load.record)
+    return StoreSize(machine=None, nodes=0, shards=1, copies=3, reads=reads, writes=writes, disk=0.0)
 
 
 def _size_managed_nodes(choice: Choice, demand: Demand, offers: Offers) -> StoreSize:
@@ -148,12 +158,12 @@ def _size_managed_nodes(choice: Choice, demand: Demand, offers: Offers) -> Store
     uses_majority = store.writes == "majority"
     if uses_majority:
         # A node of Spanner has its copies in one region. Over several regions it is paid three times or more.
-        sets = max(3, len(layout.regions)) if layout.is_wide else 1
+        replica_sets = max(3, len(layout.regions)) if layout.is_wide else 1
         serving = 1
     else:
         # Bigtable has a cluster in each of two zones, or in each region, and each cluster takes all writes.
-        sets = len(layout.regions) if layout.is_wide else min(2, layout.zones)
-        serving = max(1, sets - 1)
+        replica_sets = len(layout.regions) if layout.is_wide else min(2, layout.zones)
+        serving = max(1, replica_sets - 1)
     writes = rates.writes or 1.0
     reads = (rates.reads or 1.0) * serving
     bytes_per_node = offers.least(store.technology, "storage_per_node") or MAX_NODE_BYTES
@@ -161,15 +171,15 @@ def _size_managed_nodes(choice: Choice, demand: Demand, offers: Offers) -> Store
     nodes_per_set = ceil_to_multiple(
         max((demand.writes / writes + demand.reads / reads) / busy, demand.data / bytes_per_node / MAX_BUSY)
     )
-    copies = max(3, sets) if uses_majority else sets
+    copies = max(3, replica_sets) if uses_majority else replica_sets
     return StoreSize(
-        offers.listed(store.technology, "node"),
-        nodes_per_set * sets,
-        1,
-        copies,
-        nodes_per_set * reads,
-        nodes_per_set * writes,
-        0.0,
+        machine=offers.listed(store.technology, "node"),
+        nodes=nodes_per_set * replica_sets,
+        shards=1,
+        copies=copies,
+        reads=nodes_per_set * reads,
+        writes=nodes_per_set * writes,
+        disk=0.0,
     )
 
 
@@ -180,11 +190,14 @@ def is_sharded_by_hand(store: Store, size: StoreSize) -> bool:
 
 def store_staff(store: Store, size: StoreSize, load: Workload) -> float:
     """Return the number of engineers that it takes to operate the store."""
-    # Shards are made for writes and data: the more is read, the more queries have to cross them.
-    crossing = min(MOST_CROSSING, max(0.0, (load.store_reads * load.most - READ_HEAVY) / CROSSING))
-    shards = SHARDING_STAFF + SHARD_STAFF * size.shards + crossing if is_sharded_by_hand(store, size) else 0.0
-    clusters = CLUSTER_STAFF * (size.shards - 1) if is_sharded_by_hand(store, size) else 0.0
-    return shards + (0.0 if store.managed else store.care + NODE_STAFF * size.nodes + clusters)
+    sharding_staff, cluster_staff = 0.0, 0.0
+    if is_sharded_by_hand(store, size):
+        # Shards are made for writes and data: the more is read, the more queries have to cross them.
+        cross_shard_staff = min(MOST_CROSSING, max(0.0, (load.store_reads * load.most - READ_HEAVY) / CROSSING))
+        sharding_staff = SHARDING_STAFF + SHARD_STAFF * size.shards + cross_shard_staff
+        cluster_staff = CLUSTER_STAFF * (size.shards - 1)
+    hosting_staff = 0.0 if store.managed else store.care + NODE_STAFF * size.nodes + cluster_staff
+    return sharding_staff + hosting_staff
 
 
 def _usage_cost(choice: Choice, load: Workload, offers: Offers) -> float:
@@ -224,7 +237,7 @@ def _sizes_with_leader(choice: Choice, demand: Demand, load: Workload, offers: O
             size = size_with_leader(split, machine, node_rates, copies, serving, max_bytes)
             if size.shards <= max(2, demand.shards) or (machine.vcpu or 0) >= MIN_VCPU_TO_SPLIT:
                 yield size
-            if size.shards == split.shards:
+            if size.shards == split.shards:  # more replicas can't save another shard
                 break
 
 
@@ -233,43 +246,43 @@ def _copy_options(choice: Choice, min_copies: int) -> Iterator[tuple[int, int]]:
     store = choice.store
     layout = choice.layout
     regions = len(choice.layout.regions)
-    min_copies = (
-        3
-        if store is RDS_CLUSTER
-        else ceil_to_multiple(max(min_copies, 2 * regions), regions)
-        if layout.is_wide
-        else min_copies
-    )
+    if store is RDS_CLUSTER:
+        min_copies = 3
+    elif layout.is_wide:  # the same number in each region, and at least two
+        min_copies = ceil_to_multiple(max(min_copies, 2 * regions), regions)
     if not choice.from_replicas:
         yield min_copies, 1
         return
-    standby = int(
-        store.managed and has_disks(store) and store is not RDS_CLUSTER and min_copies > 1
-    )  # it answers no reads
-    min_copies = max(min_copies, 2 + standby)
-    for copies in range(min_copies, (3 if store is RDS_CLUSTER else max(min_copies, MAX_READ_COPIES)) + 1, regions):
-        yield (
-            copies,
-            max(1, copies // regions - standby) if choice.homed else count_after_loss(copies - standby, layout.groups),
-        )
+    # The standby of a managed instance serves no reads.
+    has_idle_standby = store.managed and has_disks(store) and store is not RDS_CLUSTER and min_copies > 1
+    idle = 1 if has_idle_standby else 0
+    min_copies = max(min_copies, 2 + idle)
+    max_copies = 3 if store is RDS_CLUSTER else max(min_copies, MAX_READ_COPIES)
+    for copies in range(min_copies, max_copies + 1, regions):
+        if choice.homed:
+            yield copies, max(1, copies // regions - idle)
+        else:
+            yield copies, count_after_loss(copies - idle, layout.groups)
 
 
 def _sizes_without_leader(choice: Choice, demand: Demand, load: Workload, offers: Offers) -> Iterator[StoreSize]:
     """Return the possible sizes of a store of equal nodes, one for each machine with at least 4 vCPUs."""
     store = choice.store
     layout = choice.layout
-    sets = 1 if store.writes == "majority" else len(layout.regions)
+    replica_sets = 1 if store.writes == "majority" else len(layout.regions)
     rates = offers.rates(store.technology)
     if store.model == "time-series":
         writes = (rates.bytes or 1.0) / load.record
         reads = rates.reads or 1.0
     elif store.writes == "majority":
-        writes = reads = STATEMENTS / load.transaction
+        writes = STATEMENTS / load.transaction
+        reads = writes
     else:
-        writes = reads = rates.writes or 1.0
-    spread = Spread(layout.groups, choice.store_zones, (2 * load.faults + 1) * sets)
+        writes = rates.writes or 1.0
+        reads = writes
+    spread = Spread(layout.groups, choice.store_zones, (2 * load.faults + 1) * replica_sets)
     machines = [machine for machine in offers.machines(None, *store.machines) if (machine.vcpu or 0) >= 4]
-    return sizes_without_leader(demand, (writes / sets, reads), machines, spread)
+    return sizes_without_leader(demand, (writes / replica_sets, reads), machines, spread)
 
 
 def _with_room_for_partitions(partitions: int, size: StoreSize, spread: Spread) -> StoreSize:
@@ -316,11 +329,11 @@ def size_index(layout: Layout, load: Workload, offers: Offers) -> StoreSize:
     writes = (offers.rates("opensearch").writes or 1.0) * min(1.0, 300 / load.record) / copies
     demand = Demand(load.writes * load.most, load.searches * load.most, load.indexed * load.grown, 3 * HOT_SHARE)
     machines = offers.machines(None, *offers.cloud.search.machines)
-    disk = offers.disk("search")
+    disk_price = offers.disk("search")
     sizes = sizes_without_leader(
         demand, (writes, 1 / load.search), machines, Spread(layout.groups, len(layout.places), copies)
     )
-    return min(sizes, key=lambda size: (round(size.usd(disk) + OPERATOR_COST * index_staff(size), 2), size.nodes))
+    return min(sizes, key=lambda size: (round(size.usd(disk_price) + OPERATOR_COST * index_staff(size), 2), size.nodes))
 
 
 def index_staff(size: StoreSize) -> float:
@@ -346,8 +359,8 @@ def size_log(
     """Return the cheapest Kafka brokers for this many messages a second at peak, and this many partitions."""
     rate = (offers.rates("kafka").bytes or 1.0) / load.record
     retained_bytes = messages * load.grown * load.record * retention_days(load) * DAY
-    spread = Spread(layout.groups, 3 * len(layout.regions), 3)
-    demand = Demand(messages * load.most, 0.0, retained_bytes, 0.0)
+    spread = Spread(layout.groups, places=3 * len(layout.regions), least=3)
+    demand = Demand(writes=messages * load.most, reads=0.0, data=retained_bytes, hot=0.0)
     by_rate = sizes_without_leader(demand, (rate, rate), offers.machines(broker.seller, *broker.machines), spread)
     sizes = _with_few_nodes(_with_room_for_partitions(partitions, size, spread) for size in by_rate)
     return min(sizes, key=lambda size: (size.usd(offers.price(broker.seller, "storage")), size.nodes))

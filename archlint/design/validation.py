@@ -1,4 +1,4 @@
-"""Compares each constraint with the design: its figure, and the checks that judged it."""
+"""Compares each constraint with the value that the design achieves, and lists the checks that verify it."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ CHECKS: Mapping[str, tuple[str, ...]] = {
     "stores": (),
     "exclude": (),
 }
-"""The checks that judge a constraint."""
+"""The checks that verify a constraint."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +83,7 @@ class Verdict:
 
 
 def unproven_requirements(plan: Plan) -> dict[str, str]:
-    """Return what the owners must still do for each requirement of which the checks judge only a part."""
+    """Return what the owners must still do for each requirement that the checks only partly verify."""
     obligations = {}
     if "PerKeyOrder" in plan.asked.requires and not plan.load.streamed and not plan.gateway:
         obligations["PerKeyOrder"] = (
@@ -98,80 +98,92 @@ def unproven_requirements(plan: Plan) -> dict[str, str]:
 
 
 def verdicts_of(
-    plan: Plan, figures: DesignScore, report: Report, analyses: Analyses, first: Bottleneck | None, is_priced: bool
+    plan: Plan, score: DesignScore, report: Report, analyses: Analyses, bottleneck: Bottleneck | None, is_priced: bool
 ) -> Iterator[Verdict]:
-    """Yield a verdict for each stated constraint: met, missed, or open if the checks cannot decide it."""
+    """Yield a verdict for each declared constraint: met, missed, or open if the checks cannot decide it."""
     obligations = unproven_requirements(plan)
-    unshown = {row.capability for row in guarantees(analyses) if row.state != "holds"}
+    unverified = {row.capability for row in guarantees(analyses) if row.state != "holds"}
     failed = {finding.code for finding in report.findings if finding.severity == ERROR}
     undecided = {group.code for group in report.not_evaluated} - {"CAP010"}  # each capability counts alone
-    names = {assumption.of for assumption in open_assumptions(plan)} | {"failures", "latencies"}
-    for constraint, required, figure, assumes in _constraint_rows(plan, figures, analyses, first):
+    assumed_keys = {assumption.of for assumption in open_assumptions(plan)} | {"failures", "latencies"}
+    for constraint, required, achieved, assumes in _constraint_rows(plan, score, analyses, bottleneck):
         if constraint == "requires" and required in IN_CODE:
-            yield Verdict(constraint, required, figure, "open", (), (), IN_CODE[required][1])
+            yield Verdict(constraint, required, achieved, "open", (), (), IN_CODE[required][1])
             continue
-        if constraint == "requires" and required in unshown:
+        if constraint == "requires" and required in unverified:
             yield Verdict(
-                constraint, required, figure, "open", (), (), "needs a test, because the manifest can't verify it"
+                constraint, required, achieved, "open", (), (), "needs a test, because the manifest can't verify it"
             )
             continue
         if obligation := obligations.get(required if constraint == "requires" else constraint):
-            yield Verdict(constraint, required, figure, "open", (), (), obligation)
+            yield Verdict(constraint, required, achieved, "open", (), (), obligation)
             continue
-        if constraint == "budget" and (obligation := budget_obligation(plan, figures.usd, is_priced)):
-            yield Verdict(constraint, required, f"at least {figure}", "open", (), (), obligation)
+        if constraint == "budget" and (obligation := budget_obligation(plan, score.usd, is_priced)):
+            yield Verdict(constraint, required, f"at least {achieved}", "open", (), (), obligation)
             continue
-        if constraint == "objective" and (obligation := _availability_obligation(plan, figures, analyses)):
-            yield Verdict(constraint, required, figure, "open", (), assumes, obligation)
+        if constraint == "objective" and (obligation := _availability_obligation(plan, score, analyses)):
+            yield Verdict(constraint, required, achieved, "open", (), assumes, obligation)
             continue
         codes = CHECKS[constraint]
         is_open = undecided & {*codes} or (constraint == "domain" and not plan.load.words & KNOWN_DOMAINS)
-        verdict: Outcome = "missed" if failed & {*codes} else "open" if is_open else "met"
-        yield Verdict(constraint, required, figure, verdict, codes, tuple(name for name in assumes if name in names))
+        verdict: Outcome = "met"
+        if failed.intersection(codes):
+            verdict = "missed"
+        elif is_open:
+            verdict = "open"
+        yield Verdict(
+            constraint, required, achieved, verdict, codes, tuple(name for name in assumes if name in assumed_keys)
+        )
 
 
-def _availability_obligation(plan: Plan, figures: DesignScore, analyses: Analyses) -> str | None:
+def _availability_obligation(plan: Plan, score: DesignScore, analyses: Analyses) -> str | None:
     """Return what must be confirmed before the SLO counts as likely, or None."""
-    if exceeds(1 - figures.at_slas, 1 - given(objective_of(plan.asked))):
+    if exceeds(1 - score.at_slas, 1 - given(objective_of(plan.asked))):
         return "the managed services do better than their SLAs, which allow more downtime than the SLO"
-    parts = (part for flow in analyses.budget_owners.flows for part in flow.required if isinstance(part, Own))
-    known = {part.of.label: analyses.availability.parts.figure_of_whole(part) for part in parts}
-    if names := [name for name, figure in known.items() if figure is not None and figure.basis == "unknown"]:
+    availabilities = {}
+    for flow in analyses.budget_owners.flows:
+        for part in flow.required:
+            if isinstance(part, Own):
+                availabilities[part.of.label] = analyses.availability.parts.figure_of_whole(part)
+    names = [name for name, value in availabilities.items() if value is not None and value.basis == "unknown"]
+    if names:
         return f"downtime in {listed_names(names)} fits the SLO. The estimate excludes it, because no SLA is known"
     return None
 
 
 def key_verdicts(key: BusiestKey) -> list[Verdict]:
-    """Return the verdict on the busiest key if the requirements state it, else nothing."""
+    """Return the verdict on the busiest key if the requirements set it, else nothing."""
     if key.stated is None:
         return []
     asked = exact_share(key.stated)
-    figure = f"up to {exact_share(key.most)}"
+    achieved = f"up to {exact_share(key.most)}"
     if exceeds(key.stated, key.most):  # the search lets only a doubtful finding pass
         obligation = f"writes to the busiest {key.name} are spread over many rows"
-        return [Verdict("busiest_key", asked, f"{figure} on one row", "open", (), (), obligation)]
-    return [Verdict("busiest_key", asked, figure, "met", CHECKS["busiest_key"], ("latencies",))]
+        return [Verdict("busiest_key", asked, f"{achieved} on one row", "open", (), (), obligation)]
+    return [Verdict("busiest_key", asked, achieved, "met", CHECKS["busiest_key"], ("latencies",))]
 
 
 Row = tuple[str, str, str, tuple[str, ...]]
 
 
-def _constraint_rows(plan: Plan, figures: DesignScore, analyses: Analyses, first: Bottleneck | None) -> Iterator[Row]:
-    """Yield each stated constraint with its required value, the design's figure, and the assumptions behind it."""
+def _constraint_rows(
+    plan: Plan, score: DesignScore, analyses: Analyses, bottleneck: Bottleneck | None
+) -> Iterator[Row]:
+    """Yield each declared constraint with its required value, the design's value, and the assumptions behind it."""
     requirements = plan.asked
     layout = plan.layout
-    yield from _load_rows(plan, *_weakest_part(plan, analyses, first))
+    yield from _load_rows(plan, *_weakest_part(plan, analyses, bottleneck))
     loss = f"in a {layout.group} outage"
-    for name, figure, assumes in (
-        ("objective", f"{format_availability(figures.expected)} expected", ("failures",)),
+    for name, achieved, assumes in (
+        ("objective", f"{format_availability(score.expected)} expected", ("failures",)),
         (
             "latency_p99",
-            rounded_duration(figures.p99) + " for requests" * bool(plan.gateway),
+            rounded_duration(score.p99) + (" for requests" if plan.gateway else ""),
             ("request_time", "search_time", "queries_per_request", "latencies"),
         ),
         ("rpo", f"{written(plan.rpo, 'duration')} {loss}", ("latencies",) if plan.rpo else ()),
         ("rto", f"{written(plan.rto, 'duration')} {loss}", ("failures",)),
-        ("budget", money(figures.usd), (*MEASUREMENTS, "queries_per_request", "mean", "record", "data")),
+        ("budget", money(score.usd), (*MEASUREMENTS, "queries_per_request", "mean", "record", "data")),
         ("domain", _describe_consistency(plan), ()),
         ("stores", plan.choice.store.name, ()),
         ("exclude", plan.choice.store.name, ()),
@@ -181,7 +193,8 @@ def _constraint_rows(plan: Plan, figures: DesignScore, analyses: Analyses, first
         ("externals", _describe_external_calls(plan), ()),
     ):
         if getattr(requirements, name) not in (None, ()):
-            yield name, format_constraint(requirements, name).removesuffix("/month"), figure, assumes
+            required = format_constraint(requirements, name, budget_unit="USD")
+            yield name, required, achieved, assumes
     if plan.gateway is not None and requirements.latency_p99 is not None:
         yield (
             "delivery",
@@ -205,12 +218,12 @@ def _describe_external_calls(plan: Plan) -> str:
     return "slow calls are queued" if plan.retrier else "slow calls degrade the response"
 
 
-def _weakest_part(plan: Plan, analyses: Analyses, first: Bottleneck | None) -> tuple[float, str]:
+def _weakest_part(plan: Plan, analyses: Analyses, bottleneck: Bottleneck | None) -> tuple[float, str]:
     """Return the multiple of the peak that the design serves after a loss, and in brackets what limits it."""
     layout = plan.layout
     after_loss = given(bottleneck_after_loss(analyses, layout.group))
-    if first is not None and two_digits(first.times) < two_digits(after_loss.times):
-        return first.times, f"({first.part})"  # a limit that no size shows, such as connections
+    if bottleneck is not None and two_digits(bottleneck.times) < two_digits(after_loss.times):
+        return bottleneck.times, f"({bottleneck.part})"  # a limit that no size shows, such as connections
     loss = f", 1 {layout.group} down" if layout.groups > 1 else ""
     return after_loss.times, f"({after_loss.part}{loss})"
 
@@ -220,6 +233,7 @@ def _load_rows(plan: Plan, factor: float, weakest: str) -> Iterator[Row]:
     requirements = plan.asked
     load = plan.load
     assumes = (*MEASUREMENTS, "queries_per_request", "reads", "pages", "max_age")
+    # Round down, but not below a surge that the design survives.
     factor = max(two_digits(factor), min(factor, load.surge))
     if requirements.peak:
         yield (

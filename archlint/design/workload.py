@@ -1,4 +1,4 @@
-"""Turns the requirements into figures, and records which of them are assumed."""
+"""Turns the requirements into rates and sizes, and records which of them are assumed."""
 
 from __future__ import annotations
 
@@ -74,7 +74,7 @@ YCSB = "YCSB, Cooper et al., 2010"
 
 @dataclass(frozen=True, slots=True)
 class Assumption:
-    """A figure that nobody stated: `of` is its requirement key, with the assumed value as text and its source."""
+    """An unset requirement: `of` is its key, with the assumed value as text and its source."""
 
     of: str
     value: str
@@ -91,7 +91,7 @@ class Workload:
     `faults`: nodes of one part that may be down at once. `words` are those of the domain, `needs` the capabilities.
     `streamed`: in this design a log takes the writes first. `reads` are requests for the store, without `searches`.
     `queries`: the calls to the store that one read or write makes.
-    `key`: what records are grouped by. `hottest`: the share of the requests for its busiest value; 0 if not stated.
+    `key`: what records are grouped by. `hottest`: the share of the requests for its busiest value; 0 if not set.
     `processor`, `query`, `transaction`, `search` and `partition` are the `MEASUREMENTS`.
     """
 
@@ -244,21 +244,21 @@ def objective_of(requirements: Requirements) -> float | None:
 
 
 def workload_of(requirements: Requirements, offers: Offers) -> Workload:
-    """Return the workload of the requirements, with an assumed value for each figure that they do not state."""
+    """Return the workload of the requirements, with an assumed value for each key that they don't set."""
     assumed: list[Assumption] = []
 
     def or_assume(key: str, default: float, default_text: str, source: str = "") -> float:
-        """Return the stated value of a key, or else record an assumption and return `default`."""
+        """Return the declared value of a key, or else record an assumption and return `default`."""
         value: float | None = getattr(requirements, key)
         if value is None:
             assumed.append(Assumption(key, default_text, source or f"{default_text} (a guess); set `{key}`"))
         return default if value is None else value
 
     def measured(key: str) -> float:
-        """Return the stated value of a capacity key, or else the catalogue's value, recorded as an assumption."""
+        """Return the declared value of a capacity key, or else the catalogue's value, recorded as an assumption."""
         measurement = MEASUREMENTS[key]
         value = measurement.until_answered(offers)
-        if not offers.capacity(*measurement.capacity).ask:  # a file of one's own has answered
+        if not offers.capacity(*measurement.capacity).ask:  # the user's own catalogue has the value
             return getattr(requirements, key) or value
         best, _, worst = map(measurement.shown, measurement.published(offers))
         source = f"{measurement.shown(value)} until you set `{key}`; {best} to {worst} in `archlint catalog capacities`"
@@ -266,25 +266,29 @@ def workload_of(requirements: Requirements, offers: Offers) -> Workload:
 
     processor, query, transaction, search, partition = map(measured, MEASUREMENTS)
     words = _words(requirements.domain or "")
-    share, source = _share_of_writes(words)
-    share = min(share, 1 - (requirements.searches or 0.0) / requirements.peak) if requirements.reads is None else share
-    reads = or_assume("reads", requirements.peak * (1 - share), f"{100 * (1 - share):.3g}% of the peak", source)
-    writes = requirements.peak * share if requirements.reads is None else requirements.peak
+    write_share, source = _share_of_writes(words)
+    if requirements.reads is None:  # leave enough reads for the searches
+        write_share = min(write_share, 1 - (requirements.searches or 0.0) / requirements.peak)
+    reads = or_assume(
+        "reads", requirements.peak * (1 - write_share), f"{100 * (1 - write_share):.3g}% of the peak", source
+    )
+    writes = requirements.peak * write_share if requirements.reads is None else requirements.peak
     mean = or_assume("mean", (writes + reads) / 3, "a third of the peak")
     record = or_assume("record", 1000.0, "1kB", f"{YCSB}: ten fields of 100 bytes")
+    # A large record is stored as a file, with a 1kB row in the database.
     row = 1000.0 if record > MAX_RECORD_BYTES else record
     warm_data = or_assume("data", USUAL_DATA, "10GB") - (requirements.cold or 0.0)
     if record > MAX_RECORD_BYTES:
         data = max(row, warm_data * row / record)
-        files = (record, warm_data, writes, reads)
+        file_size, files, uploads, downloads = (record, warm_data, writes, reads)
     else:
         data = max(row, warm_data - (requirements.files or 0.0))
-        files = _file_figures(requirements, writes, reads, or_assume)
+        file_size, files, uploads, downloads = _file_workload(requirements, writes, reads, or_assume)
     searches = min(
         reads, or_assume("searches", reads, "all reads") if "search" in words else requirements.searches or 0.0
     )
     needs = [label.partition("(")[0] for label in requirements.requires]
-    faults = int(requirements.figure_of("FaultTolerance") or 1)
+    faults = int(requirements.parameter_of("FaultTolerance") or 1)
     may_lag = not words & STRONG_DOMAINS and (STRONG_NEEDS | FRESH_NEEDS | {"BoundedStaleness"}).isdisjoint(needs)
     cacheable = (
         or_assume("cacheable", 0.9, "90% of reads")
@@ -309,11 +313,11 @@ def workload_of(requirements: Requirements, offers: Offers) -> Workload:
         data=data,
         growth=or_assume("growth", 0.0, "none"),
         record=row,
-        file=files[0],
-        files=files[1],
-        uploads=files[2],
-        downloads=files[3],
-        cold=(requirements.cold or 0.0) / (1.0 if files[0] else COMPRESSION),
+        file=file_size,
+        files=files,
+        uploads=uploads,
+        downloads=downloads,
+        cold=(requirements.cold or 0.0) / (1.0 if file_size else COMPRESSION),
         cacheable=cacheable,
         answers=or_assume("pages", *popular) if cacheable else 1.0,
         max_age=or_assume("max_age", 60.0, "1m") if cacheable else 0.0,
@@ -333,7 +337,7 @@ def workload_of(requirements: Requirements, offers: Offers) -> Workload:
     )
 
 
-def _file_figures(
+def _file_workload(
     requirements: Requirements, writes: float, reads: float, or_assume: Callable[[str, float, str], float]
 ) -> tuple[float, float, float, float]:
     """Return the bytes of one file and of all files, and the uploads and downloads a second. All 0 without files."""
@@ -345,7 +349,7 @@ def _file_figures(
 
 
 def _share_of_writes(words: frozenset[str]) -> tuple[float, str]:
-    """Return the assumed share of requests that write in a domain with these words, and the source of that figure."""
+    """Return the assumed share of requests that write in a domain with these words, and its source."""
     if words & EVENT_DOMAINS and not words & STRONG_DOMAINS:
         return 0.999, "one query per 1,000 events (a guess); set `reads`"
     if words & PAGE_DOMAINS and not words & (STRONG_DOMAINS | WRITE_HEAVY_DOMAINS):

@@ -47,7 +47,7 @@ def test_the_consumers_of_each_broker_keep_up(seed):
     )
     plans = Search(asked, Scorer(TODAY, Offers())).plans
     # A log that is refused for its many partitions has to keep up too: else that reason would be wrong.
-    plans = [plan for plan in plans if all("partitions x" in miss.said for miss in misses_without_analysis(plan))]
+    plans = [plan for plan in plans if all("partitions x" in miss.reason for miss in misses_without_analysis(plan))]
     cheapest = {plan.choice.broker.name: plan for plan in reversed(plans)}
     assert any(plan.log for plan in cheapest.values())
     for plan in cheapest.values():

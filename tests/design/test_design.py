@@ -172,7 +172,7 @@ def test_a_looser_constraint_never_costs_more(constraint: str) -> None:
     costs = []
     for value in LOOSER[constraint]:
         found = Search(replace(base, **{constraint: value}), scorer()).cheapest()
-        costs.append(float("inf") if found is None else found.figures.usd)
+        costs.append(float("inf") if found is None else found.score.usd)
     assert costs == sorted(costs, reverse=True)
     assert costs[-1] < float("inf")
 
@@ -277,13 +277,13 @@ def test_no_design_costs_less_than_the_bound_that_prunes_it(name: str, start: in
     asked = asked_in((ROOT / "fixtures" / "requirements" / f"{name}.requirements.yaml").read_text("utf-8"))
     plans = list(Search(asked, scorer()).plans)[start::8]
     assert plans
-    assert all(plan.usd <= scorer().figures(plan).usd for plan in plans)
+    assert all(plan.usd <= scorer().score(plan).usd for plan in plans)
 
 
 def test_events_cost_no_more_without_a_demand_on_their_reads() -> None:
     strict = asked_in("peak: 40k/s\ndomain: iot\nregions: [eu-west-1]\nrequires: [LinearizableWrite]\n")
     tight, loose = (Search(one, scorer()).cheapest() for one in (strict, replace(strict, requires=())))
-    assert loose.figures.usd <= tight.figures.usd
+    assert loose.score.usd <= tight.score.usd
 
 
 @pytest.mark.parametrize(
@@ -331,5 +331,5 @@ def test_what_only_code_shows_gets_its_parts_and_stays_open() -> None:
 @pytest.mark.parametrize("text", ["peak: 500/s, domain: saas", "peak: 40k/s, domain: feed, objective: 99.9%"])
 def test_pruning_loses_no_design_of_the_front(text: str) -> None:
     search = Search(asked_in(f"{{{text}}}"), scorer())
-    every = [scorer().figures(plan).measures for plan in search.plans if not search.miss(plan)]
-    assert {one.figures.measures for one in search.alternatives(1000)} == set(front(every, lambda one: one))
+    every = [scorer().score(plan).measures for plan in search.plans if not search.miss(plan)]
+    assert {one.score.measures for one in search.alternatives(1000)} == set(front(every, lambda one: one))

@@ -45,7 +45,7 @@ def drawn(seed: int) -> Requirements:
         asked = Requirements(peak=peak, data=peak * 10 ** draw.uniform(7, 9.5), requires=tuple(requires), **stated)
         found = Search(asked, JUDGE).cheapest()
         if found is not None and seed % 2:
-            asked = replace(asked, objective=found.figures.availability - 1e-7, latency_p99=found.plan.p99 * 1.001)
+            asked = replace(asked, objective=found.score.availability - 1e-7, latency_p99=found.plan.p99 * 1.001)
         if found is not None and Search(asked, JUDGE).is_possible():
             return asked
 
@@ -69,7 +69,7 @@ def looser(asked: Requirements) -> Iterator[tuple[str, Requirements]]:
 
 def cost(asked: Requirements) -> float:
     found = Search(asked, JUDGE).cheapest()
-    return float("inf") if found is None else found.figures.usd
+    return float("inf") if found is None else found.score.usd
 
 
 @pytest.mark.tier("ci", one_in=10)

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from archlint.design.assumed import Assumed
 from archlint.design.drafting.fields import (
+    DATA_TEAM,
     MEASURE,
     Fields,
     even_key_fields,
@@ -36,12 +37,12 @@ def buckets(plan: Plan) -> Iterator[tuple[str, Fields]]:
         )
     if load.cold:
         cold = Assumed(written(load.cold, "bytes"), "uncompressed files, columnar compression for records; measure it")
-        stated = (
+        fields = (
             product_fields(plan.cloud.objects, **dict([plan.cloud.cold]))
             | {"size": cold}
             | growth_field(plan, load.cold)
         )
-        yield "cold", _bucket(plan, "Cold data that requests never read", 1 / 3600, 0.0) | stated
+        yield "cold", _bucket(plan, "Cold data that requests never read", writes=1 / 3600, reads=0.0) | fields
     if plan.worker is not None and "FullAuditTrail" in load.needs:
         size_of_year = Assumed(
             written(load.writes * load.mean_share * load.record * YEAR, "bytes"),
@@ -58,7 +59,7 @@ def jobs(plan: Plan) -> Fields:
     move = {"to": "cold", "access": "write", "timeout": "10m", "retries": "none", "idempotency": "natural"}
     mover = {
         "description": "Moves cold data to object storage",
-        "owner": owner(plan, 1),
+        "owner": owner(plan, DATA_TEAM),
         "every": "1h",
         "jitter": "5m",
         "overlap": False,
@@ -71,12 +72,14 @@ def jobs(plan: Plan) -> Fields:
 
 def _bucket(plan: Plan, description: str, writes: float, reads: float) -> Fields:
     """Return the manifest fields of a bucket that gets these writes and reads a second at peak."""
-    prefixes = ceil_to_multiple((writes + reads / (1 - HIT_RATIO) / 5) * plan.load.most / PREFIX_WRITE_RATE)
+    reads_without_cdn = reads / (1 - HIT_RATIO)
+    write_equivalents = writes + reads_without_cdn / 5  # a prefix serves five times as many reads as writes
+    prefixes = ceil_to_multiple(write_equivalents * plan.load.most / PREFIX_WRITE_RATE)
     no_reads = {} if reads else {"reads": "0/s"}
     capacity = written(max(3500.0, 2 * max(plan.load.peak, plan.load.downloads) * plan.load.most), "rate")
     return {
         "description": description,
-        "owner": owner(plan, 1),
+        "owner": owner(plan, DATA_TEAM),
         **product_fields(plan.cloud.objects),
         "model": "object",
         "consistency": "linearizable",

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from archlint.design.assumed import Assumed
 from archlint.design.drafting.fields import (
+    EDGE_TEAM,
     RAISED,
     Fields,
     access_of,
@@ -38,8 +39,12 @@ def balancer_zones(plan: Plan) -> list[str]:
 
 def networks_of_flow(plan: Plan, flow: str) -> list[str]:
     """Return the names of the networks that the requests of a flow pass through."""
-    fronted = plan.choice.edge and (flow == "read" or plan.asked.excess == "wait")
-    return ["pages"] * fronted + ["edge"] * (not plan.choice.serverless or plan.cloud.gateway is not None)
+    names = []
+    if plan.choice.edge and (flow == "read" or plan.asked.excess == "wait"):
+        names.append("pages")  # the CDN caches reads, or holds the waiting room
+    if not plan.choice.serverless or plan.cloud.gateway is not None:
+        names.append("edge")
+    return names
 
 
 def clients(plan: Plan) -> Fields:
@@ -94,9 +99,14 @@ def networks(plan: Plan) -> Iterator[tuple[str, Fields]]:
     if not plan.choice.serverless:
         yield "edge", _balancer(plan) | _rate_limit_fields(plan, "shed")
     elif (gateway := plan.cloud.gateway) is not None:
-        stated = {"description": gateway.name, "owner": owner(plan, 2), "kind": "gateway", **product_fields(gateway)}
-        stated["zones"] = list(plan.layout.places)
-        yield "edge", stated | _rate_limit_fields(plan, "shed")
+        fields = {
+            "description": gateway.name,
+            "owner": owner(plan, EDGE_TEAM),
+            "kind": "gateway",
+            **product_fields(gateway),
+        }
+        fields["zones"] = list(plan.layout.places)
+        yield "edge", fields | _rate_limit_fields(plan, "shed")
     if load.downloads:
         yield "cdn", _cdn(plan, "Files", load.downloads, load.file)
 
@@ -110,8 +120,8 @@ def _balancer(plan: Plan) -> Fields:
     """Return the manifest fields of the load balancer."""
     balancer = plan.cloud.balancer
     return {
-        "description": balancer.name + f" in each region, behind {plan.cloud.router}" * plan.layout.is_wide,
-        "owner": owner(plan, 2),
+        "description": balancer.name + (f" in each region, behind {plan.cloud.router}" if plan.layout.is_wide else ""),
+        "owner": owner(plan, EDGE_TEAM),
         "kind": "balancer",
         **_balancer_billing_fields(plan),
         "tier": "critical",
@@ -148,11 +158,14 @@ def _balancer_billing_fields(plan: Plan) -> Fields:
 def _page_cdn(plan: Plan) -> Fields:
     """Return the manifest fields of the CDN that caches pages or holds the waiting room."""
     load = plan.load
-    jobs = [f"Serves {written(load.pages, 'rate')} from cache, which the flows exclude"] * bool(load.pages)
-    jobs += ["A waiting room admits users in order"] * (plan.asked.excess == "wait")
+    purposes = []
+    if load.pages:
+        purposes.append(f"Serves {written(load.pages, 'rate')} from cache, which the flows exclude")
+    if plan.asked.excess == "wait":
+        purposes.append("A waiting room admits users in order")
     rate = load.pages + (load.peak if plan.asked.excess == "wait" else load.reads)
-    stated = _cdn(plan, ". ".join(jobs), rate, load.record) | {"zones": balancer_zones(plan)}
-    return stated | _rate_limit_fields(plan, "wait")
+    fields = _cdn(plan, ". ".join(purposes), rate, load.record) | {"zones": balancer_zones(plan)}
+    return fields | _rate_limit_fields(plan, "wait")
 
 
 def _cdn(plan: Plan, purpose: str, rate: float, size: float) -> Fields:
@@ -161,7 +174,7 @@ def _cdn(plan: Plan, purpose: str, rate: float, size: float) -> Fields:
     highest_rate = rate * max(plan.load.most, plan.asked.surge or 1.0)
     return {
         "description": f"{cdn.name}. {purpose}",
-        "owner": owner(plan, 2),
+        "owner": owner(plan, EDGE_TEAM),
         "kind": "cdn",
         **product_fields(cdn),
         "capacity": Assumed({"rate": written(max(250e3, 2 * highest_rate), "rate")}, RAISED),

@@ -1,4 +1,4 @@
-"""Manifest fields that several components of a design share, and the marks on assumed figures."""
+"""Manifest fields that several components of a design share, and the marks on assumed values."""
 
 from __future__ import annotations
 
@@ -14,6 +14,8 @@ from archlint.phrases import counted
 
 Fields = dict[str, Any]
 
+SERVICE_TEAM, DATA_TEAM, EDGE_TEAM = 0, 1, 2
+"""Positions in `team_names`."""
 MEASURE = "a guess; measure it"
 RAISED = "a quota that the provider raises on request"
 MAX_PARTITION_BYTES = 20e6
@@ -21,7 +23,7 @@ MAX_PARTITION_BYTES = 20e6
 
 
 def mark_if_assumed(plan: Plan, value: Any, *keys: str) -> Any:
-    """Return the value, marked as assumed if one of the requirement keys that it follows from is not stated."""
+    """Return the value, marked as assumed if it depends on one of these requirement keys that isn't set."""
     assumption = next((candidate for key in keys for candidate in plan.load.assumptions if candidate.of == key), None)
     return value if assumption is None else Assumed(value, assumption.source)
 
@@ -47,8 +49,10 @@ def peak_value(plan: Plan, rate: float, flow: str = "") -> Any:
 
 def mean_value(plan: Plan, peak: float) -> Any:
     """Return the mean rate that belongs to a peak rate as a manifest value, marked if it is assumed."""
-    share = plan.load.mean_share  # a mean near the peak must not be rounded above it
-    return mark_if_assumed(plan, (exact if share > 0.99 else written)(peak * share, "rate"), "mean", "reads")
+    share = plan.load.mean_share
+    # A mean near the peak must not be rounded above it.
+    text = exact(peak * share, "rate") if share > 0.99 else written(peak * share, "rate")
+    return mark_if_assumed(plan, text, "mean", "reads")
 
 
 def size_fields(plan: Plan, access: str, size: float | None = None, key: str = "record") -> Fields:
@@ -73,9 +77,10 @@ def team_names(plan: Plan) -> list[str]:
     return ["team-service", "team-data", "team-edge"][: plan.asked.teams or 1]
 
 
-def owner(plan: Plan, part: int) -> str:
-    """Return the team that owns a part: 0 is the service, 1 the data, 2 the edge. The last team takes the rest."""
-    return team_names(plan)[: part + 1][-1]
+def owner(plan: Plan, team: int) -> str:
+    """Return the name of a team such as `DATA_TEAM`. If there are fewer teams, the last one takes its work."""
+    names = team_names(plan)
+    return names[min(team, len(names) - 1)]
 
 
 def even_key_fields(plan: Plan, name: str, max_share: float = 1.0) -> Fields:
@@ -84,7 +89,9 @@ def even_key_fields(plan: Plan, name: str, max_share: float = 1.0) -> Fields:
     `max_share` limits the share of one key for another reason than the rate of the store.
     """
     load = plan.load
-    hottest = min(max_share, 1e-4, 100 / (load.peak * load.queries * load.most * max(1.0, load.record / 1000)))
+    # Keep the busiest key below 100 operations per second, counting a large record as one for each kB.
+    operations = load.peak * load.queries * load.most * max(1.0, load.record / 1000)
+    hottest = min(max_share, 1e-4, 100 / operations)
     count = max(1e6, 10 / hottest, load.data * load.grown / MAX_PARTITION_BYTES)
     return {
         "name": name,
@@ -94,7 +101,7 @@ def even_key_fields(plan: Plan, name: str, max_share: float = 1.0) -> Fields:
 
 
 def partition_key_fields(plan: Plan, max_share: float = 1.0, split: int = 1) -> Fields:
-    """Return the fields of the `partition_key` that places requests, with the busiest key if that is stated."""
+    """Return the fields of the `partition_key` that places requests, with the busiest key if that is set."""
     load = plan.load
     fields = even_key_fields(plan, load.key, min(max_share, load.hottest or 1.0))
     if load.hottest:
@@ -106,12 +113,12 @@ def partition_key_fields(plan: Plan, max_share: float = 1.0, split: int = 1) -> 
 
 def product_fields(product: Product, **settings: object) -> Fields:
     """Return the fields that tell checks and prices which product a component is: technology, billing, settings."""
-    stated = {
+    fields = {
         "technology": product.technology,
         "billing": product.billed_as and {"product": product.billed_as},
         "settings": dict(product.settings) | settings,
     }
-    return {name: value for name, value in stated.items() if value}
+    return {name: value for name, value in fields.items() if value}
 
 
 def raised_limits(plan: Plan, technology: str | None, **used: tuple[float, str]) -> Fields:

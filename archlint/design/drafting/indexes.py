@@ -6,6 +6,7 @@ import math
 
 from archlint.design.assumed import Assumed
 from archlint.design.drafting.fields import (
+    DATA_TEAM,
     MEASURE,
     Fields,
     growth_field,
@@ -34,8 +35,8 @@ def index(plan: Plan, size: StoreSize) -> Fields:
     capacity = {"reads": written(size.reads, "rate"), "writes": written(size.writes, "rate")}
     times = {"mean": latency.mean, "p99": latency.p99, "p999": latency.at(0.001)}
     return {
-        "description": search.name + ", one in each region" * plan.layout.is_wide,
-        "owner": owner(plan, 1),
+        "description": search.name + (", one in each region" if plan.layout.is_wide else ""),
+        "owner": owner(plan, DATA_TEAM),
         "tier": "critical",
         "technology": search.technology,
         "model": "search",
@@ -82,6 +83,7 @@ def concurrent_searches(plan: Plan) -> int:
     """Return the most searches that one instance waits for at the same time."""
     load = plan.load
     rate = plan.service.each * load.searches / load.peak
+    # Three times the mean number in flight (Little's law), plus a margin.
     return 4 + math.ceil(3 * rate * search_latency(load).mean) if rate else 0
 
 
@@ -100,8 +102,8 @@ def search_call(plan: Plan) -> Fields:
     }
 
 
-def index_call(plan: Plan, slots: int) -> Fields:
+def index_call(plan: Plan, concurrency: int) -> Fields:
     """Return the manifest fields of the worker's call that writes to the search index."""
     timeout = written(timeout_of(search_latency(plan.load)), "duration")
     call = {"to": "search-index", "access": "write", "per_request": 1, "timeout": timeout, **_NO_RETRIES}
-    return call | {"bulkhead": {"max_concurrent": slots}} | size_fields(plan, "write")
+    return call | {"bulkhead": {"max_concurrent": concurrency}} | size_fields(plan, "write")

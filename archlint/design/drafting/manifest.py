@@ -39,7 +39,7 @@ from archlint.knowledge.planning.places import region_of
 def manifest_of(plan: Plan) -> Fields:
     """Return the sections of the plan's manifest, in the usual order of a manifest."""
     operators = int(sum(share for _, share in plan.work) / len(team_names(plan)))
-    size = Assumed(6 + operators, "a typical small team" + ", plus operations staff" * bool(operators))
+    size = Assumed(6 + operators, "a typical small team" + (", plus operations staff" if operators else ""))
     team = {"size": size, "on_call": True}
     sections = {
         "archlint": 1,
@@ -64,19 +64,25 @@ def manifest_of(plan: Plan) -> Fields:
 
 def _system_section(plan: Plan) -> Fields:
     requirements = plan.asked
-    stated: Fields = {"name": requirements.name}
-    stated |= {} if requirements.domain is None else {"domain": requirements.domain}
-    stated["growth"] = mark_if_assumed(plan, written(plan.load.growth, "growth"), "growth")
-    stated |= {} if requirements.users is None else {"users": amount(requirements.users)}
-    stated |= {} if requirements.budget is None else {"budget": exact(requirements.budget, "money")}
-    stated |= {} if not requirements.requires else {"requires": list(requirements.requires)}
-    stated |= {} if requirements.surge is None else {"surge": exact(max(1.0, requirements.surge), "multiple")}
-    return stated
+    fields: Fields = {"name": requirements.name}
+    if requirements.domain is not None:
+        fields["domain"] = requirements.domain
+    fields["growth"] = mark_if_assumed(plan, written(plan.load.growth, "growth"), "growth")
+    if requirements.users is not None:
+        fields["users"] = amount(requirements.users)
+    if requirements.budget is not None:
+        fields["budget"] = exact(requirements.budget, "money")
+    if requirements.requires:
+        fields["requires"] = list(requirements.requires)
+    if requirements.surge is not None:
+        fields["surge"] = exact(max(1.0, requirements.surge), "multiple")
+    return fields
 
 
 def _topology_section(plan: Plan) -> Fields:
     regions = {region: {"zones": _zones_in_region(plan, region)} for region in plan.layout.regions}
-    return {"regions": regions} | ({"links": links} if (links := list(_links(plan))) else {})
+    links = list(_links(plan))
+    return {"regions": regions, "links": links} if links else {"regions": regions}
 
 
 def _zones_in_region(plan: Plan, region: str) -> list[str]:
@@ -86,9 +92,8 @@ def _zones_in_region(plan: Plan, region: str) -> list[str]:
 def _links(plan: Plan) -> Iterator[Assumed]:
     """Yield the assumed round trip time and transfer price between each pair of zones and each pair of regions."""
     offers = plan.offers
-    zone_price, region_price = (
-        f"{1e9 * usd:g} USD/GB" for usd in (offers.between_zones, offers.price(None, "to-region"))
-    )
+    zone_price = f"{1e9 * offers.between_zones:g} USD/GB"
+    region_price = f"{1e9 * offers.price(None, 'to-region'):g} USD/GB"
     for region in plan.layout.regions:
         for ends in itertools.combinations(_zones_in_region(plan, region), 2):
             yield Assumed({"between": ends, "rtt": "1ms", "price": zone_price}, "typical between zones; list price")
@@ -105,9 +110,10 @@ def _external_fields(external: External) -> Fields:
         else written_share(external.availability),
         "latency_p99": Assumed(p99, MEASURE) if external.latency_p99 is None else p99,
     }
-    stated: Fields = {"provider": external.name, "measured": measured}
-    stated |= {} if external.rate_limit is None else {"rate_limit": exact(external.rate_limit, "rate")}
-    return stated | {"cost": Assumed("none", "the budget excludes third-party fees")}
+    fields: Fields = {"provider": external.name, "measured": measured}
+    if external.rate_limit is not None:
+        fields["rate_limit"] = exact(external.rate_limit, "rate")
+    return fields | {"cost": Assumed("none", "the budget excludes third-party fees")}
 
 
 def _flows(plan: Plan) -> Iterator[tuple[str, Fields]]:
@@ -124,7 +130,8 @@ def _flow(plan: Plan, through: list[str], rate: float) -> Fields:
     objective = objective_of(plan.asked)
     latency = plan.asked.latency_p99
     slo = {} if objective is None else {"availability": f"{100 * objective:.10g}%"}
-    slo |= {} if latency is None else {"latency_p99": exact(latency, "duration")}
+    if latency is not None:
+        slo["latency_p99"] = exact(latency, "duration")
     return {
         "entry": "api",
         **({"through": through} if through else {}),
@@ -150,7 +157,9 @@ _CHANGES = {
 def _operations_section(plan: Plan) -> Fields:
     source = "assumes an alert and an on-call response within an hour; set your own times"
     detection = Assumed("10s" if "RealTimeMetrics" in plan.load.needs else "2m", source)
-    signals = ["latency", "traffic", "errors", "saturation"] + ["traces"] * ("DistributedTracing" in plan.load.needs)
+    signals = ["latency", "traffic", "errors", "saturation"]
+    if "DistributedTracing" in plan.load.needs:
+        signals.append("traces")
     return {
         "monitoring": {"signals": signals, "out_of_band": True, "detection": detection},
         "response": Assumed({"acknowledge": "5m", "mitigate": "30m"}, source),

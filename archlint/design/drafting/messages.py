@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from archlint.design.assumed import Assumed
 from archlint.design.consumers import ConsumerGroup
 from archlint.design.drafting.fields import (
+    DATA_TEAM,
     MEASURE,
     Fields,
     mark_if_assumed,
@@ -78,7 +79,7 @@ def _consumer_count_and_rate(plan: Plan, group: ConsumerGroup) -> tuple[int, flo
     machines = group.machines
     if "TotalOrder" in plan.load.needs:
         return 1, min(machines.each, group.pace)
-    # A consumer of a queue uses all slots of its machine.
+    # A consumer of a queue uses all workers of its machine.
     if plan.log is None:
         return machines.fewest, machines.each
     return group.needed, min(group.pace, machines.each * machines.fewest / group.needed)
@@ -90,9 +91,9 @@ def brokers(plan: Plan) -> Fields:
     if broker is None:
         return {}
     technology = broker.technology
-    stated: Fields = {
-        "description": broker.name + ", one in each region" * plan.layout.is_wide,
-        "owner": owner(plan, 1),
+    fields: Fields = {
+        "description": broker.name + (", one in each region" if plan.layout.is_wide else ""),
+        "owner": owner(plan, DATA_TEAM),
         "tier": "critical" if plan.load.streamed else "important",
         "technology": technology,
     }
@@ -102,14 +103,15 @@ def brokers(plan: Plan) -> Fields:
         "load": Assumed({"peak": "1/s", "mean": "1/m"}, MEASURE),
         "message_size": mark_if_assumed(plan, exact(plan.load.record, "bytes"), "record"),
     }
-    return {"log": stated | _broker_fields(plan, technology) | {"topics": topics}}
+    return {"log": fields | _broker_fields(plan, technology) | {"topics": topics}}
 
 
 def _broker_fields(plan: Plan, technology: str) -> Fields:
     """Return the mode and settings of a queue, or the nodes, disk and capacity of a Kafka cluster."""
     log = plan.log
     if log is None or log.machine is None:
-        return _QUEUES[technology][_is_ordered(plan)]
+        unordered, ordered = _QUEUES[technology]
+        return ordered if _is_ordered(plan) else unordered
     capacity = {
         "throughput": written(log.writes * plan.load.record, "throughput"),
         "partition_throughput": written(plan.load.partition, "throughput"),
@@ -143,6 +145,7 @@ def partitions(plan: Plan, consumers: ConsumerGroup) -> int:
 
 
 def _largest_key_share(consumers: ConsumerGroup) -> float:
+    """Return the share of messages at which one key takes `HOT_KEY` of a consumer's time."""
     return HOT_KEY * consumers.pace / consumers.rate
 
 

@@ -8,7 +8,9 @@ from collections.abc import Iterator
 from archlint.design.assumed import Assumed
 from archlint.design.consumers import ConsumerGroup
 from archlint.design.drafting.fields import (
+    EDGE_TEAM,
     MEASURE,
+    SERVICE_TEAM,
     Fields,
     access_of,
     flows_of,
@@ -56,8 +58,8 @@ def _retrier(plan: Plan, group: ConsumerGroup) -> Fields:
     """Return the manifest fields of the service that calls external services from the queue."""
     externals = plan.asked.externals
     total = math.fsum(map(share_from_queue, externals))
-    slots = _slots(group.machines, group.time)
-    bulkhead = {} if plan.choice.serverless else {"bulkhead": {"max_concurrent": slots * 3 // 4}}
+    concurrency = _concurrency(group.machines, group.time)
+    bulkhead = {} if plan.choice.serverless else {"bulkhead": {"max_concurrent": concurrency * 3 // 4}}
     calls = []
     for external in externals:
         share = {"share": written_share(float(f"{share_from_queue(external) / total:.3g}"))} if externals[1:] else {}
@@ -67,26 +69,26 @@ def _retrier(plan: Plan, group: ConsumerGroup) -> Fields:
 
 def _gateway(plan: Plan, size: Size) -> Fields:
     """Return the manifest fields of the service that holds the open connections."""
-    slots = _slots(size, HANDSHAKE)
-    stated = _instance_fields(plan, size, HANDSHAKE, slots)
-    stated["capacity"]["per_replica"] = Assumed(written(size.each, "rate"), "2ms per new connection; measure it")
+    concurrency = _concurrency(size, HANDSHAKE)
+    fields = _instance_fields(plan, size, HANDSHAKE, concurrency)
+    fields["capacity"]["per_replica"] = Assumed(written(size.each, "rate"), "2ms per new connection; measure it")
     return {
         "description": "Holds client connections and pushes messages from 'worker'",
-        "owner": owner(plan, 2),
+        "owner": owner(plan, EDGE_TEAM),
         "tier": "critical",
         "replicas": size.fewest,
-        **stated,
+        **fields,
         "latency": Assumed({"p50": "2ms", "p99": "10ms"}, MEASURE),
-        **_serving_fields(size, slots, RECONNECT),
+        **_serving_fields(size, concurrency, RECONNECT),
     }
 
 
-def _serving_fields(size: Size, slots: int, drain: float) -> Fields:
+def _serving_fields(size: Size, concurrency: int, drain: float) -> Fields:
     """Return the queue, health check, deploy and idle timeout of a service. `drain` is in seconds."""
     surge = max(1, size.count // 20)
     time = written(drain, "duration")
     return {
-        "queue": {"depth": slots, "timeout": "200ms", "on_full": "reject"},
+        "queue": {"depth": concurrency, "timeout": "200ms", "on_full": "reject"},
         "health_check": {"kind": "readiness", "deep": False, "interval": "5s", "failures": 3, "startup_grace": "60s"},
         "deploy": {"strategy": "rolling", "max_unavailable": 0, "max_surge": surge, "drain": time},
         "idle_timeout": "10m",
@@ -120,7 +122,7 @@ def _hold_time(plan: Plan, access: str) -> float:
     return plan.read.mean if access == "read" else plan.write.mean / records_per_write(plan.choice)
 
 
-def _slots(size: Size, service_time: float) -> int:
+def _concurrency(size: Size, service_time: float) -> int:
     """Return an instance's concurrency: three times the requests in flight at its highest rate, plus a margin."""
     return round(rounded_up(16 + 3 * size.each * service_time, 2))
 
@@ -146,19 +148,19 @@ def _function_fields(plan: Plan, size: Size, service_time: float) -> Fields:
     }
 
 
-def _instance_fields(plan: Plan, size: Size, service_time: float, slots: int) -> Fields:
+def _instance_fields(plan: Plan, size: Size, service_time: float, concurrency: int) -> Fields:
     """Return the zones, machine type, capacity and memory of a service, or its fields as functions."""
     if plan.choice.serverless:
         return _function_fields(plan, size, service_time)
     memory = size.machine.memory or 4 * 2**30
-    per_request = written(min(1e6, memory / 8 / slots), "bytes")
+    per_request = written(min(1e6, memory / 8 / concurrency), "bytes")
     return {
         "zones": list(plan.layout.places),
         "settings": {"instance_type": size.machine.item},
         "restart": "always",
         "capacity": {
             "per_replica": mark_if_assumed(plan, written(size.each, "rate"), "request_time"),
-            "concurrency": slots,
+            "concurrency": concurrency,
             "service_time": Assumed(written(service_time, "duration"), "processing time plus mean dependency latency"),
         },
         "memory": Assumed(
@@ -176,20 +178,24 @@ def _api(plan: Plan) -> Fields:
     """Return the manifest fields of the service `api`."""
     size = plan.service
     needs = plan.load.needs
-    slots = _slots(size, plan.held) + sum(_bulkhead_size(plan, external) for external in plan.asked.waited)
-    # A slow log or search engine must leave slots for the other requests.
-    slots += concurrent_searches(plan) + math.ceil(size.each * PUBLISH_TIMEOUT) * plan.load.streamed
+    concurrency = _concurrency(size, plan.held) + sum(_bulkhead_size(plan, external) for external in plan.asked.waited)
+    # A slow log or search engine must leave workers for the other requests.
+    concurrency += concurrent_searches(plan)
+    if plan.load.streamed:
+        concurrency += math.ceil(size.each * PUBLISH_TIMEOUT)
     max_replicas = size.count
-    stated: Fields = {"owner": owner(plan, 0), "tier": "critical", "replicas": max_replicas}
+    fields: Fields = {"owner": owner(plan, SERVICE_TEAM), "tier": "critical", "replicas": max_replicas}
     if size.fewest < max_replicas:
-        stated["replicas"] = {"min": size.fewest, "max": max_replicas}
+        fields["replicas"] = {"min": size.fewest, "max": max_replicas}
         scaling = {"metric": "rate", "target": written_share(SCALING_TARGET), "reaction": "60s", "startup": "30s"}
-        stated["autoscaling"] = Assumed(scaling, "the times are guesses; measure them")
+        fields["autoscaling"] = Assumed(scaling, "the times are guesses; measure them")
     latency = {"p50": written(plan.p50, "duration"), "p99": written(plan.p99, "duration")}
-    stated |= _instance_fields(plan, size, plan.held, slots)
-    latency |= {"mean": written(plan.held, "duration")} if plan.choice.serverless else {}
-    stated |= {} if plan.choice.serverless else _serving_fields(size, slots, 30.0)
-    stated |= {
+    fields |= _instance_fields(plan, size, plan.held, concurrency)
+    if plan.choice.serverless:
+        latency["mean"] = written(plan.held, "duration")
+    else:
+        fields |= _serving_fields(size, concurrency, drain=30.0)
+    fields |= {
         "latency": Assumed(latency, "processing time, queueing (M/M/c) and dependency latency"),
         "rate_limit": exact(plan.load.peak, "rate") if plan.asked.excess else None,
         "load_shedding": {"policy": "priority", "threshold": "90%"} if plan.asked.excess else None,
@@ -199,7 +205,7 @@ def _api(plan: Plan) -> Fields:
         "calls": list(_api_calls(plan)),
         "publishes": list(publishes(plan)),
     }
-    return {name: value for name, value in stated.items() if value}
+    return {name: value for name, value in fields.items() if value}
 
 
 def _api_calls(plan: Plan) -> Iterator[Fields]:
@@ -212,10 +218,13 @@ def _api_calls(plan: Plan) -> Iterator[Fields]:
             call["fallback"] = {"use": "degrade"}
         if plan.cache is not None:  # a cold cache must not take the store with it
             call["adaptive_concurrency"] = {"min": 1, "max": _pool_size(plan, name, rate)}
-        yield from _calls_through_cache(plan, call) if name == "read" and plan.cache is not None else (call,)
+        if name == "read" and plan.cache is not None:
+            yield from _calls_through_cache(plan, call)
+        else:
+            yield call
     if plan.index is not None:
         yield search_call(plan)
-    name = next(iter(flows))
+    name = next(iter(flows))  # writes call the externals, or reads if there are no writes
     for external in plan.asked.waited:
         guards = {
             "circuit_breaker": _breaker(plan, flows[name]),
@@ -323,13 +332,13 @@ def _worker_calls(plan: Plan, size: Size) -> Iterator[Fields]:
 def _consumer(plan: Plan, group: ConsumerGroup, calls: list[Fields]) -> Fields:
     """Return the manifest fields of the service that runs a consumer group and makes these calls."""
     size = group.machines
-    if group.batch > 1:  # the design is sized for a call for each message, which a batch would leave open
+    if group.batch > 1:  # make it explicit that there is one call per message, not one per batch
         calls = [call if "per_request" in call else call | {"per_request": 1} for call in calls]
     return {
-        "owner": owner(plan, 0),
+        "owner": owner(plan, SERVICE_TEAM),
         "tier": "important",
         "replicas": size.fewest,
-        **_instance_fields(plan, size, group.time, _slots(size, group.time)),
+        **_instance_fields(plan, size, group.time, _concurrency(size, group.time)),
         "queue": "none",
         "consumes": [consumes(plan, group)],
         **({"calls": calls} if calls else {}),

@@ -8,6 +8,7 @@ from archlint.design.assumed import Assumed
 from archlint.design.clouds import MEMORYDB
 from archlint.design.drafting.buckets import buckets
 from archlint.design.drafting.fields import (
+    DATA_TEAM,
     MEASURE,
     Fields,
     growth_field,
@@ -61,9 +62,9 @@ def _store(plan: Plan) -> Fields:
         "writes": written(size.writes / records_per_write(plan.choice), "rate"),
     }
     reads = load.store_reads if plan.cache is None else load.store_reads * (1 - HIT_RATIO)
-    stated = {
-        "description": store.name + "; each record has a home region" * plan.choice.homed,
-        "owner": owner(plan, 1),
+    fields = {
+        "description": store.name + ("; each record has a home region" if plan.choice.homed else ""),
+        "owner": owner(plan, DATA_TEAM),
         "tier": "critical",
         "technology": store.technology,
         "mode": _mode(plan),
@@ -90,7 +91,7 @@ def _store(plan: Plan) -> Fields:
         },
         "partition_key": partition_key_fields(plan, _largest_key_share(plan), plan.choice.split),
     }
-    return {name: value for name, value in stated.items() if value}
+    return {name: value for name, value in fields.items() if value}
 
 
 def _largest_key_share(plan: Plan) -> float:
@@ -146,9 +147,13 @@ def _settings(plan: Plan) -> Iterator[tuple[str, object]]:
         yield "zone_redundant", True
     if store.sold == "units":
         yield "throughput", provisioned_units(plan.choice, load)
-        yield from [("multiple_write_locations_enabled", True), ("tier", "multi-write")] * plan.layout.is_wide
+        if plan.layout.is_wide:
+            yield "multiple_write_locations_enabled", True
+            yield "tier", "multi-write"
     if store.consistent is not None and load.fresh:
-        yield (store.consistent[0], "Session") if store.sold == "units" and plan.layout.is_wide else store.consistent
+        key, strong_value = store.consistent
+        has_several_write_regions = store.sold == "units" and plan.layout.is_wide
+        yield key, "Session" if has_several_write_regions else strong_value
     if store.model == "key-value" and not store.managed:
         yield "consistency", "LOCAL_QUORUM"
 
@@ -203,9 +208,12 @@ def _replication_fields(plan: Plan) -> Fields:
     store = choice.store
     lag = Assumed(written(LAG, "duration"), MEASURE)
     is_strong = not choice.from_replicas and (store.writes != "anywhere" or (choice.is_strong and plan.load.fresh))
-    level = "serializable" if "SerializableTransaction" in plan.load.needs else "linearizable"
+    if is_strong:
+        level = "serializable" if "SerializableTransaction" in plan.load.needs else "linearizable"
+    else:
+        level = "session" if plan.load.fresh else "eventual"
     consistency: Fields = {
-        "consistency": level if is_strong else "session" if plan.load.fresh else "eventual",
+        "consistency": level,
         "on_partition": "serve" if store.writes == "anywhere" and layout.is_wide else "reject",
     }
     factor = {"factor": copies} if _has_nodes(plan) else {}
@@ -250,7 +258,7 @@ def _recovery(plan: Plan) -> Fields:
     store = plan.choice.store
     requirements = plan.asked
     layout = plan.layout
-    stated: Fields = {
+    fields: Fields = {
         "rto": {layout.group: exact(round(2 * plan.rto) if requirements.rto is None else requirements.rto, "duration")},
         "rpo": {layout.group: exact(plan.rpo if requirements.rpo is None else requirements.rpo, "duration")},
     }
@@ -259,10 +267,10 @@ def _recovery(plan: Plan) -> Fields:
         source = "cross-region failover; test it" if layout.is_wide else store.source
         time = Assumed(written(store.failover if is_single_zone else plan.rto, "duration"), source)
         scope = "instance" if is_single_zone else layout.group
-        stated["failover"] = {"automatic": True, "scope": scope, "fencing": True, "time": time}
+        fields["failover"] = {"automatic": True, "scope": scope, "fencing": True, "time": time}
         if layout.is_wide and store.managed and plan.store.copies > len(layout.regions):
-            stated["failover"]["within_region"] = Assumed(written(store.failover, "duration"), store.source)
-    return stated
+            fields["failover"]["within_region"] = Assumed(written(store.failover, "duration"), store.source)
+    return fields
 
 
 def _backup(plan: Plan) -> Fields:
@@ -288,7 +296,7 @@ def caches(plan: Plan) -> Fields:
     capacity = written(size.count * size.each, "rate")
     cache = {
         "description": plan.cloud.cache.name,
-        "owner": owner(plan, 1),
+        "owner": owner(plan, DATA_TEAM),
         "tier": "important",
         **product_fields(plan.cloud.cache, instance_type=size.machine.item),
         "mode": "cluster",

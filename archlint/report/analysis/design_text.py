@@ -10,7 +10,7 @@ from archlint.design.quantities import (
     exact_share,
     format_availability,
     money,
-    money_figure,
+    money_digits,
     rounded_duration,
     two_digits,
 )
@@ -101,7 +101,7 @@ def _bottleneck_notes(design: Design) -> Iterator[str]:
 
 def _cost_notes(design: Design, proposal: Proposal) -> Iterator[str]:
     """Yield the bill, what it omits, and how the staff cost is estimated."""
-    bill = ", ".join(f"{charge.part} {money_figure(charge.cost)}" for charge in design.bill)
+    bill = ", ".join(f"{charge.part} {money_digits(charge.cost)}" for charge in design.bill)
     yield f"USD/month: {bill or 'less than 1'}."
     egress = [f"internet egress (up to {money(design.egress or 0)})"] if (design.egress or 0) >= 1 else []
     yield f"Not included: {', '.join((*design.unpriced, *egress, *_NEVER_PRICED))}."
