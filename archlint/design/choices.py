@@ -241,9 +241,11 @@ def layouts(requirements: Requirements) -> Iterator[Layout]:
     cloud = CLOUDS[requirements.provider]
     default_regions = [cloud.regions[:count] for count in (1, 2, 3)]
     default_regions += cloud.closest if requirements.latency_p99 is not None else ()
-    for regions in [required_regions] if required_regions else default_regions:
+    region_options = [required_regions] if required_regions else default_regions
+    for regions in region_options:
         allowed = [_allowed_zones(region, requirements) for region in regions]
-        for count in range(1, min(3, requirements.zones or 3, *map(len, allowed)) + 1):
+        max_zones = min(3, requirements.zones or 3, *map(len, allowed))
+        for count in range(1, max_zones + 1):
             yield Layout(regions, tuple(zone for zones in allowed for zone in zones[:count]))
 
 

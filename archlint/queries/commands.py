@@ -52,7 +52,9 @@ class Commands:
 
     def actions(self) -> Iterator[Action]:
         """Yield the actions of the component's technology that apply to it, with its names filled in."""
-        for action in self._technology.actions if self._technology else ():
+        if not self._technology:
+            return
+        for action in self._technology.actions:
             if self._fits(action.fit):
                 yield action._replace(command=self._fill(action.command), target=self._fill(action.target))
 
@@ -88,6 +90,7 @@ class Commands:
         if name in _PLATFORM_STEPS:
             is_open = self._runner is None and self.platform in ("unknown", "compose", "host")
             return "its platform in `runs_on`" if is_open else ""
+        # `_fits` returns None for a command that depends on an unset mode, version or tier.
         undecided = (candidate for candidate in self._candidates(name) if self._fits(candidate.fit) is None)
         missing = dict.fromkeys(
             fact for candidate in undecided for fact in candidate.fit.condition.undecided(self._setting)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from typing import ClassVar
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.limits import use_at_peak
@@ -24,12 +25,14 @@ from archlint.system.elements import Consume, Flow, given, stated
 
 @dataclass(frozen=True, slots=True)
 class Completion:
-    """The target time in seconds (`promised`) to finish all processing for a request. `met` is None if unknown.
+    """The target time in seconds (`target`) to finish all processing for a request. `met` is None if unknown.
 
     `reason` explains the verdict.
     """
 
-    promised: float
+    JSON_KEYS: ClassVar[dict[str, str]] = {"target": "promised"}
+
+    target: float
     met: bool | None
     reason: str
 
@@ -106,13 +109,14 @@ def _throughput_delays(consume: Consume, peak: Drain, target: float, analyses: A
     """Yield the first reason why the consumer's throughput is, or may be, too low to finish within `target` seconds."""
     topic = given(consume.topic)
     group = consumer_usage(consume, analyses.load)
-    is_known = group is not None and group.basis.proves_room
+    is_capacity_known = group is not None and group.basis.proves_room
     mean = drain_of(consume, analyses, at_peak=False)
-    if mean.arriving and not mean.keeps_up and (is_known or mean.limited_by):
+    if mean.arriving and not mean.keeps_up and (is_capacity_known or mean.limited_by):
+        # The miss is certain only if even the best-case rate is too low.
         met = None if exceeds(mean.best_rate, mean.arriving) else False
         average = show(mean.arriving, "/s")
         yield _Delay(met, f"{_rate_text(consume, mean, analyses)}, so it never catches up with an average of {average}")
-    elif not is_known:
+    elif not is_capacity_known:
         yield _Delay(None, f"set `per_instance` and the instance count of '{consume.consumer.label}'", is_question=True)
     elif not isinstance(analyses.load.of_topic(topic), Known):
         yield _Delay(None, f"set `rate` on each publisher to '{topic.label}'", is_question=True)

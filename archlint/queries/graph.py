@@ -97,6 +97,7 @@ def graph(analyses: Analyses, by: By = "team", around: Component | None = None) 
     ]
     lines = _strongest(_runtime_lines(components))
     joined = {(line.source, line.target) for line in lines}
+    # Add other dependencies only between components that have no runtime line.
     lines += _strongest(line for line in _other_lines(components) if (line.source, line.target) not in joined)
     if around is not None:
         name = (around.broker if isinstance(around, Topic) else around).label
@@ -205,7 +206,9 @@ def _runtime_lines(components: Iterable[Component]) -> Iterator[Line]:
         for edge in component.outgoing:
             if edge.phase == "runtime":
                 yield from _dependency_lines(edge)
-        for consume in component.consumes if isinstance(component, Caller) else ():
+        if not isinstance(component, Caller):
+            continue
+        for consume in component.consumes:
             if consume.topic is not None:
                 yield Line(consume.topic.broker.label, component.label, "message")
 
@@ -248,9 +251,10 @@ def _with_flags(line: Line, edge: Dependency) -> Line:
 
 def _line_between(source: Component, target: Component, kind: Kind) -> Iterator[Line]:
     """Yield the line from one component to another, unless both are the same node. A topic counts as its broker."""
-    ends = [(end.broker if isinstance(end, Topic) else end).label for end in (source, target)]
-    if ends[0] != ends[1]:
-        yield Line(ends[0], ends[1], kind)
+    source_label = (source.broker if isinstance(source, Topic) else source).label
+    target_label = (target.broker if isinstance(target, Topic) else target).label
+    if source_label != target_label:
+        yield Line(source_label, target_label, kind)
 
 
 def _hosts(component: Component) -> tuple[str, ...]:

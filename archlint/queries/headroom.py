@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator
 from functools import partial
+from typing import ClassVar
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.limits import use_at_peak
@@ -90,6 +91,8 @@ class Headroom:
     enough capacity. `behind` lists consumers that start to lag before their limit, which allows for a backlog.
     `faults` lists the checks that failed, whose limits may be missing.
     """
+
+    JSON_KEYS: ClassVar[dict[str, str]] = {"limits": "walls"}
 
     to: float
     limits: tuple[CapacityLimit, ...]
@@ -223,11 +226,15 @@ def _assumed_consumer_rates(components: Iterable[Component], load: Load) -> Iter
 
 
 def _falling_behind(load: Load, loss: Scenario) -> Iterator[Behind]:
-    """Yield the groups of consumers that may let messages wait, and so do not have to handle their whole peak."""
-    for consume in (consume for system in load.systems.values() for consume in system.consumes):
-        group = usage_while_up(consume, load, loss) if consume is first_in_group(consume) else None
-        if group is not None and group.limit and exceeds(group.peak, group.demand):
-            yield Behind(consume.consumer.label, group.limit / group.peak, group.peak, group.limit, group.is_uneven)
+    """Yield the consumer groups that may build a backlog, with the load multiple at which they start to lag."""
+    for system in load.systems.values():
+        for consume in system.consumes:
+            if consume is not first_in_group(consume):
+                continue
+            group = usage_while_up(consume, load, loss)
+            # The demand is below the peak if messages are allowed to wait.
+            if group is not None and group.limit and exceeds(group.peak, group.demand):
+                yield Behind(consume.consumer.label, group.limit / group.peak, group.peak, group.limit, group.is_uneven)
 
 
 def _near_limit(components: Iterable[Component], sweep: Sweep) -> Iterator[tuple[str, float]]:
@@ -258,7 +265,7 @@ def _with_omitted_work(limits: Iterable[CapacityLimit], load: Load) -> Iterator[
 
 
 def _other_limits(sweep: Sweep, limits: Iterable[CapacityLimit]) -> tuple[list[str], list[str]]:
-    """Return the exceeded limits that no row shows as exceeded: those of today, and those at full scale."""
+    """Return texts for exceeded limits that the table doesn't show, as (exceeded today, exceeded at full scale)."""
     connections = {limit.component: limit for limit in limits if limit.resource == "connections"}
     today, at_full_scale = [], []
     for raised in (*sweep.other_limits, *pools_over_limit(sweep), *measured_lags(sweep)):

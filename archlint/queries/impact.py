@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Iterator
-from typing import Literal
+from typing import ClassVar, Literal
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import LabelParts, label_parts
@@ -33,13 +33,15 @@ from archlint.system.elements import Client, Component, External, Job
 
 @dataclass(frozen=True, slots=True)
 class Failed:
-    """A component hit by a cascading failure. `refused` is the share of requests it can no longer serve."""
+    """A component hit by a cascading failure. `rejected` is the share of requests it can no longer serve."""
+
+    JSON_KEYS: ClassVar[dict[str, str]] = {"rejected": "refused"}
 
     component: str
     cause: Literal["overload", "slots", "pool", "ejection"]
     demand: float
     capacity: float
-    refused: float
+    rejected: float
     reason: str
 
 

@@ -236,7 +236,9 @@ class FlowStates:
 
     def _without_messages(self, entry: Entry) -> _Effect | None:
         """Return "late" for a service that is an entry itself, and consumes a topic which is down; else None."""
-        for consume in entry.consumes if isinstance(entry, Service) else ():
+        if not isinstance(entry, Service):
+            return None
+        for consume in entry.consumes:
             if consume.topic is not None and self._cascade.answers.failing(consume.topic) >= 1:
                 path = self._labels([consume.consumer, consume.topic])
                 return "late", path, f"no messages arrive from '{consume.topic.label}'"
@@ -306,7 +308,8 @@ class FlowStates:
         """Return for each entry the calls, consumes and components of its work that run short, the nearest first."""
         by_entry: dict[Element | None, list[Element]] = {}
         for step, origins in self._work:
-            for element in (step.item,) if isinstance(step.item, Consume) else (step.item, step.end.component):
+            elements = (step.item,) if isinstance(step.item, Consume) else (step.item, step.end.component)
+            for element in elements:
                 if element is not None and element in self._shortages:
                     for entry in self._units.origins.named(origins):
                         by_entry.setdefault(entry, []).append(element)

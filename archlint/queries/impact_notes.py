@@ -107,7 +107,9 @@ def notes(analyses: Analyses, course: Timeline, unhandled: Sequence[Unhandled]) 
         yield f"Percentages are estimated from {SAMPLES:,} sampled requests, because many calls have a `share`"
     losses = analyses.outages.losses
     lost = end.loss.domains
-    for component in losses.components if lost else ():
+    if not lost:
+        return
+    for component in losses.components:
         if getattr(component.spec, "own", None) is not None and not lost.isdisjoint(losses.shares(component)):
             yield f"'{component.label}' declares its own availability, so losing replicas doesn't change that value"
 
@@ -141,7 +143,7 @@ def _voter_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
 
 
 def _overload_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
-    """Yield which loads exclude retries, and the earlier loads that already overloaded a component."""
+    """Yield notes on components that were overloaded before retries or the cascade, and on loads without retries."""
     attempts = analyses.outages.amplification.of_errors
     names = [
         component.label
@@ -208,18 +210,18 @@ def components_in_doubt(analyses: Analyses, end: Cascade) -> dict[Component, Out
 def _estimated_overloads(analyses: Analyses, end: Cascade) -> Iterator[tuple[Component, OutageDoubt]]:
     """Yield doubts about stores whose remaining nodes are too few, according to benchmarks."""
     working = (store for store in filter(states_only_machines, end.answers.touched) if not end.answers.is_down(store))
-    smaller = [store for store in working if loses_instances(analyses.outages, end.loss, store)]
-    if not smaller:
+    losing_nodes = [store for store in working if loses_instances(analyses.outages, end.loss, store)]
+    if not losing_nodes:
         return
     assumed = analyses.under(with_defaults(analyses.load))
-    for store in smaller:
-        whole = estimated_use(store, assumed)
-        left = instances_left(analyses.outages, end.loss, store)
-        if whole is None or left is None:
+    for store in losing_nodes:
+        healthy = estimated_use(store, assumed)
+        nodes_left = instances_left(analyses.outages, end.loss, store)
+        if healthy is None or nodes_left is None:
             continue
-        after = estimated_use(store, assumed, whole.nodes - left)
-        if after is not None and exceeds(after.busy, max(1.0, whole.busy)):
-            doubt = f"'{store.label}' may be overloaded ({after.busy:.0%} of its estimated capacity)"
+        after_loss = estimated_use(store, assumed, healthy.nodes - nodes_left)
+        if after_loss is not None and exceeds(after_loss.busy, max(1.0, healthy.busy)):
+            doubt = f"'{store.label}' may be overloaded ({after_loss.busy:.0%} of its estimated capacity)"
             yield store, OutageDoubt(doubt, route_of(store, "capacity.reads"))
 
 
@@ -293,7 +295,8 @@ def _survival_doubts(analyses: Analyses, end: Cascade) -> Iterator[tuple[Compone
         if isinstance(guest, Service | Datastore) and not isinstance(analyses.capacity.most_at_peak(guest), Known):
             field = route_of(guest, instances_field(guest))
             yield guest, OutageDoubt(f"'{guest.label}' may lose instances", field, _SURVIVAL_QUESTION)
-    for component in losses.components if loss.domains else dict(loss.instances):
+    candidates = losses.components if loss.domains else dict(loss.instances)
+    for component in candidates:
         if (
             not is_own(component)
             or spreads_itself(component)
@@ -363,7 +366,7 @@ def _recovery_notes(course: Timeline) -> Iterator[str]:
         if event.kind == "failover" and not failover_targets(part) and not stated(part.spec, "primary"):
             primaries.append(part.label)
     if primaries:
-        loses = "lose their primaries" if primaries[1:] else "loses its primary"
+        loses = "lose their primaries" if len(primaries) > 1 else "loses its primary"
         yield f"Assumes the worst case: {listed_names(primaries, most=10)} {loses}"
 
 
@@ -486,8 +489,9 @@ def _restart_warnings(end: Cascade) -> Iterator[str]:
 def _missing_field_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
     """Yield which fields to set to answer each open question."""
     fields: dict[str, list[str]] = {}
-    for call in delays_in(analyses.outages, end).unknown if end.loss.slow else ():
-        fields.setdefault(_WORKERS_QUESTION, []).append(route_of(call, "timeout"))
+    if end.loss.slow:
+        for call in delays_in(analyses.outages, end).unknown:
+            fields.setdefault(_WORKERS_QUESTION, []).append(route_of(call, "timeout"))
     for doubt in components_in_doubt(analyses, end).values():
         fields.setdefault(doubt.question, []).append(doubt.field)
     if shares := [field for _, shortage in assumed_shortages(analyses, end) for field in shortage.missing]:

@@ -63,9 +63,8 @@ def stages(moments: Sequence[tuple[Moment, FlowsByEntry]]) -> tuple[Stage, ...]:
 
 def _differs(after: Affected, before: Affected) -> bool:
     """Return whether a flow's failing share has changed, or users no longer notice the loss."""
-    return abs(after.failing - before.failing) > SLIGHT or (
-        after.state in QUIET and before.state not in (*QUIET, "at risk")
-    )
+    has_recovered = after.state in QUIET and before.state not in (*QUIET, "at risk")
+    return has_recovered or abs(after.failing - before.failing) > SLIGHT
 
 
 def _timed_events(moment: Moment) -> Iterator[str]:
@@ -88,7 +87,8 @@ def _event_text(event: Event) -> str:
     if event.kind == "removal":
         predicate = {True: "are removed", False: "are manually removed", None: "may be removed"}[event.automatic]
         return f"failed {name} instances {predicate} from rotation"
-    target_text = "".join(f" to '{target.label}'" for target in failover_targets(event.component)[:1])
+    targets = failover_targets(event.component)
+    target_text = f" to '{targets[0].label}'" if targets else ""
     if event.automatic is None:
         return f"{name} may fail over{target_text}"
     return f"{name} fails over{target_text}" if event.automatic else f"{name} is failed over{target_text} manually"

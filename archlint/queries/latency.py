@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from functools import partial
+from typing import ClassVar
 
 from archlint.analysis.analyses import Analyses, with_typical_round_trips
 from archlint.analysis.formulas.tail import share_quantile
@@ -47,8 +48,10 @@ class Latency:
     `mean` is only set if it exceeds the target. Rare, very slow requests could explain that, but seldom do.
     """
 
+    JSON_KEYS: ClassVar[dict[str, str]] = {"target": "promised"}
+
     quantile: str
-    promised: float
+    target: float
     least: float
     most: float | None
     met: bool | None
@@ -65,7 +68,7 @@ class Latency:
     @property
     def default_over_target(self) -> float | None:
         """Return the seconds of default round trips between regions if they leave the verdict open, or None."""
-        is_in_doubt = self.met is None and exceeds(self._typical_network_time, self.promised)
+        is_in_doubt = self.met is None and exceeds(self._typical_network_time, self.target)
         return self._typical_network_time if is_in_doubt else None
 
 
@@ -78,13 +81,15 @@ def latency(analyses: Analyses, flow: Flow, limit: LatencyLimit) -> Latency:
     # A default can put a target in doubt, but neither meets nor misses it.
     most = max(bounds.most, least, typical)
     met = None if exceeds(most, limit.seconds) else True
+    if exceeds(least, limit.seconds):
+        met = False
     is_sum_of_calls = most < math.inf and bounds.most_at_entry == math.inf
     return Latency(
         quantile=limit.name,
-        promised=limit.seconds,
+        target=limit.seconds,
         least=least,
         most=None if most == math.inf else most,
-        met=False if exceeds(least, limit.seconds) else met,
+        met=met,
         spenders=_slowest_calls(bounds.path, limit.q, limit.seconds - bounds.in_networks, met=bool(met)),
         mean=bounds.mean if exceeds(bounds.mean, limit.seconds) else None,
         _typical_network_time=typical,

@@ -134,18 +134,18 @@ def review(analyses: Analyses, report: Report, request: Request) -> Review:
 def _redundant_components(analyses: Analyses, report: Report) -> frozenset[str]:
     """Return the labels of the components that neither a finding nor their placement shows to be a single point."""
     findings = (named for finding in report.findings for named in (finding, *finding.repeats))
-    single = {label for finding in findings if is_single_point(finding) for label in finding.lost}
+    single_points = {label for finding in findings if is_single_point(finding) for label in finding.lost}
     losses = analyses.single_failures.losses
     fates = SharedFate(analyses.outages)
     for component in losses.components:
-        fatal = (group.alternatives[0] for group in losses.groups[component] if len(group.alternatives) == 1)
+        fatal_losses = (group.alternatives[0] for group in losses.groups[component] if len(group.alternatives) == 1)
         # The ranking lists a domain that holds only one component under that component's name.
         if is_sole_provider(component) or any(
             isinstance(lost, Instance) or (isinstance(lost, Domain) and fates.of(lost) is component.host)
-            for lost in fatal
+            for lost in fatal_losses
         ):
-            single.update((component.label, component.host.label))
-    return frozenset(component.label for component in losses.components) - single
+            single_points.update((component.label, component.host.label))
+    return frozenset(component.label for component in losses.components) - single_points
 
 
 def _undecided_components(analyses: Analyses) -> frozenset[str]:
@@ -172,13 +172,13 @@ def _outages(
         if (owner := by_label.get(loss.instance_of)) is not None:
             yield Outage(loss.lost[0], "instance", *impact_and_states(analyses, Loss(instances=((owner, 1),)), trials))
     sizes = Counter(analyses.among_related(part.system) for part in components)
-    followed = Counter[Analyses]()
+    simulated = Counter[Analyses]()
     order = ranked.single_ranks
     can_fail = (component for component in components if component.kind != "client")
     for component in sorted(can_fail, key=lambda part: order.get(part.label, len(order))):
         related = analyses.among_related(component.system)
-        followed[related] += 1
-        if followed[related] * sizes[related] <= WORK:
+        simulated[related] += 1
+        if simulated[related] * sizes[related] <= WORK:
             yield Outage(component.label, component.kind, *impact_and_states(related, Loss((component,)), trials))
 
 

@@ -62,7 +62,9 @@ def _retrier(plan: Plan, group: ConsumerGroup) -> Fields:
     bulkhead = {} if plan.choice.serverless else {"bulkhead": {"max_concurrent": concurrency * 3 // 4}}
     calls = []
     for external in externals:
-        share = {"share": written_share(float(f"{share_from_queue(external) / total:.3g}"))} if externals[1:] else {}
+        share = (
+            {"share": written_share(float(f"{share_from_queue(external) / total:.3g}"))} if len(externals) > 1 else {}
+        )
         calls.append(_external_call(plan, external, "write", QUEUED_TIMEOUT_FACTOR) | share | bulkhead)
     return _consumer(plan, group, calls)
 

@@ -82,7 +82,7 @@ def _places(crossing: Crossing) -> list[Place]:
 
 
 def _explains(cause: Crossing, other: Crossing, sweep: Sweep) -> bool:
-    """Return whether the check of `cause` reports at the multiple of `other`, and explains that finding.
+    """Return whether `cause` is already reported at the load where `other` starts, and accounts for that finding.
 
     A finding that names the keys that it explains does not explain other keys.
     """
@@ -138,7 +138,10 @@ def crossing_limit(
 
 
 def _used_today(crossing: Crossing, resource: str, sweep: Sweep) -> float:
-    """Return today's usage. The sweep only extrapolates that of a pool, whose callers may level off on the way."""
+    """Return the share of the limit that is used today.
+
+    For a pool it is computed directly, because the sweep's extrapolation is wrong if the callers' load levels off.
+    """
     element = crossing.raised.finding.at
     if crossing.is_of_today or resource != "pool" or element.component is None:
         return crossing.used

@@ -64,9 +64,13 @@ def limits_of_supplies(
 
 def measured_lags(sweep: Sweep) -> Iterator[Raised]:
     """Yield the findings on consumers that were measured to lag too far, although their rates fit."""
-    for consume in (consume for system in sweep.today.systems.values() for consume in system.consumes):
-        findings = sweep.probe("LAW133", consume).at(1.0).values() if consume.spec.peak_lag else ()
-        yield from (raised for raised in findings if raised.finding.field == "peak_lag")
+    for system in sweep.today.systems.values():
+        for consume in system.consumes:
+            if not consume.spec.peak_lag:
+                continue
+            for raised in sweep.probe("LAW133", consume).at(1.0).values():
+                if raised.finding.field == "peak_lag":
+                    yield raised
 
 
 def _proves_room(usage: Usage) -> bool:
@@ -92,6 +96,7 @@ def _saturation_multiple(curve: UsageCurve, code: str, component: Component, swe
         return start
     if start is not None and usage.is_uneven and key not in probe.at(start.at * BELOW):
         return start  # a hot key decides, which LAW080 reports
+    # The check doesn't confirm the analysis, so search for the load at which the check itself starts to report.
     if not curve.loss:
         return multiple_of(partial(probe.use, key), sweep.end, curve.steps)
 

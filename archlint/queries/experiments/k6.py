@@ -83,9 +83,11 @@ def script(system: System, rows: list[Row], name: str, analyses: Analyses) -> st
 
 def _scenario(flow: str, rate: float, limits: Limits) -> dict[str, Any]:
     """Return the k6 scenario of a flow: ramp up to `rate` requests a second, hold, and ramp down in 5 minutes."""
+    # k6 needs a whole number, so a low rate is given per minute.
     unit, count = ("1s", rate) if rate >= 10 else ("1m", rate * 60)
     target = max(1, math.ceil(count))
     longest = max((seconds for _, seconds in limits.latencies), default=1.0)
+    # Twice the requests in flight (Little's law).
     users = max(10, math.ceil(rate * longest * 2))
     return {
         "executor": "ramping-arrival-rate",

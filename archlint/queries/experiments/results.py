@@ -113,6 +113,7 @@ def _has_passed(run: Run) -> bool:
         status = as_dict(step.get("output")).get("status", 0)
         if status == as_dict(run.metadata.get("abort")).get("status"):
             return False
+        # The status is a command's exit code, or an HTTP status from Toxiproxy.
         if step.get("status") == "failed" or status not in (0, 200, 201, 204):
             run.reject("a step that injects or observes the failure didn't succeed; see `run` in the journal")
     during = as_dicts(states.get("during"))

@@ -142,12 +142,14 @@ def _burn_thresholds(objective: Objective) -> list[tuple[str, float, float]]:
     No window is longer than that of the objective.
     """
     # With a budget longer than a month, an objective could be missed without any alert.
-    budget = min(objective.window, USUAL_WINDOW)
+    budget_period = min(objective.window, USUAL_WINDOW)
     shares: dict[tuple[str, float], float] = {}
-    for severity, spent, usual in BURNS:
-        long = max(SHORTEST, min(usual, objective.window))
-        shares[severity, long] = max(spent * budget / long, SLOWEST_BURN[severity]) * (1 - objective.target)
-    return [(severity, long, share) for (severity, long), share in shares.items() if share < 1]
+    for severity, budget_share, default_window in BURNS:
+        window = max(SHORTEST, min(default_window, objective.window))
+        shares[severity, window] = max(budget_share * budget_period / window, SLOWEST_BURN[severity]) * (
+            1 - objective.target
+        )
+    return [(severity, window, share) for (severity, window), share in shares.items() if share < 1]
 
 
 def _short_window(long: float) -> float:
@@ -198,7 +200,7 @@ def _entry_rules(series: Series, analyses: Analyses) -> Iterator[Recording | Ale
         summary = f"'{entry.label}' has no ready instances, or has stopped reporting metrics"
         query = down_query(series, analyses, [f"count(last_over_time({rate}[1d]))"], f"count({rate})")
         yield Alert("EntryIsDown", query, DOWN_FOR, "page", summary, labels)
-    # Its own firing keeps the alert on after the busy time has left the window.
+    # The query includes the alert's own state, so it keeps firing after the busy period has left the window.
     was_busy = f"min_over_time({rate}[10m] offset 15m) >= {BUSY:g}"
     firing = f'ALERTS{{alertname="%s", alertstate="firing", {matcher}}}'
     query = (

@@ -99,7 +99,8 @@ def _slowness_evidence(call: Call, control: str) -> Evidence:
 
 def _claims_a_fallback(dependency: Call | DependsOn) -> bool:
     """Return whether a dependency declares a fallback, even one that failed its last test."""
-    return any(step.use != NONE for step in dependency.fallback_steps[:1])
+    steps = dependency.fallback_steps
+    return bool(steps) and steps[0].use != NONE
 
 
 def _lost_target_claims(item: Call | DependsOn, analyses: Analyses) -> Iterator[Obligation]:

@@ -16,13 +16,13 @@ def with_fingerprints(claims: Iterable[Obligation]) -> Iterator[Obligation]:
     A proof that was recorded with another fingerprint no longer counts.
     """
     claims = list(claims)
-    tested: dict[str, set[str]] = {}
+    texts_by_experiment: dict[str, set[str]] = {}
     for claim in claims:
-        tested.setdefault(claim.experiment, set()).add(_fingerprint_text(claim))
-    digests = {
-        name: hashlib.sha256("\n".join(sorted({name, *numbers} - {""})).encode()).hexdigest()[:8]
-        for name, numbers in tested.items()
-    }
+        texts_by_experiment.setdefault(claim.experiment, set()).add(_fingerprint_text(claim))
+    digests = {}
+    for experiment, texts in texts_by_experiment.items():
+        lines = sorted({experiment, *texts} - {""})
+        digests[experiment] = hashlib.sha256("\n".join(lines).encode()).hexdigest()[:8]
     for claim in claims:
         fingerprint = digests[claim.experiment]
         is_outdated = claim.evidence.holds and claim.evidence.fingerprint not in ("", fingerprint)

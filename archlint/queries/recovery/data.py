@@ -83,6 +83,7 @@ def _restore_step(component: Component, commands: Commands, owner: str) -> Itera
     step = Step(do, "", _with_restore_time(component, cost), _BACK_TO_OLD_COPY, owner)
     is_configured = isinstance(component, Datastore) and configured_backup(component) not in (None, NONE)
     command = None
+    # An unset `point_in_time` is enough if the store's settings configure backups.
     if point_in_time != NONE and (point_in_time is not None or is_configured):
         command = commands.fitting("restore")
         step = with_command(commands, step, "restore")

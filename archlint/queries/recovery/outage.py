@@ -66,7 +66,9 @@ def _direct_causes(analyses: Analyses, end: Cascade, causes: Iterable[Component]
 def _needs_attention(event: Event, end: Cascade) -> bool:
     """Return whether someone has to perform or watch a failover, or to remove failed instances."""
     if event.kind == "removal":
-        return event.automatic is False if end.loss.domains else not event.automatic
+        if event.automatic is None:  # unknown
+            return not end.loss.domains
+        return not event.automatic
     return event.kind == "failover" and not _has_lost_its_standbys(event.component, end)
 
 
@@ -94,6 +96,7 @@ def _steps_for(component: Component, event: Event | None, analyses: Analyses, en
         steps = _after_instance_loss(component, recovery, end)
     else:
         steps = _takeover_steps(component, recovery, analyses, end)
+    # Reading the logs is listed only if there is no other step.
     return [step for step in dict.fromkeys(steps) if step.kind != LOGS] or steps
 
 

@@ -59,7 +59,9 @@ def _loss_alerts(series: Series, analyses: Analyses, *, is_entry: bool) -> Itera
     elif isinstance(component, Service | Network) and not is_entry:
         query = down_query(series, analyses, series.named("was-seen"))
         yield "is down", query, f"'{name}' has no ready instances, or has stopped reporting metrics"
-    for consume in component.consumes if isinstance(component, Service) else ():
+    if not isinstance(component, Service):
+        return
+    for consume in component.consumes:
         topic = consume.topic
         group = str(consume.spec.group or "")
         if topic and (runs(topic, "rabbitmq") or (group and runs(topic, "kafka"))):
@@ -98,4 +100,5 @@ def _missing_metrics_alert(page: RunbookPage, series: Series, lasts: str) -> Ite
 
 def _alert_name(page: RunbookPage, words: str) -> str:
     """Return the page's name and the words as a valid metric name, which does not start with a digit."""
-    return re.sub(r"^(?=\d)", "_", re.sub(r"[^A-Za-z0-9_]+", "_", f"{page.name} {words}").strip("_"))
+    name = re.sub(r"[^A-Za-z0-9_]+", "_", f"{page.name} {words}").strip("_")
+    return f"_{name}" if name[:1].isdigit() else name

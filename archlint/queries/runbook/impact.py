@@ -162,7 +162,9 @@ def _message_lines(component: Component, lost: Impact) -> Iterator[Line]:
             count = f" ({show(messages.rate, '/s')} at peak)" if messages.rate else ""
             yield Line(f"Messages pile up in '{messages.topic}'{count}.")
         yield from (Line(f"{sentence}.", answers="time") for sentence in deadline_sentences(messages))
-    for topic in component.topics.values() if isinstance(component, Broker) else ():
+    if not isinstance(component, Broker):
+        return
+    for topic in component.topics.values():
         for publish in topic.publishers:
             answers = "who" if publish.spec.on_failure == "drop" else ""
             yield Line(f"'{publish.publisher.label}' {_without_broker(publish, topic.name)}.", answers=answers)

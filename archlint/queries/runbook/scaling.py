@@ -37,7 +37,8 @@ class Growth:
 def growth(components: list[Component], request: Request, trials: Trials[str]) -> Growth:
     """Return how many instances each service can run without a new finding, and the counts that cause one.
 
-    Tries all services at once with all checks. Only the checks that object then run again, to find the cause.
+    All services are first scaled at once, with all checks. Only the checks that report something run again, to find the
+    cause.
     """
     current, targets = _instance_ranges(components)
     if not targets:
@@ -46,14 +47,14 @@ def growth(components: list[Component], request: Request, trials: Trials[str]) -
     if not worse:
         return Growth(targets, {})
     codes = tuple(sorted({finding.code for finding in worse}))
-    objecting = advice_trials(replace(request, select=codes, extend_select=()))
+    narrow_trials = advice_trials(replace(request, select=codes, extend_select=()))
     # A finding that one more instance eases is a shortage, not a harm of growing.
     one_more = _overrides({service: count + 1 for service, count in targets.items()})
-    further = {finding.fingerprint: finding for finding in outage_findings(objecting.findings(one_more))}
-    shortages = {finding.fingerprint for finding in worse if _eases(finding, further.get(finding.fingerprint))}
+    with_one_more = {finding.fingerprint: finding for finding in outage_findings(narrow_trials.findings(one_more))}
+    shortages = {finding.fingerprint for finding in worse if _eases(finding, with_one_more.get(finding.fingerprint))}
 
     def harms(counts: Counts) -> list[ReportedFinding]:
-        added = _added_by_growth(current, counts, objecting)
+        added = _added_by_growth(current, counts, narrow_trials)
         return [
             finding for finding in added if finding.fingerprint not in shortages and not _needs_more(finding, counts)
         ]

@@ -284,7 +284,8 @@ def _request_diagnostics(series: Series, analyses: Analyses) -> Iterator[Look]:
     if usual and not latency_targets:
         yield _latency_diagnostic("p99 of its answers", requests, 0.99, 2 * usual, "twice its latency.p99")
     watched: Sequence[Element] = component.entered_by or [component]
-    for limit in latency_targets[-1:]:
+    if latency_targets:
+        limit = latency_targets[-1]
         why = f"the '{limit.at.name}' SLO"
         diagnostic = _latency_diagnostic(f"{limit.name} of its answers", requests, limit.q, limit.seconds, why)
         diagnostic = replace(diagnostic, title=f"{limit.name} latency")

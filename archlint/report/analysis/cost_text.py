@@ -152,7 +152,8 @@ def _gap_table(system: SystemPrice, options: RenderOptions) -> list[str]:
             field = split_route(path)[-1]
         groups.setdefault((missing, field), []).append(component)
     rows = [(listed(names, most=TRUNCATED_ROWS), *gap) for gap, names in groups.items()]
-    rows += [(_TRANSFER, "traffic between zones or regions", field) for field in system.transfer_needs[:1]]
+    if system.transfer_needs:
+        rows.append((_TRANSFER, "traffic between zones or regions", system.transfer_needs[0]))
     return table(_GAP_COLUMNS, shown(rows), options) + omitted_lines(rows, options)
 
 

@@ -73,6 +73,7 @@ def _proposal_sections(design: Design, proposal: Proposal) -> Iterator[Iterable[
 def _part_lines(proposal: Proposal) -> Iterator[str]:
     yield "Architecture"
     for part in proposal.parts:
+        # Wrap with an indent, then replace the first line's indent with the label.
         first, *rest = wrapped(f"{part.option}: {part.why}" if part.why else part.option, " " * 17, " " * 19)
         yield from (f"  {_LABELS.get(part.kind, part.kind):<15}{first.lstrip()}", *rest)
 
@@ -251,9 +252,8 @@ def _conflict_sections(design: Design) -> Iterator[Iterable[str]]:
     if design.further:
         yield wrapped(f"This isn't the only conflict. You also need to relax {listed_fields(design.further)}.")
     elif design.conflict:
-        yield [
-            f"Drop {'any one of these requirements' if design.conflict[1:] else 'this requirement'} to get a design."
-        ]
+        subject = "any one of these requirements" if len(design.conflict) > 1 else "this requirement"
+        yield [f"Drop {subject} to get a design."]
     yield _near_miss_lines(design)
     yield _section_lines("Closest designs", list(_rejections(design)))
     yield _section_lines("Not considered", design.not_tried if design.forbidden is None else ())
@@ -264,7 +264,7 @@ def _conflict_verdict(design: Design) -> str:
     if not design.conflict:
         return "No design found. None of the designs archlint tried passes `archlint check`."
     names = listed_fields(conflict.constraint for conflict in design.conflict)
-    if design.conflict[1:]:
+    if len(design.conflict) > 1:
         names += " together"
     if design.beside:
         names += f", given {listed_fields(design.beside)}"

@@ -1,4 +1,7 @@
-"""Writes answers as JSON, and their JSON Schema. Both are derived from the record classes."""
+"""Writes analysis results as JSON, and their JSON Schema. Both are derived from the record classes.
+
+JSON keys never change. A record with a renamed field maps its name to the released key in `JSON_KEYS`.
+"""
 
 from __future__ import annotations
 
@@ -15,9 +18,6 @@ from typing import Any, Literal, Union, get_args, get_origin, get_type_hints
 from archlint.version import VERSION
 
 DIGITS = 12
-
-_RELEASED_KEYS = {("Headroom", "limits"): "walls"}
-"""The JSON keys that differ from their field's name, by record and field."""
 
 MAX_JOINED_LENGTH = 2_000
 """A piece with more characters stays separate, so that it is not copied again at each depth."""
@@ -94,7 +94,8 @@ def _values_by_key(record: Any) -> dict[str, Any]:
 def _field_names(record: type) -> dict[str, str]:
     """Return the name of each public field, by its JSON key."""
     names = [field.name for field in fields(record) if not field.name.startswith("_")]
-    return {_RELEASED_KEYS.get((record.__name__, name), name): name for name in names}
+    released_keys = getattr(record, "JSON_KEYS", {})
+    return {released_keys.get(name, name): name for name in names}
 
 
 def schema_of(kinds: dict[str, type]) -> dict[str, Any]:
@@ -118,9 +119,12 @@ def _document_schema(kind: str, record: type) -> dict[str, Any]:
 def _record_schema(record: type) -> dict[str, Any]:
     hints = get_type_hints(record)
     names = _field_names(record)
+    description = " ".join((record.__doc__ or "").split())
+    for key, name in names.items():
+        description = description.replace(f"`{name}`", f"`{key}`")
     return {
         "type": "object",
-        "description": " ".join((record.__doc__ or "").split()),
+        "description": description,
         "properties": {key: _type_schema(hints[name]) for key, name in names.items()},
         "required": list(names),
         "additionalProperties": False,

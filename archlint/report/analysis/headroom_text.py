@@ -178,7 +178,7 @@ def _unchecked_limits(headroom: Headroom) -> Iterator[str]:
         yield f"The load on {listed_names(names, most=3)} is unknown. {subject} is saturated if {condition}"
     yield from headroom.not_compared
     if headroom.unknown:
-        pronoun = "them" if headroom.unknown[1:] else "it"
+        pronoun = "them" if len(headroom.unknown) > 1 else "it"
         yield f"Set `capacity` on {listed_names(headroom.unknown, most=TRUNCATED_ROWS)} to include {pronoun}"
 
 

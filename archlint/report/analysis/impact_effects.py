@@ -100,13 +100,13 @@ def _recovery_text(impact: Impact) -> str:
     when = "automatically"
     if all(times):
         when = f"{'after' if len(set(times)) == 1 else 'within'} {show(max(filter(None, times)), 's')}"
-    verb = "recover" if names[1:] else "recovers"
+    verb = "recover" if len(names) > 1 else "recovers"
     later = (flow for stage in impact.timeline[1:] for flow in stage.flows)
     if any(flow.state == "not known" and flow.flow in names for flow in later):
         verb = "may recover"
     if impact.flows[0].state == "interrupted":
         return f", which {verb} {when}"
-    return f". {listed_names(names, most=3)} {'fail' if names[1:] else 'fails'} but {verb} {when}"
+    return f". {listed_names(names, most=3)} {'fail' if len(names) > 1 else 'fails'} but {verb} {when}"
 
 
 def _recovery_time(impact: Impact, name: str) -> float | None:

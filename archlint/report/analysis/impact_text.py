@@ -69,7 +69,9 @@ def _flow_row(overall: Affected, timeline: Sequence[Stage]) -> Row:
     # A stage lists only the flows that change in it.
     changes = [next((flow for flow in stage.flows if flow.flow == overall.flow), None) for stage in timeline]
     if not any(changes):
-        return overall.flow, *[_status(overall)] * max(1, len(timeline)), overall.reason
+        status_columns = max(1, len(timeline))
+        statuses = [_status(overall)] * status_columns
+        return overall.flow, *statuses, overall.reason
     statuses = []
     status = STATUSES["untouched"]
     for stage, change in zip(timeline, changes, strict=True):
@@ -117,7 +119,7 @@ def _steps(impact: Impact, affected: Sequence[Affected]) -> Iterator[str]:
 
 def _teams_text(impact: Impact) -> str:
     if not any(impact.contacts.values()):
-        return f"the {listed_names(impact.call, most=5)} {'teams' if impact.call[1:] else 'team'}"
+        return f"the {listed_names(impact.call, most=5)} {'teams' if len(impact.call) > 1 else 'team'}"
     teams = [f"the '{team}' team" + (f" ({contact})" if contact else "") for team, contact in impact.contacts.items()]
     return listed(teams, most=5)
 
@@ -146,9 +148,9 @@ def _cascading_failures(impact: Impact) -> Iterator[str]:
     failures = Counter(failed.component for failed in impact.failed)
     for failed in impact.failed:
         outcome = f"The failure cascades to '{failed.component}'"
-        if failed.refused < 1:
+        if failed.rejected < 1:
             requests = "the requests that use the pool" if failed.cause == "pool" else "requests"
-            outcome += f", which rejects {rough_share(failed.refused)} of {requests}"
+            outcome += f", which rejects {rough_share(failed.rejected)} of {requests}"
         is_explained = failed.reason in in_table and failures[failed.component] == 1
         yield outcome if is_explained else f"{outcome}: {failed.reason}"
     for flow in impact.failing_at_any_time:

@@ -21,7 +21,8 @@ from archlint.report.analysis.words import quoted
 
 def flow_notes(flow: Promised) -> Iterator[str]:
     """Yield the notes that are specific to this flow, the most urgent first."""
-    for overload in flow.saturated[:1]:
+    if flow.saturated:
+        overload = flow.saturated[0]
         load = show(overload.load, "/s")
         capacity = show(overload.capacity, "/s")
         if overload.has_other_load:
@@ -61,7 +62,8 @@ def general_advice(flow: Promised) -> Iterator[str]:
         yield "To confirm a likely result, set `measured.availability` on the flow's entry point"
     if has_unknown_parts(flow) and flow.expected[0]:
         yield "The highest downtime assumes the worst for unset fields, so it can exceed what `archlint impact` lists"
-    for latency in () if flow.saturated else flow.latencies:
+    latencies = () if flow.saturated else flow.latencies  # a saturated flow has no latency estimate
+    for latency in latencies:
         if latency.default_over_target:
             yield "To use your own cross-region round-trip times, set `topology.links`"
         elif lacks_latencies(latency) and latency.met is None:

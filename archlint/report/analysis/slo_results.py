@@ -97,6 +97,7 @@ def expected_text(flow: Promised) -> str:
 
 
 def _has_estimate(flow: Promised) -> bool:
+    """Return whether the availability range is narrower than 0% to 100%."""
     return flow.expected[1] - flow.expected[0] < 1 - _NEGLIGIBLE_RANGE
 
 
@@ -196,7 +197,7 @@ def target_results(flow: Promised) -> Iterator[Result]:
         verdict = _verdict(flow.full_met, uses_default_rates=flow.full_uses_default_rates)
         yield Result("Full responses", f"{detail} (SLO {nines(flow.full_answers)})", verdict)
     if completion := flow.completion:
-        detail = f"{completion.reason} (SLO {show(completion.promised, 's')})"
+        detail = f"{completion.reason} (SLO {show(completion.target, 's')})"
         yield Result("Completion", detail, VERDICTS[completion.met])
 
 
@@ -205,7 +206,7 @@ def lacks_latencies(latency: Latency) -> bool:
 
 
 def _latency_text(latency: Latency, flow: Promised) -> str:
-    target = f"(SLO {show(latency.promised, 's')})"
+    target = f"(SLO {show(latency.target, 's')})"
     if flow.saturated:
         return f"no estimate while '{flow.saturated[0].component}' is saturated {target}"
     if typical := latency.default_over_target:
@@ -246,11 +247,15 @@ def windows_met_text(flow: Promised) -> str:
 
 
 def _is_chance_too_wide(flow: Promised) -> bool:
-    return flow.kept is not None and flow.kept[1] - flow.kept[0] > _WIDEST_CHANCE
+    if flow.kept is None:
+        return False
+    lowest, highest = flow.kept
+    return highest - lowest > _WIDEST_CHANCE
 
 
 def _is_outage_rate_too_wide(flow: Promised) -> bool:
-    return flow.spends is not None and flow.breaks[1] > _WIDEST_RATIO * flow.breaks[0]
+    fewest_per_year, most_per_year = flow.breaks
+    return flow.spends is not None and most_per_year > _WIDEST_RATIO * fewest_per_year
 
 
 def missing_recovery_times(flow: Promised) -> list[str]:

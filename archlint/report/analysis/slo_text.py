@@ -58,7 +58,7 @@ def _summary_lines(flows: Sequence[Promised], options: RenderOptions) -> Iterato
         groups.append((names, phrases, verdict.role))
     for names, (singular, plural), role in groups:
         if names:
-            yield from paragraph(f"{listed(names, most=6)} {plural if names[1:] else singular}.", options, role)
+            yield from paragraph(f"{listed(names, most=6)} {plural if len(names) > 1 else singular}.", options, role)
 
 
 def _name_with_targets(flow: Promised, verdict: Cell) -> str:

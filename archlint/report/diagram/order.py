@@ -44,7 +44,8 @@ class _Arrangement:
         best_ranks = self.ranks
         for sweep in range(SWEEPS if len(self.links) <= MANY_LINKS else 6):
             side = sweep % 2
-            for rank in self.ranks if side == 0 else reversed(self.ranks):
+            columns = self.ranks if side == 0 else self.ranks[::-1]
+            for rank in columns:
                 self._sort_column(rank, side)
             crossings = self._count_crossings()
             if crossings < fewest:

@@ -119,7 +119,7 @@ def _walk_fields(route: str, schema: Schema, definitions: Schema, within: tuple[
 def _main_field(schema: Schema) -> str:
     """Return the key whose value may stand alone in place of the mapping, or "" if there is no short form."""
     for arm in schema.get("anyOf", [schema]):
-        name = arm.get("$ref", "").removeprefix(_REFERENCE)
+        name: str = arm.get("$ref", "").removeprefix(_REFERENCE)
         if name.endswith(OR_SHORT):
             first_form = SHORT_FORMS[name.removesuffix(OR_SHORT)][0]
             return first_form[0]

@@ -151,7 +151,8 @@ def _index(pages: Sequence[RunbookPage], today: datetime.date, file_names: Mappi
 def _component_cells(page: RunbookPage) -> tuple[str, str, str]:
     """Return who is affected and how long there is, the first step, and the owner."""
     effect = escaped_with_fields(f"{affected_lines(page)[0].text} {time_lines(page)[0].text}")
-    return effect, "".join(as_sentence(step.do) for step in first_steps(page)[:1]), owner_text(page)
+    steps = first_steps(page)
+    return effect, as_sentence(steps[0].do) if steps else "", owner_text(page)
 
 
 def _table(heads: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
