@@ -16,11 +16,12 @@ from archlint.design.drafting.fields import Fields
 from archlint.design.drafting.manifest import manifest_of
 from archlint.design.hot_keys import BusiestKey, KeyTrials, paths_of_share
 from archlint.design.measurements import MEASUREMENTS
-from archlint.design.near_misses import figure_to_measure, near_misses
+from archlint.design.near_misses import near_misses, what_to_measure
 from archlint.design.offers import Offers
 from archlint.design.plan import Plan
 from archlint.design.practices import ToBuild, to_build
 from archlint.design.questions import (
+    RequirementQuestion,
     Unanswered,
     open_assumptions,
     question_of,
@@ -40,7 +41,7 @@ from archlint.engine.findings.priority import is_single_point
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.request import Request
 from archlint.engine.session import run
-from archlint.manifest.field_paths import format_route
+from archlint.manifest.field_paths import format_route, split_route
 from archlint.plugin import ERROR, WARNING, Trait
 from archlint.queries.cost_change import Bill, bill_of
 from archlint.queries.slo import objectives
@@ -48,7 +49,7 @@ from archlint.records import dataclass, replace
 
 
 @dataclass(frozen=True, slots=True)
-class AssumedFigure:
+class AssumedValue:
     """An assumed value in the manifest, with its path and source."""
 
     path: str
@@ -100,6 +101,11 @@ class Conflict:
     asked: str
     gives: str
 
+    @property
+    def key(self) -> str:
+        """Return the requirement's key. Each required capability has the key `requires`."""
+        return split_route(self.constraint)[0]
+
 
 @dataclass(frozen=True, slots=True)
 class Billed:
@@ -130,7 +136,7 @@ class Design:
     validation: tuple[Verdict, ...]
     rejected: tuple[Rejected, ...]
     alternatives: tuple[Proposal, ...]
-    assumptions: tuple[AssumedFigure, ...]
+    assumptions: tuple[AssumedValue, ...]
     ask: tuple[str, ...]
     obligations: tuple[str, ...]
     conflict: tuple[Conflict, ...]
@@ -151,6 +157,13 @@ class Design:
     near_miss: NearMiss | None = None
     busiest_key: BusiestKey | None = None
     build: tuple[ToBuild, ...] = ()
+    _questions: tuple[RequirementQuestion, ...] = ()
+
+    @property
+    def questions_without_measurements(self) -> list[RequirementQuestion]:
+        """Return the questions other than those in `unanswered`, which need a measurement."""
+        measured_keys = {measurement.key for measurement in self.unanswered}
+        return [question for question in self._questions if measured_keys.isdisjoint(question.keys)]
 
 
 _HEADING = (
@@ -165,18 +178,18 @@ def design(requirements: Requirements, request: Request, alternatives: int = 0) 
     `request` has the date, and the technologies and prices to use. Raises CatalogueError if these are invalid.
     """
     search = Search(requirements, Scorer(request.today, Offers(request.technologies, request.prices)))
-    while len(search.refused) < MAX_REFUSED_DESIGNS and (best := search.cheapest()) is not None:
+    while len(search.failed_checks) < MAX_FAILED_CHECKS and (best := search.cheapest()) is not None:
         report = _check_strictly(best.plan, request)
         blocking = next((finding for finding in report.findings if _rules_out_design(finding, best.plan)), None)
         if blocking is None:
             answer = _answer_with_design(search, best, report, alternatives, request)
-            return replace(answer, near_miss=_near_miss(search, best.figures.usd, request))
-        search.refused[best.plan.choice] = f"{blocking.summary or blocking.message} ({blocking.code})"
+            return replace(answer, near_miss=_near_miss(search, best.score.usd, request))
+        search.failed_checks[best.plan.choice] = f"{blocking.summary or blocking.message} ({blocking.code})"
     return replace(_answer_without_design(search), near_miss=_near_miss(search, math.inf, request))
 
 
 def _check_strictly(plan: Plan, request: Request) -> Report:
-    """Return the report of a full check of the plan's manifest, in which assumed figures count as facts."""
+    """Return the report of a full check of the plan's manifest, in which assumed values count as facts."""
     # With `origins`, a finding that needs an estimate would be at most a warning, and the design would pass.
     text = manifest_text(manifest_of(plan), ())
     return run(replace(request, paths=("-",), stdin=text.encode()))
@@ -187,12 +200,12 @@ def _near_miss(search: Search, cost: float, request: Request) -> NearMiss | None
 
     `cost` is the USD a month of the chosen design. The result is None if no such design is clearly cheaper.
     """
-    for candidate, misses in islice(near_misses(search, cost), MAX_REFUSED_DESIGNS):
+    for candidate, misses in islice(near_misses(search, cost), MAX_FAILED_CHECKS):
         relaxed = reduce(Requirements.without, (miss.constraint for miss in misses), search.asked)
         report = _check_strictly(replace(candidate.plan, asked=relaxed), request)
         if not any(_rules_out_design(finding, candidate.plan) for finding in report.findings):
-            measure = tuple(figure_to_measure(search, candidate, miss) for miss in misses)
-            return NearMiss(_proposal(candidate), tuple(miss.said for miss in misses), measure)
+            measure = tuple(what_to_measure(search, candidate, miss) for miss in misses)
+            return NearMiss(_proposal(candidate), tuple(miss.reason for miss in misses), measure)
     return None
 
 
@@ -207,12 +220,13 @@ def _answer_with_design(
     weakest = bottleneck(analyses, request)
     unpriced = (*(f"{gap.name} ({gap.reason})" for gap in bill.gaps), *unpriced_of(plan))
     key = _busiest_key(plan, sections, search.scorer)
-    verdicts = (*verdicts_of(plan, best.figures, report, analyses, weakest, is_priced=not unpriced), *key_verdicts(key))
-    others = (
-        [other for other in search.alternatives(alternatives + 1) if other.plan is not plan][:alternatives]
-        if alternatives
-        else []
-    )
+    verdicts = (*verdicts_of(plan, best.score, report, analyses, weakest, is_priced=not unpriced), *key_verdicts(key))
+    others = []
+    if alternatives:
+        # Ask for one extra, because the chosen plan may be among them.
+        candidates = search.alternatives(alternatives + 1)
+        others = [candidate for candidate in candidates if candidate.plan is not plan][:alternatives]
+    questions = tuple(questions_of(plan))
     return Design(
         outcome="designed",
         manifest=manifest_text(with_origins(sections), _HEADING),
@@ -220,15 +234,16 @@ def _answer_with_design(
         validation=verdicts,
         rejected=tuple(Rejected(*option) for option in (*search.rejected(best), *left_out(plan))),
         alternatives=tuple(sorted(map(_proposal, others), key=lambda proposal: proposal.cost)),
-        assumptions=tuple(_assumed_figures(sections)),
+        assumptions=tuple(_listed_assumptions(sections)),
         ask=tuple(assumption.of for assumption in open_assumptions(plan)),
-        obligations=(*obligations_of(plan), *unproven_requirements(plan).values(), *_open_figures(verdicts)),
+        obligations=(*obligations_of(plan), *unproven_requirements(plan).values(), *_open_obligations(verdicts)),
         conflict=(),
         beside=(),
-        questions=tuple(questions_of(plan)),
+        questions=tuple(map(str, questions)),
+        _questions=questions,
         kept=min((flow.kept[0] for flow in objectives(analyses).flows if flow.kept), default=None),
         egress=egress_cost(plan),
-        unanswered=tuple(unanswered_of(plan, best.figures.usd)),
+        unanswered=tuple(unanswered_of(plan, best.score.usd)),
         primitives=tuple(primitives_of(plan)),
         patterns=tuple(patterns_of(plan)),
         bottleneck=weakest,
@@ -251,13 +266,13 @@ def _busiest_key(plan: Plan, sections: Fields, scorer: Scorer) -> BusiestKey:
     return BusiestKey(plan.load.key, plan.asked.busiest_key, most, above, paths)
 
 
-def _assumed_figures(sections: Fields) -> Iterator[AssumedFigure]:
+def _listed_assumptions(sections: Fields) -> Iterator[AssumedValue]:
     plain = unmarked(sections)
     for path, assumed in assumed_values(sections):
-        yield AssumedFigure(format_route(path, plain), flow_style(unmarked(assumed)), assumed.source)
+        yield AssumedValue(format_route(path, plain), flow_style(unmarked(assumed)), assumed.source)
 
 
-def _open_figures(verdicts: tuple[Verdict, ...]) -> list[str]:
+def _open_obligations(verdicts: tuple[Verdict, ...]) -> list[str]:
     """Return a sentence for what must still be shown before the SLO, budget or busiest key counts as met."""
     titles = {"objective": "Availability", "budget": "Budget", "busiest_key": "Busiest key"}
     rows = (row for row in verdicts if row.constraint in titles and row.obligation)
@@ -273,12 +288,12 @@ def _billed_parts(bill: Bill) -> tuple[Billed, ...]:
 DECISIVE = frozenset(("CAP010", "LAW081"))
 """Checks whose warnings, like errors, mean that a design does not do what it was chosen for."""
 _LIMIT_CHECKS = frozenset(("LIM001", "LIM002", "LIM160"))
-"""Checks whose exposure is a figure divided by its documented limit."""
+"""Checks whose exposure is a value divided by its documented limit."""
 _BEYOND_RECOMMENDED = "LIM004"
 _LOST_QUORUM = "LAW152"
 _STICKY_PARTITION_KEY = "sticky"
-MAX_REFUSED_DESIGNS = 12
-"""How many designs the full check may refuse before the search gives up."""
+MAX_FAILED_CHECKS = 12
+"""How many designs the full check may reject before the search gives up."""
 
 
 def _rules_out_design(finding: ReportedFinding, plan: Plan) -> bool:
@@ -301,9 +316,9 @@ def _rests_on_default(finding: ReportedFinding) -> bool:
 def _proposal(candidate: ScoredPlan) -> Proposal:
     """Return the summary of a design for the answer: its parts, cost, availability and latency."""
     plan = candidate.plan
-    figures = candidate.figures
+    score = candidate.score
     return Proposal(
-        tuple(parts_of(plan)), figures.usd, plan.people, figures.expected, figures.p99, figures.weight, figures.at_slas
+        tuple(parts_of(plan)), score.usd, plan.people, score.expected, score.p99, score.weight, score.at_slas
     )
 
 
@@ -313,14 +328,15 @@ def _answer_without_design(failed: Search) -> Design:
     search = cache(failed.again)
     domain_constrains = failed.load.related or failed.load.scanned or "search" in failed.load.words
     constraints = [name for name in requirements.constraints if name != "domain" or domain_constrains]
-    constraints += ["data"] * ((requirements.data or 0.0) > USUAL_DATA)
-    clash = smallest_clash(requirements, constraints if len(failed.refused) < MAX_REFUSED_DESIGNS else (), search)
+    if (requirements.data or 0.0) > USUAL_DATA:
+        constraints.append("data")
+    clash = smallest_clash(requirements, constraints if len(failed.failed_checks) < MAX_FAILED_CHECKS else (), search)
     depends_on_sizes = failed.plans and ("budget" in clash.named or clash.named == ("latency_p99",))
-    unmeasured = (
-        [assumption for assumption in open_assumptions(failed.plans[0]) if assumption.of in MEASUREMENTS]
-        if depends_on_sizes
-        else []
-    )
+    unmeasured = []
+    questions: tuple[RequirementQuestion, ...] = ()
+    if depends_on_sizes:
+        unmeasured = [assumption for assumption in open_assumptions(failed.plans[0]) if assumption.of in MEASUREMENTS]
+        questions = (*questions_on_kinds(requirements, failed.load), *map(question_of, unmeasured))
     return Design(
         outcome="impossible",
         manifest="",
@@ -339,10 +355,8 @@ def _answer_without_design(failed: Search) -> Design:
         ),
         beside=clash.others,
         further=clash.further,
-        questions=(
-            *(questions_on_kinds(requirements, failed.load) if depends_on_sizes else ()),
-            *map(question_of, unmeasured),
-        ),
+        questions=tuple(map(str, questions)),
+        _questions=questions,
         not_tried=tuple(not_tried(requirements, failed.load, failed.offers)),
         forbidden=why_impossible(requirements, failed.load, failed.offers),
     )

@@ -159,19 +159,19 @@ def cost(analyses: Analyses) -> Cost:
     return Cost(tuple(_system_price(analyses, analyses.costs.of(system)) for system in analyses.own_systems))
 
 
-def with_full_resources(answer: Cost, analyses: Analyses, limits: Headroom) -> Cost:
-    """Return the cost with what `headroom` finds full at this load. Requests that fail there get no price."""
-    walls = [wall for wall in limits.walls if wall.at < 1 and wall.by_load]
+def with_full_resources(result: Cost, analyses: Analyses, headroom: Headroom) -> Cost:
+    """Return the cost with the resources that this load saturates. Flows that need them get no price per request."""
+    exceeded = [limit for limit in headroom.limits if limit.at < 1 and limit.by_load]
     owners = {part.label: system.name for system in analyses.own_systems for part in system.components.values()}
     systems = (
-        _with_walls(system, [wall for wall in walls if owners.get(wall.component) == system.system])
-        for system in answer.systems
+        _with_exceeded_limits(system, [limit for limit in exceeded if owners.get(limit.component) == system.system])
+        for system in result.systems
     )
-    return replace(answer, systems=tuple(systems))
+    return replace(result, systems=tuple(systems))
 
 
-def _with_walls(system: SystemPrice, walls: list[CapacityLimit]) -> SystemPrice:
-    full = tuple(FullResource(wall.component, wall.resource_name, wall.used, wall.flows) for wall in walls)
+def _with_exceeded_limits(system: SystemPrice, limits: list[CapacityLimit]) -> SystemPrice:
+    full = tuple(FullResource(limit.component, limit.resource_name, limit.used, limit.flows) for limit in limits)
     system = replace(system, full=full)
     overloaded = system.overloaded_flows
     flows = (replace(flow, million=None) if flow.flow in overloaded else flow for flow in system.flows)
@@ -213,7 +213,7 @@ def _component_prices(costs: SystemCost) -> Iterator[ComponentPrice]:
 
 
 def _open_prices(costs: SystemCost) -> Iterator[OpenPrice]:
-    """Yield each component or part that has no price, with the field to state."""
+    """Yield each component or part that has no price, with the field to set."""
     for priced in costs.components:
         for part in priced.unpriced:
             yield OpenPrice(
@@ -241,7 +241,7 @@ def _transfer_part(transfer: Transfer) -> PricedItem:
 
 
 def _usage_costs(costs: ComponentCost) -> Iterator[Usage]:
-    """Yield the costs of a component that depend on usage that the manifest does not state."""
+    """Yield the costs of a component that depend on usage that the manifest doesn't declare."""
     for part in costs.dependent:
         fields = tuple(f"{route_of(costs.component)}.{field}" for field in part.fields)
         yield Usage(costs.component.label, part.what, part.usd, part.unit, fields)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator
 from functools import partial
+from typing import ClassVar
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.limits import use_at_peak
@@ -91,8 +92,10 @@ class Headroom:
     `faults` lists the checks that failed, whose limits may be missing.
     """
 
+    JSON_KEYS: ClassVar[dict[str, str]] = {"limits": "walls"}
+
     to: float
-    walls: tuple[CapacityLimit, ...]
+    limits: tuple[CapacityLimit, ...]
     disks: tuple[Filling, ...]
     missing: tuple[str, ...]
     assumptions: tuple[str, ...] = ()
@@ -135,9 +138,9 @@ class Headroom:
     def limits_by_component(self, labels: Container[str]) -> dict[str, list[CapacityLimit]]:
         """Return the limits by component label. A topic that isn't in `labels` counts as its broker."""
         limits: dict[str, list[CapacityLimit]] = {}
-        for wall in self.walls:
-            label = wall.component if wall.component in labels else wall.component.rpartition("/")[0]
-            limits.setdefault(label, []).append(wall)
+        for limit in self.limits:
+            label = limit.component if limit.component in labels else limit.component.rpartition("/")[0]
+            limits.setdefault(label, []).append(limit)
         return limits
 
     @property
@@ -154,35 +157,45 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
     sweep = Sweep(opened, request, RESOURCES, to)
     analyses = sweep.today
     builder = LimitBuilder(sweep.today)
-    assumed = _with_assumed_load(opened, analyses)
+    with_assumed_load = _with_assumed_load(opened, analyses)
     moved = list(moved_loads(sweep)) if loss else []
     uncounted = (f"{load.description}, which no row includes" for load in moved if load.use_today is None)
-    walls = all_limits(sweep, builder, zone_loss=loss is not None, moved=moved)
-    walls = [replace(wall, estimated=wall.component in assumed) for wall in walls if _concerns_own(wall, analyses)]
-    walls = list(_with_omitted_work(walls, analyses.load))
-    busy = [part for part in analyses.load.solution.handled if analyses.load.at_least(part)]
-    limited = {wall.component for wall in walls}
-    at_maximum = {
-        wall.component for wall in walls if wall.resource in ("capacity", "consumers") and wall.code != "LAW125"
+    limits = all_limits(sweep, builder, zone_loss=loss is not None, moved=moved)
+    limits = [
+        replace(limit, estimated=limit.component in with_assumed_load)
+        for limit in limits
+        if _concerns_own(limit, analyses)
+    ]
+    limits = list(_with_omitted_work(limits, analyses.load))
+    with_load = [component for component in analyses.load.solution.handled if analyses.load.at_least(component)]
+    with_limit = {limit.component for limit in limits}
+    counted_at_max_replicas = {
+        limit.component for limit in limits if limit.resource in ("capacity", "consumers") and limit.code != "LAW125"
     }
-    known = dict.fromkeys(part for part in busy if part.label in limited or use_at_peak(part, analyses.load))
-    without_row = [part for part in busy if part not in known and _is_sized(part)]
+    with_capacity = dict.fromkeys(
+        component for component in with_load if component.label in with_limit or use_at_peak(component, analyses.load)
+    )
+    without_row = [component for component in with_load if component not in with_capacity and _is_sized(component)]
     assumed_rates = dict(_assumed_consumer_rates(without_row, analyses.load))
-    exceeded_today, at_full_scale = _other_limits(sweep, walls)
+    exceeded_today, at_full_scale = _other_limits(sweep, limits)
     behind = _falling_behind(analyses.load, LARGEST_ZONE if loss else None)
     failed = (f"Check {fault.name} failed, so its limits may be missing" for fault in sweep.faults)
     return Headroom(
-        to,
-        tuple(wall for wall in walls if not exceeds(wall.at, to)),
-        tuple(sorted(_filling_disks(analyses), key=lambda disk: disk.month)),
-        tuple(sweep.missing)[:10],
-        loaded=bool(busy),
-        measured=tuple(sorted(set[str]().union(*{builder.flows.loading(part) for part in known}))),
-        unknown=tuple(sorted(part.label for part in without_row if part not in assumed_rates)),
+        to=to,
+        limits=tuple(limit for limit in limits if not exceeds(limit.at, to)),
+        disks=tuple(sorted(_filling_disks(analyses), key=lambda disk: disk.month)),
+        missing=tuple(sweep.missing)[:10],
+        loaded=bool(with_load),
+        measured=tuple(sorted(set[str]().union(*{builder.flows.loading(component) for component in with_capacity}))),
+        unknown=tuple(sorted(component.label for component in without_row if component not in assumed_rates)),
         stopped=tuple(_stopped_by_a_zone(analyses)) if loss else (),
         after=loss,
         partly_known=tuple(
-            sorted(part.label for part in known if part.label in limited and _is_load_partial(part, analyses))
+            sorted(
+                component.label
+                for component in with_capacity
+                if component.label in with_limit and _is_load_partial(component, analyses)
+            )
         ),
         other_limits=(*exceeded_today, *at_full_scale),
         open=tuple(open_limits(opened, to, zone_loss=loss is not None)),
@@ -191,8 +204,14 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
         behind=tuple(sorted((group for group in behind if group.at <= to), key=lambda group: group.at)),
         faults=sweep.faults,
         _at_full_scale=tuple(at_full_scale),
-        _autoscaled=tuple(part.label for part in busy if part.label in at_maximum and _autoscales(part)),
-        _near_limit=() if loss else tuple(_near_limit((part for part in known if part.label not in limited), sweep)),
+        _autoscaled=tuple(
+            component.label
+            for component in with_load
+            if component.label in counted_at_max_replicas and _autoscales(component)
+        ),
+        _near_limit=()
+        if loss
+        else tuple(_near_limit((component for component in with_capacity if component.label not in with_limit), sweep)),
     )
 
 
@@ -207,11 +226,15 @@ def _assumed_consumer_rates(components: Iterable[Component], load: Load) -> Iter
 
 
 def _falling_behind(load: Load, loss: Scenario) -> Iterator[Behind]:
-    """Yield the groups of consumers that may let messages wait, and so do not have to handle their whole peak."""
-    for consume in (consume for system in load.systems.values() for consume in system.consumes):
-        group = usage_while_up(consume, load, loss) if consume is first_in_group(consume) else None
-        if group is not None and group.limit and exceeds(group.peak, group.demand):
-            yield Behind(consume.consumer.label, group.limit / group.peak, group.peak, group.limit, group.is_uneven)
+    """Yield the consumer groups that may build a backlog, with the load multiple at which they start to lag."""
+    for system in load.systems.values():
+        for consume in system.consumes:
+            if consume is not first_in_group(consume):
+                continue
+            group = usage_while_up(consume, load, loss)
+            # The demand is below the peak if messages are allowed to wait.
+            if group is not None and group.limit and exceeds(group.peak, group.demand):
+                yield Behind(consume.consumer.label, group.limit / group.peak, group.peak, group.limit, group.is_uneven)
 
 
 def _near_limit(components: Iterable[Component], sweep: Sweep) -> Iterator[tuple[str, float]]:
@@ -227,8 +250,8 @@ def _usage(component: Component, analyses: Analyses) -> float:
     return 0.0 if use is None else use.total_share
 
 
-def _with_omitted_work(walls: Iterable[CapacityLimit], load: Load) -> Iterator[CapacityLimit]:
-    """Yield the limits, with a note on the first of each service whose rows count only part of its work."""
+def _with_omitted_work(limits: Iterable[CapacityLimit], load: Load) -> Iterator[CapacityLimit]:
+    """Yield the limits. If a service's rows each count only part of its work, its first row gets a note."""
     notes = {}
     for service in (service for system in load.systems.values() for service in system.services.values()):
         name = service.label
@@ -236,14 +259,14 @@ def _with_omitted_work(walls: Iterable[CapacityLimit], load: Load) -> Iterator[C
             notes[name] = f"Rows of '{name}' count either its requests or its messages, but both share its replicas"
         elif len(service.consumes) > 1:
             notes[name] = f"Each consumer row of '{name}' counts only one topic, but all share its replicas"
-    for wall in walls:
-        is_partial = wall.resource in ("capacity", "consumers", "slots")
-        yield wall.with_note(notes.pop(wall.component, "")) if is_partial else wall
+    for limit in limits:
+        is_partial = limit.resource in ("capacity", "consumers", "slots")
+        yield limit.with_note(notes.pop(limit.component, "")) if is_partial else limit
 
 
-def _other_limits(sweep: Sweep, walls: Iterable[CapacityLimit]) -> tuple[list[str], list[str]]:
-    """Return the exceeded limits that no row shows as exceeded: those of today, and those at full scale."""
-    connections = {wall.component: wall for wall in walls if wall.resource == "connections"}
+def _other_limits(sweep: Sweep, limits: Iterable[CapacityLimit]) -> tuple[list[str], list[str]]:
+    """Return texts for exceeded limits that the table doesn't show, as (exceeded today, exceeded at full scale)."""
+    connections = {limit.component: limit for limit in limits if limit.resource == "connections"}
     today, at_full_scale = [], []
     for raised in (*sweep.other_limits, *pools_over_limit(sweep), *measured_lags(sweep)):
         text = f"{raised.finding.summary} ({raised.check.code})"
@@ -258,15 +281,15 @@ def _other_limits(sweep: Sweep, walls: Iterable[CapacityLimit]) -> tuple[list[st
     return today, at_full_scale
 
 
-def _concerns_own(wall: CapacityLimit, analyses: Analyses) -> bool:
-    """Return whether the limit is in an own system, or loaded by an own flow."""
-    systems = (analyses.systems.get(label.partition("/")[0]) for label in (wall.component, *wall.flows))
+def _concerns_own(limit: CapacityLimit, analyses: Analyses) -> bool:
+    """Return whether the limit is in one of the user's systems, or one of the user's flows loads it."""
+    systems = (analyses.systems.get(label.partition("/")[0]) for label in (limit.component, *limit.flows))
     return any(system is None or not system.is_other for system in systems)
 
 
-def _with_assumed_load(stated_only: Analyses, assumed: Analyses) -> set[str]:
+def _with_assumed_load(declared: Analyses, assumed: Analyses) -> set[str]:
     """Return the labels of the components whose load is higher with the assumed loads."""
-    loads = {component.label: stated_only.load.at_least(component) for component in stated_only.load.solution.handled}
+    loads = {component.label: declared.load.at_least(component) for component in declared.load.solution.handled}
     busier = (
         component
         for component in assumed.load.solution.handled
@@ -286,25 +309,29 @@ def _is_sized(component: Component) -> bool:
 
 
 def with_tried_values(room: Headroom, trials: OverrideTrials) -> Headroom:
-    """Return the headroom without advised values that cause an error: more replicas may fill a store."""
-    return replace(room, walls=tuple(_try_advice(wall, trials) if wall.enough else wall for wall in room.walls))
+    """Return the headroom without the suggested values that cause an error, such as too many connections."""
+    return replace(room, limits=tuple(_try_advice(limit, trials) if limit.enough else limit for limit in room.limits))
 
 
-def _try_advice(wall: CapacityLimit, trials: OverrideTrials) -> CapacityLimit:
-    """Return the limit without its advised value if that cannot be tried or causes an error, which is then noted."""
-    system = wall.component.rpartition("/")[0]
-    harms = trials.harms(f"{system}{':' * bool(system)}{wall.field}={wall.enough}")
+def _try_advice(limit: CapacityLimit, trials: OverrideTrials) -> CapacityLimit:
+    """Test the limit's suggested value, and remove it if it can't be tested or causes an error."""
+    system = limit.component.rpartition("/")[0]
+    system_prefix = f"{system}:" if system else ""
+    harms = trials.harms(f"{system_prefix}{limit.field}={limit.enough}")
     if harms is None:
-        return replace(wall, enough="")
-    # Where something was raised, a finding of the same component is its next shortage, and no harm.
-    own_paths = () if wall.by_replicas else (key_route(*split_route(wall.field)[:2]) + ".",)
+        return replace(limit, enough="")
+    ignored_paths: tuple[str, ...] = ()
+    if not limit.by_replicas:
+        # After a limit is raised, an error in the same component is just its next bottleneck.
+        section_and_name = split_route(limit.field)[:2]
+        ignored_paths = (key_route(*section_and_name) + ".",)
     harm = next(
-        (finding for finding in harms if finding.severity == ERROR and not finding.path.startswith(own_paths)), None
+        (finding for finding in harms if finding.severity == ERROR and not finding.path.startswith(ignored_paths)), None
     )
     if harm is None:
-        return wall
-    note = f"Changing only `{wall.field}` causes or worsens an error: {harm.summary or harm.message} ({harm.code})"
-    return replace(wall, enough="").with_note(note)
+        return limit
+    note = f"Changing only `{limit.field}` causes or worsens an error: {harm.summary or harm.message} ({harm.code})"
+    return replace(limit, enough="").with_note(note)
 
 
 def _is_load_partial(component: Component, analyses: Analyses) -> bool:
@@ -315,22 +342,23 @@ def _is_load_partial(component: Component, analyses: Analyses) -> bool:
 def _stopped_by_a_zone(analyses: Analyses) -> list[str]:
     """Return the labels of the components that the loss of one zone stops."""
     losses = analyses.single_failures.losses
-    placements = (
-        (component, domain) for domain, users in losses.users.items() if domain.kind == "zone" for component in users
-    )
     stopped = set()
-    for component, domain in placements:
-        # The keys of a cache's lost nodes become misses, which the row of its datastore includes.
-        is_backed = isinstance(component, Cache) and component.backed_by is not None
-        if losses.is_stopped(component, domain) and not (
-            is_backed and lost_shards(component, {domain}, losses.topologies)
-        ):
+    for domain, components in losses.users.items():
+        if domain.kind != "zone":
+            continue
+        for component in components:
+            if not losses.is_stopped(component, domain):
+                continue
+            # The keys of a cache's lost nodes become misses, which the row of its datastore includes.
+            is_backed = isinstance(component, Cache) and component.backed_by is not None
+            if is_backed and lost_shards(component, {domain}, losses.topologies):
+                continue
             stopped.add(component.label)
     return sorted(stopped)
 
 
 def _filling_disks(analyses: Analyses) -> Iterator[Filling]:
-    """Yield the disks that fill up within ten years, for stores that state their disk and growth (OPS041)."""
+    """Yield the disks that fill up within ten years, for stores that declare their disk and growth (OPS041)."""
     for system in analyses.own_systems:
         for store in system.datastores.values():
             if is_enlarged(store):

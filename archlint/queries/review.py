@@ -63,7 +63,7 @@ class Review:
     cost: Cost
     waivers: tuple[WaiverSpec, ...]
     ranked_flows: frozenset[str]
-    """The flows that the ranking covers. A service with an objective of its own is none, if flows are stated."""
+    """The flows that the ranking covers. If flows are declared, this excludes services with their own SLO."""
     redundant: frozenset[str]
     """The components that no single failure is known to take down."""
     undecided: frozenset[str]
@@ -84,7 +84,11 @@ class Review:
     def worst_loss(self) -> tuple[RankedSet, Outage] | None:
         """Return the single failure that `impact` ranks first with its outage, or None if none stops a flow."""
         outages = {outage.name: outage for outage in self.outages}
-        return next(((loss, outages[loss.lost[0]]) for loss in self.ranking.singles if loss.lost[0] in outages), None)
+        for loss in self.ranking.singles:
+            (label,) = loss.lost
+            if label in outages:
+                return loss, outages[label]
+        return None
 
     def part_of(self, finding: ReportedFinding) -> str:
         """Return the name of the graph part that a finding is about."""
@@ -130,18 +134,18 @@ def review(analyses: Analyses, report: Report, request: Request) -> Review:
 def _redundant_components(analyses: Analyses, report: Report) -> frozenset[str]:
     """Return the labels of the components that neither a finding nor their placement shows to be a single point."""
     findings = (named for finding in report.findings for named in (finding, *finding.repeats))
-    single = {label for finding in findings if is_single_point(finding) for label in finding.lost}
+    single_points = {label for finding in findings if is_single_point(finding) for label in finding.lost}
     losses = analyses.single_failures.losses
     fates = SharedFate(analyses.outages)
     for component in losses.components:
-        fatal = (group.alternatives[0] for group in losses.groups[component] if len(group.alternatives) == 1)
+        fatal_losses = (group.alternatives[0] for group in losses.groups[component] if len(group.alternatives) == 1)
         # The ranking lists a domain that holds only one component under that component's name.
         if is_sole_provider(component) or any(
             isinstance(lost, Instance) or (isinstance(lost, Domain) and fates.of(lost) is component.host)
-            for lost in fatal
+            for lost in fatal_losses
         ):
-            single.update((component.label, component.host.label))
-    return frozenset(component.label for component in losses.components) - single
+            single_points.update((component.label, component.host.label))
+    return frozenset(component.label for component in losses.components) - single_points
 
 
 def _undecided_components(analyses: Analyses) -> frozenset[str]:
@@ -168,13 +172,13 @@ def _outages(
         if (owner := by_label.get(loss.instance_of)) is not None:
             yield Outage(loss.lost[0], "instance", *impact_and_states(analyses, Loss(instances=((owner, 1),)), trials))
     sizes = Counter(analyses.among_related(part.system) for part in components)
-    followed = Counter[Analyses]()
+    simulated = Counter[Analyses]()
     order = ranked.single_ranks
     can_fail = (component for component in components if component.kind != "client")
     for component in sorted(can_fail, key=lambda part: order.get(part.label, len(order))):
         related = analyses.among_related(component.system)
-        followed[related] += 1
-        if followed[related] * sizes[related] <= WORK:
+        simulated[related] += 1
+        if simulated[related] * sizes[related] <= WORK:
             yield Outage(component.label, component.kind, *impact_and_states(related, Loss((component,)), trials))
 
 
@@ -182,7 +186,14 @@ def _domains(analyses: Analyses, ranked: Ranking) -> list[Domain]:
     """Return the zones and regions in use, and the other domains that are among the worst failures."""
     losses = analyses.single_failures.losses
     domains = {domain for component in losses.components for domain in losses.shares(component)}
-    zones = sorted((zone for zone in domains if zone.kind == "zone"), key=lambda zone: zone.name)
-    worst = {loss.lost[0] for loss in ranked.sets[:WORST] if len(loss.lost) == 1}
-    others = (other for other in domains if other.kind == "region" or (other.kind != "zone" and other.label in worst))
-    return zones + sorted(others, key=lambda other: other.label)
+    worst_labels = {loss.lost[0] for loss in ranked.sets[:WORST] if len(loss.lost) == 1}
+    zones = []
+    other_domains = []
+    for domain in domains:
+        if domain.kind == "zone":
+            zones.append(domain)
+        elif domain.kind == "region" or domain.label in worst_labels:
+            other_domains.append(domain)
+    zones.sort(key=lambda zone: zone.name)
+    other_domains.sort(key=lambda domain: domain.label)
+    return zones + other_domains

@@ -20,7 +20,11 @@ SURE = 0.9
 
 def _worst(*, error: bool, warning: bool, info: bool) -> Severity | None:
     """Return the highest severity whose flag is set, or None."""
-    return ERROR if error else WARNING if warning else INFO if info else None
+    if error:
+        return ERROR
+    if warning:
+        return WARNING
+    return INFO if info else None
 
 
 def impact_severity(impact: Impact) -> Severity | None:
@@ -42,21 +46,27 @@ def ranking_severity(ranking: Ranking) -> Severity | None:
 
 def objectives_severity(objectives: Objectives) -> Severity | None:
     """Return an error if a target is missed, a warning if one is at risk, an info if one is not known."""
-    promising = [
+    with_targets = [
         flow for flow in objectives.flows if flow.availability or flow.latencies or flow.full_answers or flow.completion
     ]
-    verdicts = [flow.met for flow in promising if flow.availability]
-    verdicts += (latency.met for flow in promising for latency in flow.latencies)
-    verdicts += (flow.completion.met for flow in promising if flow.completion)
-    verdicts += (flow.full_met for flow in promising if flow.full and flow.full_answers)
+    verdicts = []  # True if met, False if missed, and None if unknown
+    for flow in with_targets:
+        verdicts += [latency.met for latency in flow.latencies]
+        if flow.availability:
+            verdicts.append(flow.met)
+        if flow.completion:
+            verdicts.append(flow.completion.met)
+        if flow.full and flow.full_answers:
+            verdicts.append(flow.full_met)
     return _worst(
-        error=False in verdicts or any(flow.saturated for flow in promising),
-        warning=any(map(_is_at_risk, promising)),
+        error=False in verdicts or any(flow.saturated for flow in with_targets),
+        warning=any(map(_is_at_risk, with_targets)),
         info=None in verdicts,
     )
 
 
 def _is_at_risk(flow: Promised) -> bool:
+    """Return whether a failure may overload the flow, or its best-case chance of meeting the SLO is below `SURE`."""
     if flow.overloading and not flow.met:
         return True
     return flow.kept is not None and flow.kept[1] < SURE
@@ -64,11 +74,11 @@ def _is_at_risk(flow: Promised) -> bool:
 
 def headroom_severity(headroom: Headroom, needed: float = 1.0) -> Severity | None:
     """Return an error if `needed` times the load does not fit, a warning if a limit is near, else at most an info."""
-    first = min((wall.at for wall in headroom.walls), default=float("inf"))
-    too_low = [wall for wall in headroom.walls if wall.at < needed * (1 - 1e-6)]
-    is_proven = any(not wall.estimated for wall in too_low)  # an assumed load makes at most a warning, as in `check`
+    first = min((limit.at for limit in headroom.limits), default=float("inf"))
+    too_low = [limit for limit in headroom.limits if limit.at < needed * (1 - 1e-6)]
+    is_proven = any(not limit.estimated for limit in too_low)  # an assumed load makes at most a warning, as in `check`
     return _worst(
-        error=is_proven or bool(headroom.stopped), warning=bool(too_low) or first * BUSY < 1, info=bool(headroom.walls)
+        error=is_proven or bool(headroom.stopped), warning=bool(too_low) or first * BUSY < 1, info=bool(headroom.limits)
     )
 
 

@@ -75,12 +75,12 @@ def command(context: click.Context, /, to: float, after: str | None, format: str
     show_all = context.get_parameter_source("to") is click.core.ParameterSource.COMMANDLINE
     with progress("computing"):
         result = headroom(workspace.analyses, request, max(to, needed_factor), after)
-        found_no_limit = result.loaded and result.is_complete and not result.walls
+        found_no_limit = result.loaded and result.is_complete and not result.limits
         if found_no_limit and format == "text" and not show_all and fail_on is None:
             # A reader still wants to know the first bottleneck, however far away it is.
             wider_search = headroom(workspace.analyses, request, _MAX_FACTOR, after)
-            if wider_search.faults or (wider_search.walls and wider_search.is_complete):
-                result = replace(wider_search, walls=wider_search.walls[:1])
+            if wider_search.faults or (wider_search.limits and wider_search.is_complete):
+                result = replace(wider_search, limits=wider_search.limits[:1])
             else:
                 result = replace(result, open=wider_search.open)
         answer = replace(

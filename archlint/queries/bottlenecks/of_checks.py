@@ -53,23 +53,26 @@ def limits_of_checks(sweep: Sweep, builder: LimitBuilder, known: Iterable[Key]) 
     for crossing in _root_causes(sorted(sweep.crossings(known), key=lambda crossing: crossing.multiple.at), sweep):
         finding = crossing.raised.finding
         code = crossing.raised.check.code
-        key = finding.field if code == "LIM170" else finding.key  # of its limits in one field, the first counts
-        limit = crossing_limit(crossing, _resource_of(crossing), sweep, builder)
+        key = finding.field if code == "LIM170" else finding.key  # LIM170: only each field's lowest limit
+        resource, name = _resource_of(crossing)
+        limit = crossing_limit(crossing, resource, sweep, builder, resource_name=name)
         limits.setdefault((place_of(finding.at), RESOURCES[code], key), limit)
     return limits
 
 
 def _root_causes(crossings: Sequence[Crossing], sweep: Sweep) -> Iterator[Crossing]:
-    """Yield the crossings, except those that another resource explains which is full no later, as `check` does."""
-    explaining: dict[tuple[str, Place], list[Crossing]] = {}
+    """Yield the crossings that aren't a symptom of another resource saturating first. `check` hides those too."""
+    causes_by_symptom: dict[tuple[str, Place], list[Crossing]] = {}
     for crossing in crossings:
         for key in itertools.product(crossing.raised.check.subsumes, _places(crossing)):
-            explaining.setdefault(key, []).append(crossing)
+            causes_by_symptom.setdefault(key, []).append(crossing)
     for crossing in crossings:
-        others = (
-            other for place in _places(crossing) for other in explaining.get((crossing.raised.check.code, place), ())
+        possible_causes = (
+            cause
+            for place in _places(crossing)
+            for cause in causes_by_symptom.get((crossing.raised.check.code, place), ())
         )
-        if not any(_explains(other, crossing, sweep) for other in others):
+        if not any(_explains(cause, crossing, sweep) for cause in possible_causes):
             yield crossing
 
 
@@ -79,7 +82,7 @@ def _places(crossing: Crossing) -> list[Place]:
 
 
 def _explains(cause: Crossing, other: Crossing, sweep: Sweep) -> bool:
-    """Return whether the check of `cause` reports at the multiple of `other`, and explains that finding.
+    """Return whether `cause` is already reported at the load where `other` starts, and accounts for that finding.
 
     A finding that names the keys that it explains does not explain other keys.
     """
@@ -89,23 +92,37 @@ def _explains(cause: Crossing, other: Crossing, sweep: Sweep) -> bool:
     return any(not raised.finding.explains or not key or key in raised.finding.explains for raised in reported)
 
 
-def _resource_of(crossing: Crossing) -> str:
+def _resource_of(crossing: Crossing) -> tuple[str, str]:
+    """Return the resource as JSON names it and in words, such as "dynamodb/table_rate quota" and "table rate quota"."""
     finding = crossing.raised.finding
     code = crossing.raised.check.code
-    resource = f"{finding.key} {RESOURCES[code]}" if finding.key and code.startswith("LIM00") else RESOURCES[code]
-    if code == "LIM170" and finding.at.component is not crossing.raised.subject:  # its publisher has the field
+    resource = RESOURCES[code]
+    if finding.key and code.startswith("LIM00"):
+        # The key is a catalogue ID, or the name of a ceiling, which may have several words.
+        identifier, *words = finding.key.split(" ")
+        limit_name = identifier.rpartition("/")[2].replace("_", " ")
+        return f"{finding.key} {resource}", " ".join((limit_name, *words, resource))
+    if code == "LIM170" and finding.at.component is not crossing.raised.subject:
+        # The finding points at a publisher, so name the topic too.
         resource += f" of {crossing.raised.subject.name}"
-    return resource
+    return resource, resource
 
 
-def crossing_limit(crossing: Crossing, resource: str, sweep: Sweep, builder: LimitBuilder) -> CapacityLimit:
+def crossing_limit(
+    crossing: Crossing, resource: str, sweep: Sweep, builder: LimitBuilder, *, resource_name: str = ""
+) -> CapacityLimit:
     """Return the capacity limit of a crossing, with today's use, the limit, and the value that would be enough."""
     finding = crossing.raised.finding
     code = crossing.raised.check.code
     limit = builder.build(finding.at, finding.field, resource, crossing.multiple, code)
-    clears = finding.clears if crossing.is_of_today and limit.at < 1 else ()
-    enough = next((fix.text for fix in clears if fix.field == finding.field and fix.at in (None, finding.at)), "")
-    amount = (_capacity_text(finding.at.component) if code == "LAW130" else "") or _limit_text(finding)
+    enough = ""
+    if crossing.is_of_today and limit.at < 1:
+        for clear in finding.clears:
+            if clear.field == finding.field and clear.at in (None, finding.at):
+                enough = clear.text
+                break
+    capacity = _capacity_text(finding.at.component) if code == "LAW130" else ""
+    amount = capacity or _limit_text(finding)
     quotas = (route_of(fix.at or finding.at, fix.field) for fix in finding.clears if fix.field.startswith("limits"))
     note = _hidden_load_note(limit, sweep.hidden_load(crossing.raised, limit.at * ABOVE)) or limit.note
     return replace(
@@ -115,12 +132,16 @@ def crossing_limit(crossing: Crossing, resource: str, sweep: Sweep, builder: Lim
         enough=enough,
         quota=next(quotas, ""),
         note=note,
+        _resource_name=resource_name,
         _is_sized_by_check=bool(enough),
     )
 
 
 def _used_today(crossing: Crossing, resource: str, sweep: Sweep) -> float:
-    """Return today's usage. The sweep only extrapolates that of a pool, whose callers may level off on the way."""
+    """Return the share of the limit that is used today.
+
+    For a pool it is computed directly, because the sweep's extrapolation is wrong if the callers' load levels off.
+    """
     element = crossing.raised.finding.at
     if crossing.is_of_today or resource != "pool" or element.component is None:
         return crossing.used
@@ -131,7 +152,7 @@ def _used_today(crossing: Crossing, resource: str, sweep: Sweep) -> float:
 
 
 def _hidden_load_note(limit: CapacityLimit, hidden: HiddenLoad | None) -> str:
-    """Return which protection a limit does not count, or ""."""
+    """Return a note if the load includes traffic that an upstream limit would hold back, or ""."""
     if hidden is None:
         return ""
     name = hidden.component.label
@@ -152,11 +173,13 @@ def _capacity_text(component: Component | None) -> str:
 
 
 def _limit_text(finding: Finding) -> str:
-    """Return the text of the figure that a finding compares the demand with, or ""."""
-    # The exposure is demand over limit, and the evidence names the demand first.
-    figures = [(float(row.value), row) for row in finding.evidence if isinstance(row.value, float | int) and row.value]
-    for demand, row in figures:
-        for value, limit in figures:
-            if row is not limit and row.unit == limit.unit and math.isclose(demand / value, finding.exposure or 0.0):
-                return limit.text
+    """Return the formatted limit from a finding's evidence, or "" if it can't be identified."""
+    # The exposure is demand / limit, so look for the two rows with that ratio.
+    exposure = finding.exposure or 0.0
+    numbers = [(float(row.value), row) for row in finding.evidence if isinstance(row.value, float | int) and row.value]
+    for demand, demand_row in numbers:
+        for limit, limit_row in numbers:
+            is_comparable = demand_row is not limit_row and demand_row.unit == limit_row.unit
+            if is_comparable and math.isclose(demand / limit, exposure):
+                return limit_row.text
     return ""

@@ -33,7 +33,7 @@ def alert_rules(pages: Sequence[RunbookPage], analyses: Analyses, mapping: Metri
     for page in pages:
         component = components[page.name]
         series = Series(component, mapping)
-        # Where users notice a loss, the alerts of the objectives page.
+        # A ticket is usually enough, because the SLO alerts page someone if users are affected.
         severity = "page" if stated(component.spec, "tier") == "critical" else "ticket"
         losses = (
             Alert(_alert_name(page, words), query, DOWN_FOR, severity, summary, {})
@@ -59,7 +59,9 @@ def _loss_alerts(series: Series, analyses: Analyses, *, is_entry: bool) -> Itera
     elif isinstance(component, Service | Network) and not is_entry:
         query = down_query(series, analyses, series.named("was-seen"))
         yield "is down", query, f"'{name}' has no ready instances, or has stopped reporting metrics"
-    for consume in component.consumes if isinstance(component, Service) else ():
+    if not isinstance(component, Service):
+        return
+    for consume in component.consumes:
         topic = consume.topic
         group = str(consume.spec.group or "")
         if topic and (runs(topic, "rabbitmq") or (group and runs(topic, "kafka"))):
@@ -71,10 +73,10 @@ def _loss_alerts(series: Series, analyses: Analyses, *, is_entry: bool) -> Itera
 
 def _diagnosis_alerts(page: RunbookPage) -> Iterator[Alert]:
     """Yield an alert for each diagnostic query of a page that has a firing condition."""
-    for look in page.looks:
-        if look.fires:
-            summary = f"{page.name}: {look.title} {look.wrong}"
-            yield Alert(_alert_name(page, look.shows), look.fires, "5m", "ticket", summary, {})
+    for diagnostic in page.diagnostics:
+        if diagnostic.fires:
+            summary = f"{page.name}: {diagnostic.title} {diagnostic.wrong}"
+            yield Alert(_alert_name(page, diagnostic.shows), diagnostic.fires, "5m", "ticket", summary, {})
 
 
 def _missing_metrics_alert(page: RunbookPage, series: Series, lasts: str) -> Iterator[Alert]:
@@ -83,19 +85,20 @@ def _missing_metrics_alert(page: RunbookPage, series: Series, lasts: str) -> Ite
     Each query of the usual metrics must have data. If a page has none of these, one of the others must. An exporter
     counts as measured as long as it delivers its series.
     """
-    usual = [look for look in page.looks if not look.is_optional]
-    if usual:
-        query = first_of(f"absent({look.measured})" for look in usual)
+    required = [diagnostic for diagnostic in page.diagnostics if not diagnostic.is_optional]
+    if required:
+        query = first_of(f"absent({diagnostic.measured})" for diagnostic in required)
     else:
-        query = f"absent({first_of(look.measured for look in page.looks)})"
+        query = f"absent({first_of(diagnostic.measured for diagnostic in page.diagnostics)})"
     if delivered := series.delivered():
         query = f"({query}) unless on () ({first_of(delivered)})"
-    shown = ", ".join(look.title for look in usual or page.looks)
-    summary = f"{page.name}: at least one of these metrics is missing, so it can't be alerted on: {shown}"
-    if page.looks:
+    titles = ", ".join(diagnostic.title for diagnostic in required or page.diagnostics)
+    summary = f"{page.name}: at least one of these metrics is missing, so it can't be alerted on: {titles}"
+    if page.diagnostics:
         yield Alert(_alert_name(page, "is not measured"), query, lasts, "ticket", summary, {})
 
 
 def _alert_name(page: RunbookPage, words: str) -> str:
     """Return the page's name and the words as a valid metric name, which does not start with a digit."""
-    return re.sub(r"^(?=\d)", "_", re.sub(r"[^A-Za-z0-9_]+", "_", f"{page.name} {words}").strip("_"))
+    name = re.sub(r"[^A-Za-z0-9_]+", "_", f"{page.name} {words}").strip("_")
+    return f"_{name}" if name[:1].isdigit() else name

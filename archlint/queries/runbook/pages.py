@@ -34,7 +34,7 @@ from archlint.queries.runbook.meaning import meaning
 from archlint.queries.runbook.model import Line, RunbookPage
 from archlint.queries.runbook.risks import with_risks
 from archlint.queries.runbook.scaling import Growth, growth
-from archlint.queries.runbook.signals import looks
+from archlint.queries.runbook.signals import diagnostic_queries
 from archlint.queries.runbook.steps import steps
 from archlint.queries.trials import advice_trials
 from archlint.records import replace
@@ -45,13 +45,13 @@ WORK = 200 * 200
 
 A cascade visits all these components.
 """
-MOST_FOR_WALLS = 100
+MAX_COMPONENTS_FOR_HEADROOM = 100
 """With more components, the search of `headroom` takes longer than the page that someone waits for."""
 LIMITS = 4
 _ASSUMED = " (assumed load)"
 _KINDS = {"external": "external service"}
 _LIMITED_BY = {"external": "rate_limit", "job": "duration_max"}
-_STATED = {
+_DECLARED_LIMITS = {
     "replicas.max": "",
     "load.peak": "/s",
     "rate_limit": "/s",
@@ -76,8 +76,10 @@ def pages(
         component = row.obligation.at.component
         if component is None:
             continue
-        lost = row.obligation.at.targets if isinstance(row.obligation.at, Call) else ()
-        for part in lost if row.obligation.trial.name == "duplicate-requests" else (component, *lost):
+        targets = row.obligation.at.targets if isinstance(row.obligation.at, Call) else ()
+        # Deduplication is the target's job, so that drill isn't on the caller's page.
+        tested = targets if row.obligation.trial.name == "duplicate-requests" else (component, *targets)
+        for part in tested:
             drills.setdefault(part, []).append(_drill_line(row))
     components = [
         component
@@ -89,12 +91,12 @@ def pages(
     scaling = growth(components, request, trials)
     impacts = _impacts(components, analyses)
     ranks = {part: rank for rank, part in enumerate(_worst_first(impacts, analyses))}
-    walls = _walls_by_component(components, analyses, request)
+    limits = _limits_by_component(components, analyses, request)
     assumed = analyses.under(with_defaults(analyses.load))
     without_risks = [
         replace(
             _page(Series(part, mapping), analyses, tuple(drills.get(part, ())), scaling, impacts[part]),
-            limits=_limits(part, analyses, assumed, walls.get(part.label, ())),
+            limits=_limits(part, analyses, assumed, limits.get(part.label, ())),
             rank=ranks[part],
         )
         for part in components
@@ -102,11 +104,11 @@ def pages(
     return with_risks(without_risks, trials.findings(())) if without_risks else []
 
 
-def _walls_by_component(
+def _limits_by_component(
     components: list[Component], analyses: Analyses, request: Request
 ) -> dict[str, list[CapacityLimit]]:
     """Return the limits that `headroom` finds for each component, by label; none in a large run."""
-    if sum(len(system.components) for system in analyses.systems.values()) > MOST_FOR_WALLS:
+    if sum(len(system.components) for system in analyses.systems.values()) > MAX_COMPONENTS_FOR_HEADROOM:
         return {}
     return headroom(analyses, request, MAX_MULTIPLE).limits_by_component({part.label for part in components})
 
@@ -143,85 +145,90 @@ def _place(component: Component) -> tuple[str, int]:
     """Return the file and line of a component: in the manifest, or else in its deployment file."""
     document = component.system.document
     layers = document.layers if component.system.is_only_drafted(component.path) else None
-    return (layers and layers.line_of(component.path)) or (
-        document.name,
-        document.spans.nearest(component.path)[1].line,
-    )
+    if layers and (place := layers.line_of(component.path)):
+        return place
+    _, span = document.spans.nearest(component.path)
+    return document.name, span.line
 
 
 def _page(series: Series, analyses: Analyses, drills: tuple[Line, ...], scaling: Growth, lost: Impact) -> RunbookPage:
     """Return the runbook page of one component, without the findings of `check`."""
     component = series.component
     (file, line) = _place(component)
-    known = known_technology(component)
+    technology = known_technology(component)
     spec = component.spec
     owner = analyses.ownership.on_call(component)
-    warnings = actions_to_avoid(component, known, analyses)
-    if component in scaling.refused:
-        count, finding = scaling.refused[component]
+    warnings = actions_to_avoid(component, technology, analyses)
+    if component in scaling.unsafe:
+        count, finding = scaling.unsafe[component]
         harm = f"At that scale, {finding.summary or finding.message} ({finding.code})."
         condition = " if you also scale out other services" if component in scaling.only_with_others else ""
         warnings = (Line(f"Do not run {count} instances{condition}. {harm}"), *warnings)
+    if not warnings:
+        question = Line("Set its technology to see which actions to avoid", field="technology")
+        warnings = (NO_HASTE if technology else question,)
+    if not drills:
+        drills = (Line("Declare a safeguard, such as a fallback or failover, and test it", field="verification"),)
+    if technology is not None:
+        runs = technology.name
+    else:
+        runs = getattr(spec, "technology", None) or _KINDS.get(component.kind, component.kind)
     return RunbookPage(
         name=component.label,
         system=component.system.name,
-        runs=known.name
-        if known is not None
-        else getattr(spec, "technology", None) or _KINDS.get(component.kind, component.kind),
+        runs=runs,
         owner=Line(str(owner)) if owner else Line("no owner is set", field="owner"),
         file=file,
         line=line,
         meaning=tuple(meaning(component)),
         impact=impact(component, lost, analyses),
-        looks=looks(series, known, analyses),
+        diagnostics=diagnostic_queries(series, technology, analyses),
         steps=steps(component, analyses, scaling.safe.get(component), lost),
-        avoid=warnings
-        or (NO_HASTE if known else Line("Set its technology to see which actions to avoid", field="technology"),),
+        avoid=warnings,
         limits=(),
-        drills=drills
-        or (Line("Declare a safeguard, such as a fallback or failover, and test it", field="verification"),),
-        symptoms=tuple(_error_texts(known)),
+        drills=drills,
+        symptoms=tuple(_error_texts(technology)),
         seen=user_symptoms(lost),
         contact=contact_of(component, owner),
     )
 
 
 def _limits(
-    component: Component, analyses: Analyses, assumed: Analyses, walls: Sequence[CapacityLimit]
+    component: Component, analyses: Analyses, assumed: Analyses, limits: Sequence[CapacityLimit]
 ) -> tuple[Line, ...]:
-    """Return the lines on a component's limits, or else ask for one. `walls` are its rows in `headroom`."""
+    """Return the lines on a component's limits, or else ask for one. `limits` are its rows in `headroom`."""
     question = Line("Set its limit to see the headroom", field=_LIMITED_BY.get(component.kind, "capacity"))
-    lines = [_usage_line(component, wall) for wall in walls[:LIMITS] if wall.used is not None]
+    lines = [_usage_line(component, limit) for limit in limits[:LIMITS] if limit.used is not None]
     share = share_used(component, assumed.load, analyses.latencies)
-    if share is not None and all(round(share, 2) > round(wall.used_at_peak or 0.0, 2) for wall in walls):
+    if share is not None and all(round(share, 2) > round(limit.used_at_peak or 0.0, 2) for limit in limits):
         qualifier = _ASSUMED if is_assumed(component, assumed.load, analyses.load) else ""
         lines.append(Line(f"capacity: {share:.0%} used at peak{qualifier}"))
     return (*lines, *_limit_lines(component, assumed)) or (question,)
 
 
-def _usage_line(component: Component, wall: CapacityLimit) -> Line:
+def _usage_line(component: Component, limit: CapacityLimit) -> Line:
     """Return a resource's usage at peak, and the load that saturates it unless today's does."""
-    topic = "" if wall.component == component.label else f"{wall.component} "
-    text = f"{topic}{wall.resource_title}: {wall.used_at_peak:.0%} used at peak"
-    if wall.used_at_peak != wall.used:
-        text += f" ({wall.used:.0%} sustained)"
-    if wall.resource in ("capacity", "consumers") and (most := stated(component.spec, "replicas.max")):
+    topic = "" if limit.component == component.label else f"{limit.component} "
+    text = f"{topic}{limit.resource_title}: {limit.used_at_peak:.0%} used at peak"
+    if limit.used_at_peak != limit.used:
+        text += f" ({limit.used:.0%} sustained)"
+    if limit.resource in ("capacity", "consumers") and (most := stated(component.spec, "replicas.max")):
         text += f" with {most} replicas (`replicas.max`)"
-    if wall.estimated:
+    if limit.estimated:
         text += _ASSUMED
-    if wall.at <= 1:
+    if limit.at <= 1:
         return Line(text)
-    bound = "under " if wall.by_replicas else ""
-    reason = "" if wall.used_at_peak == wall.used else ", because messages can queue"
-    return Line(f"{text}, saturated at {bound}{format_multiple(wall.at)} peak load{reason}")
+    bound = "under " if limit.by_replicas else ""
+    reason = "" if limit.used_at_peak == limit.used else ", because messages can queue"
+    return Line(f"{text}, saturated at {bound}{format_multiple(limit.at)} peak load{reason}")
 
 
 def _limit_lines(component: Component, analyses: Analyses) -> Iterator[Line]:
-    """Yield the figures that are nearest to their limits, the use of the disk, and the stated limits."""
+    """Yield the values that are nearest to their documented limits, the disk usage, and the declared limits."""
     comparison = analyses.measures.compare(component)
     compared = [] if comparison is None else comparison.compared
     seen: set[str] = set()
-    for breach in sorted(compared, key=lambda figure: -figure.exposure):
+    for breach in sorted(compared, key=lambda measurement: -measurement.exposure):
         limit = breach.bound.limit
         if (
             limit.measure is None
@@ -245,7 +252,7 @@ def _limit_lines(component: Component, analyses: Analyses) -> Iterator[Line]:
     if isinstance(component, Datastore) and isinstance(disk := disk_use(component), Known):
         use = disk.value
         yield Line(f"disk: {show(use.data, 'B')} of {show(use.disk, 'B')}, growing {show(use.growth, 'B')} per month")
-    for field, unit in _STATED.items():
+    for field, unit in _DECLARED_LIMITS.items():
         if isinstance(value := stated(component.spec, field), float | int):
             yield Line(f"{field}: {show(value, unit)}")
 

@@ -1,4 +1,4 @@
-"""Builds the diagnostic queries ("looks") of a page, with the thresholds that the manifest implies."""
+"""Builds a runbook page's diagnostic queries, with the thresholds that the manifest implies."""
 
 from __future__ import annotations
 
@@ -19,37 +19,44 @@ from archlint.queries.runbook.titles import TITLES
 from archlint.records import replace
 from archlint.system.elements import Broker, Component, Consume, Element, Job, Service, given, stated
 
-LOOKS = 3
+MAX_DIAGNOSTICS = 3
 ANSWERS = "whether each node answers"
 USUAL_LAG = 300.0
 KINDS = ("instance", "zone")
 """The kinds of failure whose target counts, where a field states a target for each kind."""
 
 
-def looks(series: Series, known: Technology | None, analyses: Analyses) -> tuple[Look, ...]:
+def diagnostic_queries(series: Series, technology: Technology | None, analyses: Analyses) -> tuple[Look, ...]:
     """Return the first three diagnostic queries: what users see, the technology's signals, instances and callers."""
     component = series.component
     platform = platform_of(component)
-    signals = list(_signal_looks(series, known, analyses)) if known else []
-    if answers := series.answers():  # its alert does not depend on a place among the three
-        look = _without_alert(_look(ANSWERS, answers, "below 1", 1, is_above=False))
-        look = replace(look, query=series.node_states(), _is_status=True)
-        signals.append(_as_optional(look) if signals else look)
-    served = [] if platform in ("lambda", "provider") else list(_request_looks(series, analyses))
-    waiting = [look for consume in _consumes(component) for look in _lag_looks(consume, series, analyses)]
-    of_job = list(_job_looks(component, series, platform)) if isinstance(component, Job) else []
-    others = [] if of_job else [*_instance_looks(series, platform), *_caller_looks(series), *_probe_looks(series)]
+    signals = list(_signal_diagnostics(series, technology, analyses)) if technology else []
+    if answers := series.answers():
+        # `_loss_alerts` adds this alert, even if the query isn't among the first three.
+        diagnostic = _without_alert(_diagnostic(ANSWERS, answers, "below 1", 1, is_above=False))
+        diagnostic = replace(diagnostic, query=series.node_states(), _is_status=True)
+        signals.append(_as_optional(diagnostic) if signals else diagnostic)
+    served = [] if platform in ("lambda", "provider") else list(_request_diagnostics(series, analyses))
+    lags = [
+        diagnostic for consume in _consumes(component) for diagnostic in _lag_diagnostics(consume, series, analyses)
+    ]
+    of_job = list(_job_diagnostics(component, series, platform)) if isinstance(component, Job) else []
+    generic = (
+        []
+        if of_job
+        else [*_instance_diagnostics(series, platform), *_caller_diagnostics(series), *_probe_diagnostics(series)]
+    )
     candidates = [
         *(map(_as_optional, served) if signals else served),
-        *waiting[:2],
+        *lags[:2],
         *signals,
         *of_job,
-        *map(_as_optional, others),
+        *map(_as_optional, generic),
     ]
-    return tuple(candidates[:LOOKS])
+    return tuple(candidates[:MAX_DIAGNOSTICS])
 
 
-def _look(
+def _diagnostic(
     shows: str,
     queries: Sequence[str],
     wrong: str,
@@ -62,19 +69,20 @@ def _look(
     """Return a diagnostic query with its alert condition. The page shows the first query; the alert tries all."""
     measured = first_of(queries)
     compared = f"({measured})" if len(queries) > 1 or " or " in measured else measured
-    fires = "" if limit is None else f"{compared} {'>' if is_above else '<'} {limit:.10g}"
+    operator = ">" if is_above else "<"
+    fires = "" if limit is None else f"{compared} {operator} {limit:.10g}"
     return Look(
         shows, queries[0], wrong, known, limit, is_above, fires, measured, title=title or TITLES.get(shows, shows)
     )
 
 
-def _as_optional(look: Look) -> Look:
-    """Return the look marked as one that may have no data."""
-    return replace(look, is_optional=True)
+def _as_optional(diagnostic: Look) -> Look:
+    """Return the diagnostic query marked as one that may have no data."""
+    return replace(diagnostic, is_optional=True)
 
 
-def _without_alert(look: Look) -> Look:
-    return replace(look, fires="")
+def _without_alert(diagnostic: Look) -> Look:
+    return replace(diagnostic, fires="")
 
 
 def _consumes(component: Component) -> list[Consume]:
@@ -84,87 +92,120 @@ def _consumes(component: Component) -> list[Consume]:
     return list(getattr(component, "consumes", ()))
 
 
-def _signal_looks(series: Series, known: Technology, analyses: Analyses) -> Iterator[Look]:
-    """Yield a look for each signal of the technology that the component offers."""
-    for signal in known.signals:
-        if offers(series.component, signal.needs) and (look := _signal_look(signal, series, known, analyses)):
-            yield look
+def _signal_diagnostics(series: Series, technology: Technology, analyses: Analyses) -> Iterator[Look]:
+    """Yield a diagnostic query for each signal of the technology that the component offers."""
+    for signal in technology.signals:
+        if offers(series.component, signal.needs) and (
+            diagnostic := _signal_diagnostic(signal, series, technology, analyses)
+        ):
+            yield diagnostic
 
 
-def _signal_look(signal: Signal, series: Series, known: Technology, analyses: Analyses) -> Look | None:
-    """Return the look for a signal of a technology, or None if its reference figure is not stated."""
-    share, word = (signal.above, "above") if signal.above is not None else (signal.below, "below")
-    whole = (1.0, "") if signal.of is None else _reference_figure(series.component, signal.of, known)
-    if share is None or whole is None:
+def _signal_diagnostic(signal: Signal, series: Series, technology: Technology, analyses: Analyses) -> Look | None:
+    """Return the diagnostic query for a technology's signal, or None if its threshold is unknown."""
+    component = series.component
+    threshold = _signal_threshold(signal, component, technology, analyses)
+    if threshold is None:
         return None
-    figure = share * whole[0]
-    reference = whole[1]
-    why = "" if not reference else f" ({share:.0%} of {reference})" if share != 1 else f" ({reference})"
-    if signal.of == "rpo" and not figure:  # a lag is never measured as 0
-        figure, why = 1.0, " (rpo is 0s)"
-    if signal.of == "connections.max" and figure <= (held := held_at_peak(series.component, analyses.load)) < whole[0]:
-        # The usual threshold would be exceeded at every peak.
-        figure = (held + whole[0]) // 2
-        why = f" (halfway between the {show(held)} that pools hold at peak and {reference})"
-    wrong = f"{word} {show(figure, signal.unit)}{why}"
-    look = _look(signal.shows, series.watched(signal.query), wrong, figure, known=not why, is_above=word == "above")
-    may_have_no_copy = signal.of == "rpo" and stated(series.component.spec, "nodes") is None
-    look = replace(
-        look, is_optional=signal.optional or may_have_no_copy, _unit=signal.unit, _is_status=signal.is_status
+    limit, basis = threshold
+    is_above = signal.above is not None
+    condition = f"{'above' if is_above else 'below'} {show(limit, signal.unit)}"
+    if basis:
+        condition += f" ({basis})"
+    diagnostic = _diagnostic(
+        signal.shows, series.watched(signal.query), condition, limit, known=not basis, is_above=is_above
     )
-    return _without_alert(look) if series.component.kind in signal.normal_in else look
+    # Replication lag has no data without a replica.
+    may_have_no_replica = signal.of == "rpo" and stated(component.spec, "nodes") is None
+    is_optional = signal.optional or may_have_no_replica
+    diagnostic = replace(diagnostic, is_optional=is_optional, _unit=signal.unit, _is_status=signal.is_status)
+    return _without_alert(diagnostic) if component.kind in signal.normal_in else diagnostic
 
 
-def _reference_figure(component: Component, field: str, known: Technology) -> tuple[float, str] | None:
-    """Return the value of a field, or the technology's default for it, with its name. Return None without either."""
-    if field == "rpo" and stated(component.spec, "nodes") == 1:  # a backup keeps that promise: no copy can lag
+def _signal_threshold(
+    signal: Signal, component: Component, technology: Technology, analyses: Analyses
+) -> tuple[float, str] | None:
+    """Return a signal's threshold and its basis, such as "80% of connections.max", or None if it is unknown.
+
+    If `signal.of` names a field, the signal's level is a share of that field. Otherwise it is absolute, with no basis.
+    """
+    level = signal.below if signal.above is None else signal.above
+    if level is None:
         return None
-    value = stated(component.spec, field)
-    parts = [getattr(value, kind, None) for kind in KINDS]
-    whole = value if isinstance(value, float | int) else next((part for part in parts if part is not None), None)
-    default = next((default for default in known.defaults if default.field == field), None)
+    if signal.of is None:
+        return float(level), ""
+    reference = _reference_value(component, signal.of, technology)
+    if reference is None:
+        return None
+    value, name = reference
+    threshold = level * value
+    if signal.of == "rpo" and not threshold:  # a lag is never measured as 0
+        return 1.0, "rpo is 0s"
+    if signal.of == "connections.max":
+        held = held_at_peak(component, analyses.load)
+        if threshold <= held < value:  # the typical threshold would be exceeded at every peak
+            return (held + value) // 2, f"halfway between the {show(held)} that pools hold at peak and {name}"
+    return threshold, name if level == 1 else f"{level:.0%} of {name}"
+
+
+def _reference_value(component: Component, field: str, technology: Technology) -> tuple[float, str] | None:
+    """Return the value of a field, or the technology's default for it, with its name. Return None without either."""
+    if field == "rpo" and stated(component.spec, "nodes") == 1:  # there is no replica that could lag
+        return None
     name = field
-    if whole is None and default is not None:
+    value = stated(component.spec, field)
+    if not isinstance(value, float | int):  # it may have a target for each kind of failure
+        targets = [getattr(value, kind, None) for kind in KINDS]
+        value = next((target for target in targets if target is not None), None)
+    default = next((default for default in technology.defaults if default.field == field), None)
+    if value is None and default is not None:
         setting = named_setting(component, default.key)
-        whole, name = (default.value, f"the default {default.key}") if setting is None else (setting.value, default.key)
-    if not isinstance(whole, float | int):
+        if setting is None:
+            value = default.value
+            name = f"the default {default.key}"
+        else:
+            value = setting.value
+            name = default.key
+    if not isinstance(value, float | int):
         return None
     if field == "memory.size" and (shards := stated(component.spec, "shards")):
-        return whole / shards, "one shard's memory"
-    return float(whole), name
+        return value / shards, "one shard's memory"
+    return float(value), name
 
 
-def _probe_looks(series: Series) -> Iterator[Look]:
+def _probe_diagnostics(series: Series) -> Iterator[Look]:
     """Yield queries of blackbox_exporter on the success and time of probes. They need no help from the owner."""
-    yield _look("probes that succeed", series.named("probe-success"), "below 1", 1, is_above=False)
-    yield _look("time of a probe", series.named("probe-time"), "above 1s", 1)
+    yield _diagnostic("probes that succeed", series.named("probe-success"), "below 1", 1, is_above=False)
+    yield _diagnostic("time of a probe", series.named("probe-time"), "above 1s", 1)
 
 
-def _caller_looks(series: Series) -> Iterator[Look]:
+def _caller_diagnostics(series: Series) -> Iterator[Look]:
     """Yield queries on the failures and the p99 that a component's callers see."""
     calls = [call for call in series.component.incoming_calls if series.component in call.targets]
     if not calls:
         return
     requests = series.called()
-    yield _look("share of calls to it that fail", [source.failure_share() for source in requests], "above 1%", 0.01)
+    yield _diagnostic(
+        "share of calls to it that fail", [source.failure_share() for source in requests], "above 1%", 0.01
+    )
     waits = [(given(call.timeout), call.caller.label) for call in calls if call.has_timeout]
     if waits:
         timeout, caller = min(waits)
-        yield _latency_look(
+        yield _latency_diagnostic(
             "p99 that its callers see", requests, 0.99, 0.8 * timeout, f"80% of the timeout in '{caller}'"
         )
 
 
-def _latency_look(shows: str, requests: Sequence[Requests], q: float, limit: float, why: str) -> Look:
-    """Return the look for a latency quantile above `limit`."""
+def _latency_diagnostic(shows: str, requests: Sequence[Requests], q: float, limit: float, why: str) -> Look:
+    """Return the diagnostic query for a latency quantile above `limit`."""
     quantiles = [*(source.quantile(q) for source in requests), *zero_if_only_probes(requests, is_timed=True)]
-    look = _look(shows, quantiles, f"above {show(limit, 's')} ({why})", limit, known=False)
+    diagnostic = _diagnostic(shows, quantiles, f"above {show(limit, 's')} ({why})", limit, known=False)
     # The alert counts slow requests, because a quantile is interpolated in its bucket and can be far too high.
     slow = first_of(f"({source.slow_rate(limit)}) / {source.timed_rate()}" for source in requests)
-    return replace(look, query=requests[0].by_route().quantile(q), fires=f"({slow}) > {1 - q:.6g}")
+    return replace(diagnostic, query=requests[0].by_route().quantile(q), fires=f"({slow}) > {1 - q:.6g}")
 
 
-def _lag_looks(consume: Consume, series: Series, analyses: Analyses) -> Iterator[Look]:
+def _lag_diagnostics(consume: Consume, series: Series, analyses: Analyses) -> Iterator[Look]:
     """Yield the query on how far a consumer is behind, from the exporter of its broker."""
     topic = consume.topic
     if topic is None:
@@ -172,12 +213,13 @@ def _lag_looks(consume: Consume, series: Series, analyses: Analyses) -> Iterator
     name = topic.name.partition("/")[2]
     rate = analyses.load.of_topic(topic)
     lag = allowed_lag(consume, analyses.objectives)
-    seconds, why = (USUAL_LAG, "") if lag is None else (lag.seconds, f"the {lag.field.removeprefix('slo.')} target of ")
+    seconds = USUAL_LAG if lag is None else lag.seconds
+    why = "" if lag is None else f"the {lag.field.removeprefix('slo.')} target of "
     if broker := series.broker_with("age", topic):
         queries = series.named(f"{broker}-age", topic=name)
         wrong = f"above {why}{show(seconds, 's')}"
         title = f"age of the oldest message in '{name}'"
-        yield _look(f"age of the oldest message of {name}", queries, wrong, seconds, known=not why, title=title)
+        yield _diagnostic(f"age of the oldest message of {name}", queries, wrong, seconds, known=not why, title=title)
         return
     group = str(consume.spec.group or "")
     broker = series.broker_with("lag", topic)
@@ -188,31 +230,35 @@ def _lag_looks(consume: Consume, series: Series, analyses: Analyses) -> Iterator
     title = f"backlog of '{name}'"
     if isinstance(rate, Known) and rate.value:
         wrong = f"above {show(seconds * rate.value)} ({why}{show(seconds, 's')} x {show(rate.value, '/s')})"
-        yield _look(f"messages of {name} that wait", queries, wrong, seconds * rate.value, known=not why, title=title)
+        yield _diagnostic(
+            f"messages of {name} that wait", queries, wrong, seconds * rate.value, known=not why, title=title
+        )
     elif lag is not None:
         queries = series.named(f"{kind}-wait", topic=name, group=group)
         wrong = f"above {why}{show(seconds, 's')}"
         title = f"time to drain the {title}"
-        yield _look(f"time that the waiting messages of {name} need", queries, wrong, seconds, known=False, title=title)
+        yield _diagnostic(
+            f"time that the waiting messages of {name} need", queries, wrong, seconds, known=False, title=title
+        )
     else:
-        yield _look(f"messages of {name} that wait", queries, "it keeps rising", None, title=title)
+        yield _diagnostic(f"messages of {name} that wait", queries, "it keeps rising", None, title=title)
 
 
-def _job_looks(job: Job, series: Series, platform: Platform) -> Iterator[Look]:
+def _job_diagnostics(job: Job, series: Series, platform: Platform) -> Iterator[Look]:
     """Yield queries on a job's last success, its failed runs and its active runs."""
     names = {"kubernetes": ["since-cronjob-success"], "unknown": ["since-cronjob-success", "since-push"]}
     queries = series.named(*names.get(platform, ["since-push"]))
     due = None if job.spec.every is None else float(job.spec.every + (job.spec.duration_max or job.spec.every))
     wrong = "above its interval" if due is None else f"above {show(due, 's')} (its interval plus one run)"
-    yield _look("time since its last success", queries, wrong, due, known=due is None)
+    yield _diagnostic("time since its last success", queries, wrong, due, known=due is None)
     if platform in names:
         # Kubernetes keeps a failed run in its history, also after later ones have succeeded.
-        yield _as_optional(_without_alert(_look("runs that failed", series.named("failed-runs"), "above 0", 0)))
-        active = _as_optional(_look("runs at work", series.named("active-runs"), "above 1", 1))
+        yield _as_optional(_without_alert(_diagnostic("runs that failed", series.named("failed-runs"), "above 0", 0)))
+        active = _as_optional(_diagnostic("runs at work", series.named("active-runs"), "above 1", 1))
         yield _without_alert(active) if job.spec.overlap is True else active
 
 
-def _request_looks(series: Series, analyses: Analyses) -> Iterator[Look]:
+def _request_diagnostics(series: Series, analyses: Analyses) -> Iterator[Look]:
     """Yield queries on a service's failures and latency, compared with the targets of its flows.
 
     At a flow's entry they have no alert, because the alerts on the error budget cover that.
@@ -225,41 +271,47 @@ def _request_looks(series: Series, analyses: Analyses) -> Iterator[Look]:
     served = series.served()
     failing = [*(source.failure_share() for source in served), *zero_if_only_probes(served, is_timed=False)]
     by_route = served[0].by_route().failure_share()
-    promise = analyses.objectives.availability(component)
-    if promise is not None:
-        allowed = 1 - promise.value
-        wrong = f"above {show(allowed, 'fraction')} (the '{promise.flow.name}' SLO)"
-        look = replace(_look(shows, failing, wrong, allowed, known=False), query=by_route)
-        yield _without_alert(look) if promise.flow.entry is component else look
+    slo = analyses.objectives.availability(component)
+    if slo is not None:
+        allowed = 1 - slo.value
+        wrong = f"above {show(allowed, 'fraction')} (the '{slo.flow.name}' SLO)"
+        diagnostic = replace(_diagnostic(shows, failing, wrong, allowed, known=False), query=by_route)
+        yield _without_alert(diagnostic) if slo.flow.entry is component else diagnostic
     elif component.incoming or component.entered_by:
-        yield replace(_look(shows, failing, "above 1%", 0.01), query=by_route)
-    promised = analyses.objectives.latency_at(component)
+        yield replace(_diagnostic(shows, failing, "above 1%", 0.01), query=by_route)
+    latency_targets = analyses.objectives.latency_at(component)
     usual = stated(component.spec, "latency.p99")
-    if usual and not promised:
-        yield _latency_look("p99 of its answers", requests, 0.99, 2 * usual, "twice its latency.p99")
+    if usual and not latency_targets:
+        yield _latency_diagnostic("p99 of its answers", requests, 0.99, 2 * usual, "twice its latency.p99")
     watched: Sequence[Element] = component.entered_by or [component]
-    for limit in promised[-1:]:
+    if latency_targets:
+        limit = latency_targets[-1]
         why = f"the '{limit.at.name}' SLO"
-        look = _latency_look(f"{limit.name} of its answers", requests, limit.q, limit.seconds, why)
-        look = replace(look, title=f"{limit.name} latency")
-        yield _without_alert(look) if limit.at in watched else look
+        diagnostic = _latency_diagnostic(f"{limit.name} of its answers", requests, limit.q, limit.seconds, why)
+        diagnostic = replace(diagnostic, title=f"{limit.name} latency")
+        yield _without_alert(diagnostic) if limit.at in watched else diagnostic
 
 
-def _instance_looks(series: Series, platform: Platform) -> Iterator[Look]:
+def _instance_diagnostics(series: Series, platform: Platform) -> Iterator[Look]:
     """Yield queries on ready instances, their memory and their restarts."""
     spec = series.component.spec
     count = stated(spec, "replicas.min") or stated(spec, "replicas") or stated(spec, "nodes")
     on_kubernetes = offers(series.component, "kubernetes")
     # Outside Kubernetes this works only for services: one exporter may report for all nodes of a store.
     scraped = platform in ("compose", "host", "ecs", "unknown") and isinstance(series.component, Service)
-    sources = [("ready-pods", "pod-restarts")] * on_kubernetes + [("targets-up", "process-restarts")] * scraped
-    if not sources:
+    if not on_kubernetes and not scraped:
         return
-    ready, restarts = (series.named(*names) for names in zip(*sources, strict=True))
+    ready, restarts = [], []
+    if on_kubernetes:
+        ready += series.named("ready-pods")
+        restarts += series.named("pod-restarts")
+    if scraped:
+        ready += series.named("targets-up")
+        restarts += series.named("process-restarts")
     if isinstance(count, int):
-        yield _look("instances that are ready", ready, f"below {count}", count, known=False, is_above=False)
+        yield _diagnostic("instances that are ready", ready, f"below {count}", count, known=False, is_above=False)
     limit = stated(spec, "memory.limit")
     if on_kubernetes and isinstance(limit, float | int):
         wrong = f"above {show(0.9 * limit, 'B')} (90% of memory.limit)"
-        yield _look("memory of an instance", series.named("container-memory"), wrong, 0.9 * limit, known=False)
-    yield _look("restarts in the last 10 minutes", restarts, "above 0", 0)
+        yield _diagnostic("memory of an instance", series.named("container-memory"), wrong, 0.9 * limit, known=False)
+    yield _diagnostic("restarts in the last 10 minutes", restarts, "above 0", 0)

@@ -10,7 +10,7 @@ from archlint.design.quantities import (
     exact_share,
     format_availability,
     money,
-    money_figure,
+    money_digits,
     rounded_duration,
     two_digits,
 )
@@ -73,6 +73,7 @@ def _proposal_sections(design: Design, proposal: Proposal) -> Iterator[Iterable[
 def _part_lines(proposal: Proposal) -> Iterator[str]:
     yield "Architecture"
     for part in proposal.parts:
+        # Wrap with an indent, then replace the first line's indent with the label.
         first, *rest = wrapped(f"{part.option}: {part.why}" if part.why else part.option, " " * 17, " " * 19)
         yield from (f"  {_LABELS.get(part.kind, part.kind):<15}{first.lstrip()}", *rest)
 
@@ -101,7 +102,7 @@ def _bottleneck_notes(design: Design) -> Iterator[str]:
 
 def _cost_notes(design: Design, proposal: Proposal) -> Iterator[str]:
     """Yield the bill, what it omits, and how the staff cost is estimated."""
-    bill = ", ".join(f"{charge.part} {money_figure(charge.cost)}" for charge in design.bill)
+    bill = ", ".join(f"{charge.part} {money_digits(charge.cost)}" for charge in design.bill)
     yield f"USD/month: {bill or 'less than 1'}."
     egress = [f"internet egress (up to {money(design.egress or 0)})"] if (design.egress or 0) >= 1 else []
     yield f"Not included: {', '.join((*design.unpriced, *egress, *_NEVER_PRICED))}."
@@ -153,13 +154,13 @@ def _alternative_text(other: Proposal, proposal: Proposal) -> str:
 
 
 def _near_miss_lines(design: Design) -> Iterator[str]:
-    """Yield the lines about a design that only an assumed figure rules out, and what to measure."""
+    """Yield the lines about a design that only an assumed value rules out, and what to measure."""
     near_miss = design.near_miss
     if near_miss is None:
         return
     notes = [f"{_cost_text(near_miss.proposal)}: {_changed_options(near_miss.proposal, design.proposal)}"]
-    for miss, figure in zip(near_miss.misses, near_miss.measure, strict=True):
-        notes.append(f"Ruled out: {miss}. Measure {figure}.")
+    for miss, measurement in zip(near_miss.misses, near_miss.measure, strict=True):
+        notes.append(f"Ruled out: {miss}. Measure {measurement}.")
     yield from _section_lines(
         f"Only an assumption rules out {'a cheaper' if design.proposal else 'this'} design", notes
     )
@@ -175,9 +176,8 @@ def _section_lines(heading: str, items: Sequence[str]) -> Iterator[str]:
 
 def _question_lines(design: Design) -> Iterator[str]:
     """Yield the questions that the user can answer without measuring."""
-    keys = {unanswered.key for unanswered in design.unanswered}
-    others = [text for text in design.questions if text.partition(":")[0] not in keys]
-    yield from _section_lines("Missing information (add these keys to your requirements)", others)
+    questions = [str(question) for question in design.questions_without_measurements]
+    yield from _section_lines("Missing information (add these keys to your requirements)", questions)
 
 
 def _measurement_lines(design: Design) -> Iterator[str]:
@@ -223,17 +223,17 @@ def _cost_text(proposal: Proposal) -> str:
 
 
 def _verdict_row(validation: Verdict) -> tuple[str, str, str]:
-    """Return the cells of a requirement: its text, the design's figure, and the verdict."""
+    """Return the cells of a requirement: its text, the design's value, and the verdict."""
     text = validation.asked if validation.constraint == "requires" else f"{validation.constraint} {validation.asked}"
     text = text if len(text) <= MAX_CELL else f"{text[: MAX_CELL - 3].rstrip(' ,')}..."
     # A system that isn't built yet has only default failure rates.
     is_likely = validation.constraint == "objective" and validation.verdict == "met"
-    verdict = ("likely" if is_likely else validation.verdict) + "*" * bool(validation.assumes)
-    return (
-        text,
-        validation.figure,
-        f"{verdict:<7} {'(verify)' if validation.obligation else ' '.join(validation.checks[:1])}",
-    )
+    verdict: str = "likely" if is_likely else validation.verdict
+    if validation.assumes:
+        verdict += "*"
+    first_check = validation.checks[0] if validation.checks else ""
+    evidence = "(verify)" if validation.obligation else first_check
+    return text, validation.figure, f"{verdict:<7} {evidence}"
 
 
 def _rejections(design: Design) -> Iterator[str]:
@@ -246,16 +246,14 @@ def _rejections(design: Design) -> Iterator[str]:
 def _conflict_sections(design: Design) -> Iterator[Iterable[str]]:
     """Yield the sections for requirements that no design meets: the conflict and the closest designs."""
     yield wrapped(_conflict_verdict(design))
-    if rows := [
-        (conflict.constraint.partition(".")[0], conflict.asked, conflict.gives) for conflict in design.conflict
-    ]:
+    if design.conflict:
+        rows = [(conflict.key, conflict.asked, conflict.gives) for conflict in design.conflict]
         yield _table(("Requirement", "Value", "Alternative"), rows)
     if design.further:
         yield wrapped(f"This isn't the only conflict. You also need to relax {listed_fields(design.further)}.")
     elif design.conflict:
-        yield [
-            f"Drop {'any one of these requirements' if design.conflict[1:] else 'this requirement'} to get a design."
-        ]
+        subject = "any one of these requirements" if len(design.conflict) > 1 else "this requirement"
+        yield [f"Drop {subject} to get a design."]
     yield _near_miss_lines(design)
     yield _section_lines("Closest designs", list(_rejections(design)))
     yield _section_lines("Not considered", design.not_tried if design.forbidden is None else ())
@@ -266,7 +264,7 @@ def _conflict_verdict(design: Design) -> str:
     if not design.conflict:
         return "No design found. None of the designs archlint tried passes `archlint check`."
     names = listed_fields(conflict.constraint for conflict in design.conflict)
-    if design.conflict[1:]:
+    if len(design.conflict) > 1:
         names += " together"
     if design.beside:
         names += f", given {listed_fields(design.beside)}"

@@ -1,4 +1,7 @@
-"""Writes answers as JSON, and their JSON Schema. Both are derived from the record classes."""
+"""Writes analysis results as JSON, and their JSON Schema. Both are derived from the record classes.
+
+JSON keys never change. A record with a renamed field maps its name to the released key in `JSON_KEYS`.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +26,7 @@ MAX_JOINED_LENGTH = 2_000
 def as_json(kind: str, answer: object) -> str:
     """Return an answer as a JSON document. `kind` names the command."""
     head = {"version": 1, "kind": kind, "tool": {"name": "archlint", "version": VERSION}}
-    return "".join((*_JsonWriter("\n").pieces(head | _fields_by_name(answer)), "\n"))
+    return "".join((*_JsonWriter("\n").pieces(head | _values_by_key(answer)), "\n"))
 
 
 class _JsonWriter:
@@ -48,7 +51,7 @@ class _JsonWriter:
         elif isinstance(value, (tuple, list)):
             pieces = self._container_pieces("[", repeat((f",{self._inner._indent}",)), value, "]")
         else:
-            members = value if isinstance(value, dict) else _fields_by_name(value)
+            members = value if isinstance(value, dict) else _values_by_key(value)
             pieces = self._container_pieces("{", _key_prefixes(self._inner._indent, *members), members.values(), "}")
         self._pieces_by_id[id(value)] = pieces
         return pieces
@@ -63,7 +66,7 @@ class _JsonWriter:
         pieces = list(chain.from_iterable(chain.from_iterable(pairs)))
         if not pieces:
             return [opening + closing]
-        pieces[0] = opening + pieces[0][1:]
+        pieces[0] = opening + pieces[0].removeprefix(",")
         pieces.append(self._indent + closing)
         return pieces if max(map(len, pieces)) > MAX_JOINED_LENGTH else ["".join(pieces)]
 
@@ -77,19 +80,22 @@ def _key_prefixes(indent: str, *names: str) -> list[tuple[str]]:
 def _encode_scalar(value: str | float | None) -> str:
     """Return a scalar as JSON. Floats are rounded to `DIGITS` digits; infinity and NaN become null."""
     if isinstance(value, float):
+        # Adding 0.0 turns -0.0 into 0.0.
         return repr(float(f"{value:.{DIGITS}g}") + 0.0) if math.isfinite(value) else "null"
     return encode_basestring(value) if isinstance(value, str) else json.dumps(value)
 
 
-def _fields_by_name(record: Any) -> dict[str, Any]:
+def _values_by_key(record: Any) -> dict[str, Any]:
     kind: type = type(record)
-    return {name: getattr(record, name) for name in _field_names(kind)}
+    return {key: getattr(record, name) for key, name in _field_names(kind).items()}
 
 
 @cache
-def _field_names(record: type) -> tuple[str, ...]:
-    """Return the fields that are keys of the JSON: all but the private ones."""
-    return tuple(field.name for field in fields(record) if not field.name.startswith("_"))
+def _field_names(record: type) -> dict[str, str]:
+    """Return the name of each public field, by its JSON key."""
+    names = [field.name for field in fields(record) if not field.name.startswith("_")]
+    released_keys = getattr(record, "JSON_KEYS", {})
+    return {released_keys.get(name, name): name for name in names}
 
 
 def schema_of(kinds: dict[str, type]) -> dict[str, Any]:
@@ -112,12 +118,15 @@ def _document_schema(kind: str, record: type) -> dict[str, Any]:
 
 def _record_schema(record: type) -> dict[str, Any]:
     hints = get_type_hints(record)
-    names = list(_field_names(record))
+    names = _field_names(record)
+    description = " ".join((record.__doc__ or "").split())
+    for key, name in names.items():
+        description = description.replace(f"`{name}`", f"`{key}`")
     return {
         "type": "object",
-        "description": " ".join((record.__doc__ or "").split()),
-        "properties": {name: _type_schema(hints[name]) for name in names},
-        "required": names,
+        "description": description,
+        "properties": {key: _type_schema(hints[name]) for key, name in names.items()},
+        "required": list(names),
         "additionalProperties": False,
     }
 

@@ -48,7 +48,7 @@ def heading(impact: Impact) -> tuple[str, ...]:
 
 def _failure(impact: Impact) -> str:
     """Return the subject of the verdict, such as "Losing 'db'"."""
-    return f"{'A slowdown of' if impact.slow else 'Losing'} {listed([quoted(label) for label in impact.lost])}"
+    return f"{'A slowdown of' if impact.slow else 'Losing'} {listed([quoted(label) for label in impact.lost_labels])}"
 
 
 def verdict(impact: Impact) -> str:
@@ -81,10 +81,12 @@ def _effect_outside_flows(impact: Impact) -> str:
 def _later_change_text(impact: Impact, state: str, names: list[str]) -> str:
     """Return an addition to the verdict if people end the failure or it gets worse later, or else ""."""
     for stage in impact.timeline[1:]:
-        fails = {flow.flow: flow.state in FAILING for flow in stage.flows}
-        if stage.by == "person" and state in FAILING and all(fails.get(name) is False for name in names):
+        changed = {flow.flow for flow in stage.flows}
+        failing = {flow.flow for flow in stage.flows if flow.state in FAILING}
+        recovered = changed - failing
+        if stage.by == "person" and state in FAILING and recovered.issuperset(names):
             return " until someone intervenes"
-        if stage.by == "expiry" and state != "down" and all(fails.get(name) for name in names):
+        if stage.by == "expiry" and state != "down" and failing.issuperset(names):
             return f". It gets worse after {show(stage.after or 0.0, 's')}"
     return ""
 
@@ -98,13 +100,13 @@ def _recovery_text(impact: Impact) -> str:
     when = "automatically"
     if all(times):
         when = f"{'after' if len(set(times)) == 1 else 'within'} {show(max(filter(None, times)), 's')}"
-    verb = "recover" if names[1:] else "recovers"
+    verb = "recover" if len(names) > 1 else "recovers"
     later = (flow for stage in impact.timeline[1:] for flow in stage.flows)
     if any(flow.state == "not known" and flow.flow in names for flow in later):
         verb = "may recover"
     if impact.flows[0].state == "interrupted":
         return f", which {verb} {when}"
-    return f". {listed_names(names, most=3)} {'fail' if names[1:] else 'fails'} but {verb} {when}"
+    return f". {listed_names(names, most=3)} {'fail' if len(names) > 1 else 'fails'} but {verb} {when}"
 
 
 def _recovery_time(impact: Impact, name: str) -> float | None:
@@ -170,6 +172,7 @@ def failing_rate(flow: Affected) -> str:
     if not flow.rate:
         return ""
     rate = flow.rate * flow.failing_bound
-    unit, seconds = next((pair for pair in _PERIODS if rate * pair[1] >= 1), _PERIODS[-1])
+    # Use the shortest period in which at least one request fails.
+    unit, seconds = next(((unit, seconds) for unit, seconds in _PERIODS if rate * seconds >= 1), _PERIODS[-1])
     digits = 3 if rate * seconds >= 100 else 2
     return f"{show(float(f'{rate * seconds:.{digits}g}'))}/{unit}"

@@ -21,7 +21,8 @@ from archlint.report.analysis.words import quoted
 
 def flow_notes(flow: Promised) -> Iterator[str]:
     """Yield the notes that are specific to this flow, the most urgent first."""
-    for overload in flow.saturated[:1]:
+    if flow.saturated:
+        overload = flow.saturated[0]
         load = show(overload.load, "/s")
         capacity = show(overload.capacity, "/s")
         if overload.has_other_load:
@@ -61,7 +62,8 @@ def general_advice(flow: Promised) -> Iterator[str]:
         yield "To confirm a likely result, set `measured.availability` on the flow's entry point"
     if has_unknown_parts(flow) and flow.expected[0]:
         yield "The highest downtime assumes the worst for unset fields, so it can exceed what `archlint impact` lists"
-    for latency in () if flow.saturated else flow.latencies:
+    latencies = () if flow.saturated else flow.latencies  # a saturated flow has no latency estimate
+    for latency in latencies:
         if latency.default_over_target:
             yield "To use your own cross-region round-trip times, set `topology.links`"
         elif lacks_latencies(latency) and latency.met is None:
@@ -84,7 +86,7 @@ def _uncounted_risks(flow: Promised) -> Iterator[str]:
         yield f"timeouts on {listed(flow.timing_out, most=3)}"
     if flow.overloading:
         first, *others = flow.overloading
-        risk = f"losing {quoted(first.lost)} overloads '{first.component}'"
+        risk = f"losing {quoted(first.lost_label)} overloads '{first.component}'"
         if others:
             risk += f", and {counted(len(others), 'other failure')} would also cause an overload"
         if flow.met:
@@ -94,11 +96,11 @@ def _uncounted_risks(flow: Promised) -> Iterator[str]:
 
 def _improvement_notes(flow: Promised) -> Iterator[str]:
     """Yield which single improvement would meet each target, or that none would."""
-    enough = next((spender for spender in flow.spenders if spender.needs is not None), None)
-    if enough is not None and enough.needs is not None and enough.works is not None:
+    source = next((spender for spender in flow.spenders if spender.needs is not None), None)
+    if source is not None and source.needs is not None and source.works is not None:
         # This isn't an instruction, because nobody can raise a provider's availability.
-        needs = ("at least " if flow.missing else "") + nines(round_up_availability(enough.needs))
-        yield f"To meet the SLO, {enough.quoted_name} needs {needs} availability (currently {nines(enough.works)})"
+        needs = ("at least " if flow.missing else "") + nines(round_up_availability(source.needs))
+        yield f"To meet the SLO, {source.quoted_name} needs {needs} availability (currently {nines(source.works)})"
     elif flow.met is False:
         yield "No single change meets the SLO. Improve several components, or lower the SLO"
     for latency in flow.latencies:
@@ -121,7 +123,7 @@ def _missing_data_notes(flow: Promised) -> Iterator[str]:
         yield f"To estimate how often outages happen, set the recovery time in {listed_fields(fields, most=6)}"
     if flow.overlapping and nines(flow.expected[0]) != nines(flow.expected[1]):
         yield (
-            f"Several calls with a `share` depend on {quoted(flow.overlapping[0])}. "
+            f"Several calls with a `share` depend on {quoted(flow.overlapping_labels[0])}. "
             "To narrow the estimate, list each call's flows with `in`"
         )
     if flow.cut:

@@ -57,17 +57,17 @@ def other_misses(flow: Promised) -> Iterator[str]:
     """Yield a phrase for overload, and for the latency and full-response targets that are or may be missed."""
     if flow.saturated:
         yield "overloaded at peak"
-    others = [
+    targets = [
         (latency.quantile, latency.met)
         for latency in flow.latencies
         if latency.least or latency.mean or latency.most is not None
     ]
     if flow.full_answers is not None:
-        others.append(("full responses", flow.full_met))
+        targets.append(("full responses", flow.full_met))
     if flow.completion is not None:
-        others.append(("completion", flow.completion.met))
+        targets.append(("completion", flow.completion.met))
     for verdict, words in ((False, "misses"), (None, "may miss")):
-        if names := [name for name, met in others if met is verdict]:
+        if names := [name for name, met in targets if met is verdict]:
             yield f"{words} {' and '.join(names)}"
 
 
@@ -97,6 +97,7 @@ def expected_text(flow: Promised) -> str:
 
 
 def _has_estimate(flow: Promised) -> bool:
+    """Return whether the availability range is narrower than 0% to 100%."""
     return flow.expected[1] - flow.expected[0] < 1 - _NEGLIGIBLE_RANGE
 
 
@@ -113,6 +114,7 @@ def at_slas_text(flow: Promised) -> str:
 def _lower_range(
     ends: tuple[float, float] | None, expected: tuple[float, float], target: float | None
 ) -> RoundedAvailability | None:
+    """Return the range `ends` rounded, or None unless it is still below `expected` after rounding."""
     if ends is None or (ends[0] >= expected[0] and ends[1] >= expected[1]):
         return None
     rounded = round_interval(ends, target)
@@ -146,7 +148,9 @@ def availability_result(flow: Promised) -> Result:
 def budget_result(flow: Promised) -> Result:
     """Return the expected and the allowed downtime in one SLO window."""
     window = flow.window or THIRTY_DAYS
-    most, least = ((1 - end) * window for end in flow.expected)
+    lowest, highest = flow.expected
+    most = (1 - lowest) * window
+    least = (1 - highest) * window
     allowed = _allowed_downtime(flow)
     # Rounding must not make a narrow miss or pass look like a tie.
     precise = allowed is not None and _minutes(allowed) in (_minutes(least), _minutes(most))
@@ -193,7 +197,7 @@ def target_results(flow: Promised) -> Iterator[Result]:
         verdict = _verdict(flow.full_met, uses_default_rates=flow.full_uses_default_rates)
         yield Result("Full responses", f"{detail} (SLO {nines(flow.full_answers)})", verdict)
     if completion := flow.completion:
-        detail = f"{completion.reason} (SLO {show(completion.promised, 's')})"
+        detail = f"{completion.reason} (SLO {show(completion.target, 's')})"
         yield Result("Completion", detail, VERDICTS[completion.met])
 
 
@@ -202,7 +206,7 @@ def lacks_latencies(latency: Latency) -> bool:
 
 
 def _latency_text(latency: Latency, flow: Promised) -> str:
-    target = f"(SLO {show(latency.promised, 's')})"
+    target = f"(SLO {show(latency.target, 's')})"
     if flow.saturated:
         return f"no estimate while '{flow.saturated[0].component}' is saturated {target}"
     if typical := latency.default_over_target:
@@ -234,17 +238,24 @@ def windows_met_text(flow: Promised) -> str:
     if flow.kept is None or _is_chance_too_wide(flow):
         return ""
     low, high = map(chance_text, flow.kept)
-    if not flow.expected[0] or low == "0%" != high:
+    has_no_lower_bound = not flow.expected[0] or (low == "0%" and high != "0%")
+    if has_no_lower_bound:
         return f"at most {high}"
-    return f"at least {low}" if low != high == chance_text(1.0) else _format_range((low, high))
+    if low != high and high == chance_text(1.0):
+        return f"at least {low}"
+    return _format_range((low, high))
 
 
 def _is_chance_too_wide(flow: Promised) -> bool:
-    return flow.kept is not None and flow.kept[1] - flow.kept[0] > _WIDEST_CHANCE
+    if flow.kept is None:
+        return False
+    lowest, highest = flow.kept
+    return highest - lowest > _WIDEST_CHANCE
 
 
 def _is_outage_rate_too_wide(flow: Promised) -> bool:
-    return flow.spends is not None and flow.breaks[1] > _WIDEST_RATIO * flow.breaks[0]
+    fewest_per_year, most_per_year = flow.breaks
+    return flow.spends is not None and most_per_year > _WIDEST_RATIO * fewest_per_year
 
 
 def missing_recovery_times(flow: Promised) -> list[str]:
