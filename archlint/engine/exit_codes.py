@@ -18,16 +18,19 @@ def exit_code(report: Report, fail_on: str = "error") -> int:
     """Return the exit code for a report.
 
     It is 2 for a failed plug-in or no verdict, 3 for a failed check, 1 for a broken file or failing findings, else 0.
-    Objects without any component, such as Services alone, can fail by their findings. They cannot pass.
     """
     fault_kinds = {fault.kind for fault in report.faults}
     fails = any(fails_run(finding, fail_on) for finding in report.findings)
     has_only_objects = report.drafted and not (report.inventory and report.inventory.is_unread)
-    if "plug-in" in fault_kinds or (report.gaps and not (fails and has_only_objects)):
+    # Objects without any component, such as Services alone, can't pass, but their findings can still fail the run.
+    has_verdict = not report.gaps or (fails and has_only_objects)
+    if "plug-in" in fault_kinds or not has_verdict:
         return USAGE
     if fault_kinds:
         return INTERNAL
-    return FINDINGS if fails or report.source_errors or fails_as_not_judged(report, fail_on) else CLEAN
+    if fails or report.source_errors or fails_as_not_judged(report, fail_on):
+        return FINDINGS
+    return CLEAN
 
 
 def fails_as_not_judged(report: Report, fail_on: str) -> bool:

@@ -107,11 +107,11 @@ def check_linked(
         if trial is None:
             report = report.with_notes(_notes_on_blocks(linked, registry))
             report = report.with_notes(_notes_on_swallowed_answers(linked))
-            own = [system for system in systems if not system.is_other]
-            ceilings = [ceiling for system in own for ceiling in uncompared_ceilings(system, analyses)]
-            unknown = [name for system in own for name in without_limits(system, analyses)]
+            own_systems = [system for system in systems if not system.is_other]
+            ceilings = [ceiling for system in own_systems for ceiling in uncompared_ceilings(system, analyses)]
+            unknown = [name for system in own_systems for name in without_limits(system, analyses)]
             report = replace(report, uncompared_ceilings=tuple(ceilings), without_limits=tuple(unknown))
-            report = replace(report, dated_facts=linked.dated_facts(own, settings_of))
+            report = replace(report, dated_facts=linked.dated_facts(own_systems, settings_of))
         file_outcomes = {system: Outcomes() if trial else system.check_files() for system in live_systems}
     with stage("identify"):  # before they move: twins are numbered in the order of the draft
         report = linked.drafts.add_sites(report)
@@ -172,8 +172,8 @@ def _without_unknowns_of_others(outcomes: Outcomes, systems: Sequence[System]) -
         return outcomes
     unknown = Outcomes().unknown
     for group, elements in outcomes.unknown.items():
-        if own := [element for element in elements if not element.system.is_other]:
-            unknown[group] = own
+        if own_elements := [element for element in elements if not element.system.is_other]:
+            unknown[group] = own_elements
     return replace(outcomes, unknown=unknown)
 
 

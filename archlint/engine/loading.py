@@ -1,4 +1,4 @@
-"""Loads manifests as linked systems, for commands that compute figures and report no findings."""
+"""Loads manifests as linked systems, for analysis commands, which report no findings."""
 
 from __future__ import annotations
 

@@ -92,7 +92,7 @@ def compare_production(
 
         unanswered = open_questions(comparison, other_parents)
         report = without_doubtful_fixes(report, unanswered)
-    # 8. Name the checks that failed on the older side, the notes that are old, and the systems that were not read.
+    # 8. Name the checks that failed on the base, the notes that are old, and the systems that were not read.
     report = mark_older_notes(_with_older_faults(report, comparison), comparison)
     needed = _needed_systems(comparison, request.others)
     systems = tuple(comparison.matching.pair(system_of(draft)) for draft in comparison.after.drafts.values())
@@ -148,7 +148,7 @@ def _needs_code_review(revision: Difference, old: Sequence[Source], new_side: Si
     request, new = new_side
     if not all(pair.is_first for pair in request.productions):
         return False  # all productions run the same code
-    # The older side also has the manifests outside this run. They still exist, under names that the run doesn't read.
+    # The base also has manifests outside this run. Those still exist, so they don't count as deleted.
     names = {source.name for source in new}
     replaced = [source for source in old if source.name in names or not revision.now.has(source.name)]
     edited = set(replaced).symmetric_difference(new) if revision.changed else ()
@@ -175,21 +175,26 @@ def _authors_of(comparison: Comparison, request: Request) -> Authors | None:
 
 
 def older_side_input(revision: Revision, sources: Sequence[Source], request: Request) -> SideInput:
-    """Return the request and the manifests for the old side of a comparison."""
+    """Return the request and the manifests for checking the base revision, given those for the head."""
     if revision.commit and request.stand_in is None:
-        names = [source.name for source in sources if not source.is_other]
-        older = old_manifests(revision, request.places, request.exclude, names)
-        sources = [*(source for source in older if source.name not in request.others.replaced), *request.others.copies]
-    if further_manifests := {name for pair in request.productions if not pair.is_first for name in pair.manifests}:
+        own_names = [source.name for source in sources if not source.is_other]
+        committed = old_manifests(revision, request.places, request.exclude, own_names)
+        base_manifests = [source for source in committed if source.name not in request.others.replaced]
+        sources = [*base_manifests, *request.others.copies]
+    further_manifests: set[str] = set()
+    for pair in request.productions:
+        if not pair.is_first:
+            further_manifests.update(pair.manifests)
+    if further_manifests:
         sources = [source for source in sources if source.name in further_manifests]
-    # What if: an assumption is about the working tree, and what it brings up is new.
+    # `--set` and `--scale-load` only apply to the head, so the findings that they cause count as new.
     plain_request = replace(request, overrides=(), scale_load=None)
     return replace(plain_request, revision=revision, tree=revision.tree, allow_empty=True), sources
 
 
 def _with_older_faults(report: Report, comparison: Comparison) -> Report:
-    """Return the report with the faults that only the older side has, each with the revision's name in its message."""
+    """Return the report with the faults that only the base has, each prefixed with the revision's name."""
     known = {(fault.kind, fault.name) for fault in report.faults}
-    older = (fault for fault in comparison.before.report.faults if (fault.kind, fault.name) not in known)
-    faults = (replace(fault, message=f"at {comparison.revision.name}: {fault.message}") for fault in older)
+    base_faults = (fault for fault in comparison.before.report.faults if (fault.kind, fault.name) not in known)
+    faults = (replace(fault, message=f"at {comparison.revision.name}: {fault.message}") for fault in base_faults)
     return replace(report, faults=(*report.faults, *faults))

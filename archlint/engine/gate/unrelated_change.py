@@ -46,19 +46,19 @@ def report_of_unrelated_change(request: Request) -> Report | None:
     places = request.places
     if not all(map(revision.holds, places)):
         return None  # git ignores a path, so it has no older state
-    own = old_manifests(revision, places, request.exclude, (), below_places=True)
+    own_manifests = old_manifests(revision, places, request.exclude, (), below_places=True)
     manifests = old_manifests(revision, places, request.exclude, ())
     # A live manifest may read any file, as one that a deployment mounts. Only its cached draft knows which.
-    if not own or any(is_live(manifest) or _has_ended_waiver(manifest, request) for manifest in manifests):
+    if not own_manifests or any(is_live(manifest) or _has_ended_waiver(manifest, request) for manifest in manifests):
         return None
-    configurations = _configurations(request, revision, own)
-    exports = [other.path for other in other_paths(request, [manifest.name for manifest in own])]
+    configurations = _configurations(request, revision, own_manifests)
+    exports = [other.path for other in other_paths(request, [manifest.name for manifest in own_manifests])]
     files = [*(manifest.name for manifest in manifests), *_files_of_settings(request, configurations)]
     if not all(map(revision.is_file, files)) or _changes_any(revision, [*files, *exports], request.technologies):
         return None
-    if any(unread_files(revision, own, request)) or not _settings_load(request, revision, configurations):
+    if any(unread_files(revision, own_manifests, request)) or not _settings_load(request, revision, configurations):
         return None
-    if changes_cited_code(revision, own, request):
+    if changes_cited_code(revision, own_manifests, request):
         return None
     debug("no changed file is an input of this run, so no check runs")
     return Report((), (), Summary(), request.today, since=Since(revision.revision, has_same_systems=True))
@@ -70,8 +70,10 @@ def _is_plain_run(request: Request) -> bool:
 
 
 def _is_plain_change(revision: Revision) -> bool:
-    """Return whether git shows the whole change, and that has no link and no file that is read for its name."""
-    if not revision.commit or not revision.changed or revision.moved_submodules or revision.not_fetched:
+    """Return whether git shows the whole change, and it touches no symlink, manifest or configuration file."""
+    if not revision.commit or not revision.changed:
+        return False
+    if revision.moved_submodules or revision.not_fetched:
         return False
     names = map(os.path.basename, revision.changed)
     if any(is_manifest(name) or name in _READ_IN_ANY_FOLDER for name in names):
@@ -94,8 +96,8 @@ def _configurations(request: Request, revision: Revision, manifests: Sequence[So
     if request.configurations is None:
         return []
     today = request.configurations.at(revision.newer.with_untracked)
-    found = (today.of_run(), *(today.of_manifest(manifest.name) for manifest in manifests))
-    return list({id(configuration): configuration for configuration in found}.values())
+    configurations = (today.of_run(), *(today.of_manifest(manifest.name) for manifest in manifests))
+    return list({id(configuration): configuration for configuration in configurations}.values())
 
 
 def _files_of_settings(request: Request, configurations: Iterable[Configuration]) -> Iterator[str]:

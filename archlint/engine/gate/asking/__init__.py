@@ -1,1 +1,1 @@
-"""Asks a change the questions that it raises about the three core risks."""
+"""Finds the questions that a change raises about the three core risks."""

@@ -37,16 +37,19 @@ def without_doubtful_fixes(report: Report, verdicts: Sequence[FileVerdict]) -> R
 
 
 def _may_bring_back(question: Question, finding: ReportedFinding) -> bool:
-    asked = part_at(question.system, route_steps(question.path))
-    return finding.code in question.codes and asked == part_at(finding.system, route_steps(finding.path))
+    question_part = part_at(question.system, route_steps(question.path))
+    return finding.code in question.codes and question_part == part_at(finding.system, route_steps(finding.path))
 
 
 def _ask(change: JudgedChange) -> dict[tuple[str, str], tuple[str, Question]]:
-    """Return the edited file and the question by system and path."""
+    """Return the questions that the change raises, each with its edited file, keyed by system and path."""
     asked: dict[tuple[str, str], tuple[str, Question]] = {}
     for written in change.sides.edits.pairs:
         pair = change.matching.pair(written.name)
-        if pair.old is None or pair.new is None or not (edits := production_edits(pair, change)):
+        if pair.old is None or pair.new is None:
+            continue
+        edits = production_edits(pair, change)
+        if not edits:
             continue
         # Imported here: most changes edit nothing that can raise a question, and the hook must start fast.
         from archlint.engine.gate.asking.replaced_keys import questions_on_keys
@@ -60,7 +63,7 @@ def _ask(change: JudgedChange) -> dict[tuple[str, str], tuple[str, Question]]:
 
 
 def _verdict(file: str, questions: Sequence[Question], report: Report) -> FileVerdict:
-    """Return the verdict on a file. Its advice has the questions for formats that print only that."""
+    """Return the verdict on a file. The advice repeats the questions, because some formats print only the advice."""
     reason = f"its edits raise {counted(len(questions), 'question')}"
     manifest = "the file created by `archlint init --live`" if report.drafted else questions[0].file
     how = f"Paste each line at the end of {manifest}, put in your own value, and run `archlint check --fix`"

@@ -18,7 +18,7 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Question
 
-_OF_ONE_KEY = ("hottest", "cardinality")
+_KEY_STATISTICS = ("hottest", "cardinality")
 
 
 def questions_on_keys(edits: Sequence[ChangedField], today: datetime.date) -> Iterator[tuple[Question, ChangedField]]:
@@ -38,17 +38,25 @@ def _kept_values(edit: ChangedField, edits: Sequence[ChangedField]) -> list[Fiel
     if key is None:
         return []
     edited = [other.new.path for other in edits if other.new]
-    values = (value for name, value in key.inner.items() if name in _OF_ONE_KEY)
+    values = (value for name, value in key.inner.items() if name in _KEY_STATISTICS)
     return [value for value in values if not any(value.path[: len(path)] == path for path in edited)]
 
 
 def _kept_by_index(added: ChangedField, edits: Sequence[ChangedField]) -> list[Field]:
-    """Return the values that an added index shares with a removed one. That is how a new index key shows."""
+    """Return the `hottest` and `cardinality` values that an added index copies from a removed one."""
     if added.route[-3:-1] != ("indexes", "keys"):
         return []
-    removed = (edit.either for edit in edits if edit.new is None and edit.route[:-1] == added.route[:-1])
-    old = {_identity(value) for index in removed for name, value in index.inner.items() if name in _OF_ONE_KEY}
-    return [value for name, value in added.either.inner.items() if name in _OF_ONE_KEY and _identity(value) in old]
+    # Changing an index's key appears as one removed and one added item of the same list.
+    removed_values = set()
+    for edit in edits:
+        is_removed_sibling = edit.new is None and edit.route[:-1] == added.route[:-1]
+        if not is_removed_sibling:
+            continue
+        for name, value in edit.either.inner.items():
+            if name in _KEY_STATISTICS:
+                removed_values.add(_identity(value))
+    added_fields = added.either.inner.items()
+    return [value for name, value in added_fields if name in _KEY_STATISTICS and _identity(value) in removed_values]
 
 
 def _identity(value: Field) -> tuple[object, ...]:
@@ -56,9 +64,10 @@ def _identity(value: Field) -> tuple[object, ...]:
 
 
 def _question(value: Field, today: datetime.date) -> Question:
+    """Return the question whether a value that described the old key also holds for the new one."""
     system = value.version.system
     assert system is not None
-    answers = (answer for answer in ordinary_answers() if answer.field.endswith(_OF_ONE_KEY))
+    answers = (answer for answer in ordinary_answers() if answer.field.endswith(_KEY_STATISTICS))
     codes = {code for answer in answers for code in answer.codes}
     question = question_at(system, value.path, field_questions()[route_pattern(value.path)], 2, codes)
     (origin,) = measured_origin_lines([ChangedField(route_steps(question.path), value, value, None, None)], today)

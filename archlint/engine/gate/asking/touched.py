@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def production_edits(pair: Pair, change: JudgedChange) -> list[ChangedField]:
-    """Return the edits of a system, without those that only make known what production already had."""
+    """Return a system's edits, except those that only document or reveal what production already had."""
     edits = change.edits(pair.name).fields.values()
     if not any(map(may_raise_questions, edits)):
         return []
@@ -50,6 +50,7 @@ def touched_elements(edits: Sequence[ChangedField], system: System) -> dict[Elem
         path = owner_of(edit.spot.path).path
         if element := by_path.get(path) or by_path.get(path[:2]):
             edited.append((element, edit))
+    # Reversed, so that each element keeps its first edit.
     touched = dict(reversed(edited))
     for element, edit in edited:
         for other in _affected_by(element, edit):
@@ -58,6 +59,7 @@ def touched_elements(edits: Sequence[ChangedField], system: System) -> dict[Elem
 
 
 def _affected_by(element: Element, edit: ChangedField) -> Iterator[Element]:
+    """Yield the elements whose load or duplicates may change when `element` is edited."""
     if isinstance(element, Component):
         yield from _with_links(element)
         yield from (edge.item for edge in element.incoming)

@@ -35,8 +35,8 @@ def field_precautions(changes: Sequence[ChangedField]) -> Iterator[tuple[Precaut
         new = _owner_at(change.new_spot)
         if old and new and canonical_technology(old.component) == canonical_technology(new.component):
             by_owner.setdefault((old, new), []).append(change)
-    for (old, new), own_changes in by_owner.items():
-        yield from _precautions_of_owner(old, new, own_changes)
+    for (old, new), owner_changes in by_owner.items():
+        yield from _precautions_of_owner(old, new, owner_changes)
 
 
 def _owner_at(spot: Spot | None) -> _Owner | None:

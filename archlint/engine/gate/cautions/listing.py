@@ -23,11 +23,13 @@ def cautions_of(change: JudgedChange) -> tuple[Caution, ...]:
     cautions: list[Caution] = []
     for pair in change.sides.edits.pairs:
         if pair.old is not None and pair.new is not None:
-            cautions += _unexplained([*_on_fields(pair, change), *_on_keys(pair, change)], pair, change)
+            cautions += _unexplained(
+                [*_cautions_on_fields(pair, change), *_cautions_on_keys(pair, change)], pair, change
+            )
     return tuple(sorted(cautions, key=lambda caution: (caution.file, caution.line)))
 
 
-def _on_fields(pair: Pair, change: JudgedChange) -> Iterator[Caution]:
+def _cautions_on_fields(pair: Pair, change: JudgedChange) -> Iterator[Caution]:
     edits = [edit.change for edit in change.sides.edits.of(pair) if not edit.former_owner]
     candidates = [edit for edit in edits if any(map(may_have_row, owner_of(edit.spot.path).keys[:1]))]
     if not candidates:
@@ -49,7 +51,7 @@ def _is_now_hidden(field: ChangedField, caution: Caution, change: JudgedChange) 
     return any(plain(field.route[-1]) in plain(line.partition("#")[0]) for line in lines)
 
 
-def _on_keys(pair: Pair, change: JudgedChange) -> Iterator[Caution]:
+def _cautions_on_keys(pair: Pair, change: JudgedChange) -> Iterator[Caution]:
     if pair.revisions is None or not pair.revisions.changes:
         return
     from archlint.engine.gate.cautions.keys import key_precautions
@@ -73,9 +75,9 @@ def _unexplained(cautions: list[Caution], pair: Pair, change: JudgedChange) -> l
         if finding.system == pair.name and finding.code in change.codes_of_changes
     ]
     return [
-        same[0]
-        for same in by_text.values()
-        if not any(_explains(finding, caution) for finding in findings for caution in same)
+        same_text[0]
+        for same_text in by_text.values()
+        if not any(_explains(finding, caution) for finding in findings for caution in same_text)
     ]
 
 

@@ -26,7 +26,7 @@ def report_edits(edited: Sequence[EditedValue], manifests: CitingManifests) -> I
     """Yield one finding or note for each place and kind of edit."""
     groups: dict[Hashable, dict[str, EditedValue]] = {}
     for value in edited:
-        # A new value that fits the code is for the other checks.
+        # If the manifest was updated to match the code, the regular checks cover the new value.
         if not value.is_updated or (value.implied and not value.confirmation):
             groups.setdefault(_group_key(value), {}).setdefault(citing_value(value.field).path, value)
     trials = CodeTrials(manifests.comparison)
@@ -45,6 +45,7 @@ def _group_key(value: EditedValue) -> Hashable:
 def _report(
     group: Sequence[EditedValue], manifests: CitingManifests, trials: CodeTrials
 ) -> Iterator[ReportedFinding | CodeNote]:
+    """Yield findings if the manifest values that the edited code implies would add a risk, and otherwise a note."""
     first = group[0]
     if first.confirmation or first.implied is None:
         yield _note(group, manifests)
@@ -59,15 +60,15 @@ def _report(
 def _note(group: Sequence[EditedValue], manifests: CitingManifests) -> CodeNote:
     first = group[0]
     followed = first.touched.followed
-    is_open = followed.new is not None and first.confirmation is None
+    needs_confirmation = followed.new is not None and first.confirmation is None
     return CodeNote(
         _kind_of_note(first),
         manifests.shown(followed.file.path),
         1 if followed.file.problem else followed.line,
         tuple(citing_value(value.field) for value in group),
         detail="" if first.confirmation else followed.file.problem or "",
-        numbers=first.implied.numbers if first.implied and is_open else (),
-        origin_lines=tuple(dict.fromkeys(value.origin_line for value in group if is_open)),
+        numbers=first.implied.numbers if first.implied and needs_confirmation else (),
+        origin_lines=tuple(dict.fromkeys(value.origin_line for value in group if needs_confirmation)),
     )
 
 
@@ -85,6 +86,7 @@ def _kind_of_note(value: EditedValue) -> CodeNoteKind:
 def _findings(
     group: Sequence[EditedValue], worst: ReportedFinding, manifests: CitingManifests
 ) -> Iterator[ReportedFinding]:
+    """Yield the findings on one edit of cited code. `worst` is the most severe finding that its trial adds."""
     first = group[0]
     implied = first.implied
     assert implied is not None

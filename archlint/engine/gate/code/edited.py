@@ -89,7 +89,10 @@ def _restores_number(touched: Touched, field: Field) -> bool:
 
 
 def _confirms(value: CitedValue, newer: Citing, touched: Touched, *, is_recited: bool) -> bool:
-    """Return whether a new citation is of the edited code as it is now, or of another place instead."""
+    """Return whether a new citation points at the edited code, or replaces the old citation with another place.
+
+    `is_recited` means that the field no longer has the old citation.
+    """
     located = newer.locator.locate(value)
     if not isinstance(located, Followed) or not located.is_same or located.new is None:
         return False
@@ -118,7 +121,10 @@ def _new_places(touched: Touched, all_touched: Sequence[Touched]) -> list[NewPla
 def confirming_line(
     value: CitedValue, places: Sequence[NewPlace], field: Field, older: Citing, now_cited: Sequence[CitedValue]
 ) -> OriginsLine:
-    """Return the line to paste that gives the origin of `value` its new places. `now_cited` are the field's."""
+    """Return the `origins` line that points the origin of `value` at its new `places`.
+
+    `now_cited` are the field's citations in the head revision.
+    """
     current = {other.citation.place: other for other in reversed(now_cited)}
     if origin := current.get(value.citation.place):
         holder = origin.holder
@@ -135,6 +141,7 @@ def confirming_line(
         if cited.text == origin.text:
             citations[cited] = citation
     text = origin.text
+    # Replace from right to left, so that the offsets of the remaining citations stay valid.
     for cited in sorted(citations, key=lambda cited: -cited.start):
         text = replace(cited, text=text).citing(citations[cited])
     return OriginsLine(origin_line(holder, route, text), field.version.document.name)

@@ -40,16 +40,17 @@ def implied_by(touched: Touched, old: Field, new: Field) -> Implied | None:
     """Return what the manifest would have to say instead of `new`, or None if the edit doesn't show that."""
     if not touched.value.is_read or touched.is_one_of_several_uses:
         return None
-    found = [*_cuts(touched, new), *_replaced_numbers(touched, old, new)]
-    if not found:
+    implications = [*_cuts(touched, new), *_replaced_numbers(touched, old, new)]
+    if not implications:
         return None
     # The origin of a whole call or retry policy may cover several values that are edited at once.
-    rewrites = {rewrite.spot: rewrite for implied in reversed(found) for rewrite in implied.rewrites}
-    first = next((implied for implied in found if implied.may_be_secret), found[0])
+    rewrites = {rewrite.spot: rewrite for implied in reversed(implications) for rewrite in implied.rewrites}
+    first = next((implied for implied in implications if implied.may_be_secret), implications[0])
     return replace(first, rewrites=tuple(reversed(rewrites.values())))
 
 
 def _cuts(touched: Touched, field: Field) -> Iterator[Implied]:
+    """Yield the worst value of each safeguard in `field` that the edit removes from the cited code."""
     owner = owner_of(field.path)
     # `idempotency.key` stands for its whole safeguard.
     if len(owner.keys) > 1 and not field.is_mapping and not field.is_number and worst_value(field) is None:
@@ -58,8 +59,8 @@ def _cuts(touched: Touched, field: Field) -> Iterator[Implied]:
         path = safeguard.path
         # Without its number, the code has a library's default, which is unknown.
         is_count = type(worst) is int
-        is_shown = safeguard is field or has_sign(touched.followed.old.signature, signs_of(path))
-        if is_count or not is_shown:
+        is_in_cited_code = safeguard is field or has_sign(touched.followed.old.signature, signs_of(path))
+        if is_count or not is_in_cited_code:
             continue
         if cut := cut_of(touched.followed, path, safeguard.data, is_on_call=owner.kind in _CALLING):
             yield Implied(cut, (Rewrite(Spot(field.version, path), worst),))
@@ -76,6 +77,7 @@ def _safeguards_in(field: Field) -> Iterator[tuple[Field, object]]:
 
 
 def _replaced_numbers(touched: Touched, old: Field, new: Field) -> Iterator[Implied]:
+    """Yield the new value of each declared number that the edit changes in the code but not in the manifest."""
     span = touched.followed.new
     if span is None:
         return

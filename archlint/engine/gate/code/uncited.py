@@ -78,10 +78,12 @@ def _is_imported_schedule(work: Work, manifests: CitingManifests) -> bool:
 
 def _is_covered(payment: Work, cited: Sequence[Work], manifests: CitingManifests) -> bool:
     """Return whether the manifest describes the payment's retry, or an importer has read the payment itself."""
-    if any(work.kind is WorkKind.RETRY and work.file is payment.file and payment.line in work.lines for work in cited):
-        return True
+    for work in cited:
+        if work.kind is WorkKind.RETRY and work.file is payment.file and payment.line in work.lines:
+            return True
     findings = manifests.comparison.after.report.with_subsumed
-    file = manifests.shown(payment.file.path)
-    places = [(finding.file, finding.place.line) for finding in findings]
-    places += ((other.file, other.place.line) for finding in findings for other in finding.related)
-    return any(name == file and line - 1 in payment.lines for name, line in places)
+    payment_file = manifests.shown(payment.file.path)
+    reported_lines = [(finding.file, finding.place.line) for finding in findings]
+    reported_lines += ((related.file, related.place.line) for finding in findings for related in finding.related)
+    # Findings count lines from 1, and `Work` from 0.
+    return any(file == payment_file and line - 1 in payment.lines for file, line in reported_lines)

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 def fields_citing(value: CitedValue, version: Version) -> list[Field]:
-    """Return the fields that a citation covers. Those that deployment files set are compared with these instead."""
+    """Return the fields that a citation covers, except single values that come from deployment files."""
     paths = values_named(value.route, value.holder, version.merged)
     fields = (field_at(version, path) for path in paths)
     return [field for field in fields if field.is_whole or not version.is_drafted(field.path)]

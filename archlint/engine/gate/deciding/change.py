@@ -70,7 +70,8 @@ class JudgedChange:
         self.after = sides.after
         self.request = request
         self.settings_of = settings_of
-        self.matching = self.matching_as_written = Matching(sides.before, sides.after, sides.edits.pairing)
+        self.matching_as_written = Matching(sides.before, sides.after, sides.edits.pairing)
+        self.matching = self.matching_as_written
         if sides.before_with_new_facts is not sides.before:
             self.matching = Matching(sides.before_with_new_facts, sides.after)
         with_entries = sides.before_with_new_entries
@@ -118,10 +119,10 @@ class JudgedChange:
         return Edits(pair, self.file, changed, trials)
 
     def differs_only_by_form(self, finding: ReportedFinding) -> bool:
-        """Return whether a finding comes or goes although no fact changes: a name or an order decides a tie."""
+        """Return whether a finding appears or disappears only because a rename or reordering breaks a tie."""
         if not finding.harm or not self.sides.edits.has_same_facts:
             return False
-        # A plug-in may judge names, or blocks of its own.
+        # A plugin's check may depend on names, or on its own `x-` blocks.
         rules = (rule for rule in self.after.report.rules if rule.definition.code == finding.code)
         return all(rule.distribution == BUILT_IN for rule in rules)
 
@@ -141,7 +142,7 @@ class JudgedChange:
         return removing or nearest[:1]
 
     def is_advised(self, edit: JudgedEdit) -> bool:
-        """Return whether the edit writes what the Fix of a warning or an error asked for, and that finding is gone."""
+        """Return whether the edit applies the suggested fix of a warning or error that is now gone."""
         spot = edit.change.old_spot
         new = edit.change.new
         # A new partition key needs a new table, also if a Fix asked for it.

@@ -47,6 +47,7 @@ class DocumentedRisks:
         return self._with_origin_advice(self._with_accompanying_files(finding))
 
     def _with_accompanying_files(self, finding: ReportedFinding) -> ReportedFinding:
+        """Add a remark if the finding would count as documented, but for related edits of code or settings."""
         pairs = filter(self._may_document, self._changes)
         files = {blank: file for pair in pairs for blank, file in self._filled[pair].items() if file}
         if not files or not self._existed_with((*self._blanks, *files), finding):
@@ -79,6 +80,7 @@ class DocumentedRisks:
         return {pair: self._with_files(pair) for pair in self._changes}
 
     def _with_files(self, pair: Pair) -> dict[ChangedField, str]:
+        """Map each filled-in blank to the file in which its code or setting changes too, or to ""."""
         blanks = list(filled_blanks(self._changes[pair], pair.pairing))
         if not blanks or len(self._revision.changed) < 2:  # the manifest is one of them
             return dict.fromkeys(blanks, "")
@@ -93,10 +95,12 @@ class DocumentedRisks:
 
     @cached_property
     def _first_attempts(self) -> tuple[ChangedField, ...]:
+        """Return the newly declared `retries.attempts` values that don't count as blanks."""
         fields = (field for changes in self._changes.values() for field in newly_set_fields(changes))
         return tuple(value for field in fields for value in _attempts_in(field) if value not in self._blanks)
 
     def _existed_with(self, values: tuple[ChangedField, ...], finding: ReportedFinding) -> bool:
+        """Return whether the base revision has the finding once these values are written into it."""
         # A finding without harm is a mistake in the manifest, which production can't have had.
         matching = self._matching_with(values) if finding.harm else None
         return matching is not None and matching.existed_before(finding)

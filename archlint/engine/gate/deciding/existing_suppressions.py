@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 def narrow_shared_acceptances(comparison: Comparison) -> None:
-    """Show the new findings that are accepted only by an ignore or a waiver for another production or place."""
+    """Unsuppress the new findings whose ignore or waiver was written for another environment or place."""
     report = comparison.after.report
     if any(finding.suppressed for finding in report.findings):
         comparison.set_findings(_narrowed_if_new(finding, comparison) for finding in report.findings)
@@ -30,12 +30,12 @@ def narrow_shared_acceptances(comparison: Comparison) -> None:
 
 
 def _narrowed_if_new(finding: ReportedFinding, comparison: Comparison) -> ReportedFinding:
-    narrowed = _without_shared_acceptance(_without_older_ignore(finding, comparison), comparison)
+    narrowed = _without_shared_acceptance(_without_existing_ignore(finding, comparison), comparison)
     return narrowed if narrowed is not finding and comparison.is_new(narrowed) else finding
 
 
-def _without_older_ignore(finding: ReportedFinding, change: Comparison) -> ReportedFinding:
-    """Return the finding unsuppressed if the change adds it as a further place to what an older ignore accepts."""
+def _without_existing_ignore(finding: ReportedFinding, change: Comparison) -> ReportedFinding:
+    """Return the finding unsuppressed if it is only covered by an existing ignore that was meant for another risk."""
     accepted = finding.suppressed
     if accepted is None or accepted.by != "inline" or accepted.is_new:
         return finding
@@ -76,10 +76,12 @@ def _joins_a_line(finding: ReportedFinding, change: Comparison) -> bool:
 
 
 def _new_reason_at(finding: ReportedFinding, change: Comparison) -> str:
-    """Return the reason of an ignore that the change may add, and adds, at the finding's line; else ""."""
+    """Return the reason of the ignore that the change adds at the finding's line, or "" if there is none."""
     from archlint.engine.suppression.ignore_syntax import written_ignores
 
-    for ignore in written_ignores(change.file(finding.file).new) if change.request.allow_new_ignores else ():
+    if not change.request.allow_new_ignores:
+        return ""
+    for ignore in written_ignores(change.file(finding.file).new):
         is_here = ignore.acts_on == finding.place.line and ignore.is_for(finding)
         if is_here and _adds_reason(change, finding.file, ignore.reason):
             return without_credentials(ignore.reason)
@@ -123,7 +125,7 @@ def _adds_reason(change: Comparison, name: str, reason: str | None) -> bool:
 
 
 def follow_older_acceptances(comparison: Comparison) -> None:
-    """Count an ignore that only moves as old. One that the change leaves unused is information, as is a waiver."""
+    """Keep moved ignores from counting as new, and downgrade findings on newly unused ignores and waivers to info."""
     matching = comparison.matching_as_written
     if comparison.after.report.newly_accepted:
         comparison.set_findings(_as_accepted_before(finding, matching) for finding in comparison.after.report.findings)
@@ -161,7 +163,7 @@ def _newly_unused(findings: Iterable[ReportedFinding], matching: Matching) -> li
 
 
 def _as_accepted_before(finding: ReportedFinding, matching: Matching) -> ReportedFinding:
-    """Return the finding without `is_new` on an ignore that accepts it as before, only on another line."""
+    """Return the finding with its base suppression if its ignore comment has only moved to another line."""
     old = matching.old.get(finding.fingerprint)
     if finding.suppressed is None or old is None or is_worse_for_gate(finding, old):
         return finding

@@ -41,7 +41,7 @@ class Repairs:
         self._matching = matching
         self._edits = edits
         self._parts = parts
-        # Before repeated weakenings are dropped from the report.
+        # Collect these now, because repeated weakenings are later dropped from the report.
         weakened_in_files = _weakened_components(self._sides.after.report.findings)
         self._weakened = cache(lambda: weakened_in_files | weakened_in_manifests())
         self._retirement = cache(lambda system: Retirement(self._matching.pair(system), self._edits(system).fields))
@@ -62,7 +62,7 @@ class Repairs:
 
     def is_cleared(self, old: ReportedFinding) -> bool:
         """Return whether an old finding is gone, its check ran again, and no weaker safeguard may be the reason."""
-        # A finding on how much is known goes when one more value is stated, even a bad one.
+        # A finding on the manifest's completeness disappears when any further value is set, even a bad one.
         if not self._matching.is_gone(old) or old.code in self._sides.before.report.codes_visiting(EVALUATION):
             return False
         if old.code in MANIFEST_ERRORS:
@@ -83,7 +83,7 @@ class Repairs:
             return False
         if any((other.system, other.component) == (old.system, old.component) for other in self.no_longer_judged):
             return False
-        # A sum over all components, such as the cost, falls when one of them loses its figure.
+        # A sum over all components, such as the cost, falls when one component's value is removed.
         if old.path.startswith("system.") and any(name == system for _, name, _ in report.scope.undecided([old.code])):
             return False
         has_new_errors = len(report.source_errors) > len(self._sides.before.report.source_errors)
@@ -106,9 +106,11 @@ class Repairs:
         """Return whether the finding comes back if all edits are rolled back, except those of these components."""
         pair = self._matching.pair_of(old)
         edits = self._edits(pair.name)
-        kept = {(COMPONENT, name.partition("/")[0]) for name in components}
-        others = [field for route, field in edits.fields.items() if route[:2] not in kept]
-        return bool(others and edits.reverting.has_risk_without(others, old.code, risk_of(old, pair)))
+        kept_routes = {(COMPONENT, name.partition("/")[0]) for name in components}
+        fields_to_revert = [field for route, field in edits.fields.items() if route[:2] not in kept_routes]
+        return bool(
+            fields_to_revert and edits.reverting.has_risk_without(fields_to_revert, old.code, risk_of(old, pair))
+        )
 
     def _is_gone_with_retired_work(self, old: ReportedFinding) -> bool:
         """Return whether an old finding is gone only because the change deletes work or switches it off."""
@@ -141,14 +143,16 @@ class Repairs:
         if with_old_values is None or not self._matching.gone:
             return {}
         matching = Matching(self._sides.before_with_new_facts, with_old_values)
-        newer = with_old_values.report.with_subsumed
-        kept = {old.fingerprint: finding for finding in newer if (old := matching.old.get(finding.fingerprint))}
+        trial_findings = with_old_values.report.with_subsumed
+        restored = {
+            old.fingerprint: finding for finding in trial_findings if (old := matching.old.get(finding.fingerprint))
+        }
         # If the old values do not fit the new manifest, nothing shows that a finding is gone without them.
-        untried = self._sides.after.report.scope.systems - with_old_values.report.scope.systems
+        invalid_systems = self._sides.after.report.scope.systems - with_old_values.report.scope.systems
         return {
-            old.fingerprint: kept.get(old.fingerprint, old)
+            old.fingerprint: restored.get(old.fingerprint, old)
             for old in self._matching.gone
-            if old.fingerprint in kept or self._matching.pair_of(old).name in untried
+            if old.fingerprint in restored or self._matching.pair_of(old).name in invalid_systems
         }
 
     @cached_property
@@ -195,7 +199,8 @@ def _no_longer_judged(matching: Matching, report: Report, edits: Callable[[str],
             continue
         needs = _missing_fields_at(report, finding)
         misses_own_field = any(route[-len(need) :] == need for need in needs)
-        is_of_object = finding.address is not None  # its check misses only values that decide, and no draft has them
+        # A check of deployed objects only reports missing values that decide its result, and drafts don't list them.
+        is_of_object = finding.address is not None
         if (
             is_of_object
             or misses_own_field
@@ -243,10 +248,17 @@ def _may_affect_check(lost: Route, finding_route: Route, needs: set[Route]) -> b
 
 
 def _lost_values(fields: Mapping[Route, ChangedField]) -> list[Route]:
-    """Return the routes of the fields that lose their value in the change.
-
-    A removed call or component does not count, nor does `replicas` that becomes `replicas.min`.
-    """
-    stated = [route for route, field in fields.items() if field.new and field.new.is_known]
-    lost = (route for route, field in fields.items() if field.old and (field.old.text != THERE or route[0] == "flows"))
-    return [route for route in lost if not any(overlap(route, other) for other in stated)]
+    """Return the routes of the fields that lose their value in the change."""
+    routes_with_value = [route for route, field in fields.items() if field.new and field.new.is_known]
+    lost = []
+    for route, field in fields.items():
+        if not field.old:
+            continue
+        # A removed flow counts as a lost value, but a removed call or component doesn't.
+        is_whole_element = field.old.text == THERE
+        if is_whole_element and route[0] != "flows":
+            continue
+        # The value may only have changed its form, as when `replicas` becomes `replicas.min`.
+        if not any(overlap(route, other) for other in routes_with_value):
+            lost.append(route)
+    return lost

@@ -32,12 +32,12 @@ def add_blind_spots(comparison: Comparison) -> set[str]:
 
     Return the manifests whose removed facts hide a finding.
     """
-    less_stated = list(_less_stated(comparison))
+    removed_facts = list(_removed_facts(comparison))
     findings: list[ReportedFinding] = []
-    for manifest, system, file, subject in (*_lost_parts(comparison), *less_stated):
+    for manifest, system, file, subject in (*_lost_parts(comparison), *removed_facts):
         findings += findings_on(comparison, (subject,), system, manifest, file)
     comparison.add_findings(findings)
-    return {manifest for manifest, *_ in less_stated}
+    return {manifest for manifest, *_ in removed_facts}
 
 
 def findings_on(
@@ -83,7 +83,7 @@ def _changed_file_in(part: str, changed: Sequence[str]) -> str:
     return min(inside, key=lambda name: os.path.basename(name).startswith("."), default=part)
 
 
-def _less_stated(comparison: Comparison) -> Iterator[tuple[str, str, str, LessStated]]:
+def _removed_facts(comparison: Comparison) -> Iterator[tuple[str, str, str, LessStated]]:
     """Yield the manifest, system, file and subject for each live manifest whose removed facts hide findings."""
     if (with_old_demands := comparison.sides.after_with_old_demands) is None:
         return

@@ -26,6 +26,7 @@ def newly_hidden_fields(pair: Pair, fields: Mapping[Route, ChangedField]) -> lis
 
 
 def _newly_hidden(old: Value, new: Value) -> Iterator[Origin]:
+    """Yield the base location of each nested value that was known, and that can no longer be resolved."""
     if not new or old.part.value == new.part.value:
         return
     # JSON text with a reference is hidden as a whole, but its other values are known.

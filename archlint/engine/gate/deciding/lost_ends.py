@@ -61,9 +61,9 @@ def findings_at_link(
     route = route_of(link)
     moved = pair.moved(route_steps(route))
     for finding in findings_on(comparison, (subject,), pair.name, manifest, topic):
-        # Without an edit of the link, its holder has stopped.
-        own_edits = comparison.edits(pair.name)
-        edits = own_edits.at_routes([moved], finding) or own_edits.at_routes([moved[:2]], finding)
+        # If the link itself isn't edited, its component was stopped, so show that component's edits.
+        system_edits = comparison.edits(pair.name)
+        edits = system_edits.at_routes([moved], finding) or system_edits.at_routes([moved[:2]], finding)
         declared_at = pair.new.line_of(link.path) if pair.new else None
         places = [*((edit.file, edit.line) for edit in edits), declared_at or (manifest, 1)]
         line = next((line for file, line in places if file == manifest), 1)

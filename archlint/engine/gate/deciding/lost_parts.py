@@ -99,7 +99,7 @@ class LostParts:
 
     @cached_property
     def vanished(self) -> dict[str, Address]:
-        """Return the components that only the old side has, by name; without any, such objects and resources."""
+        """Return the addresses of the vanished components by name, or failing that, of other vanished objects."""
         return self._vanished_components or {str(address): address for address in self._vanished_files}
 
     @cached_property
@@ -200,18 +200,24 @@ class LostParts:
         return _count_word(aside.environment, "\n".join(file.new)) > _count_word(aside.environment, "\n".join(file.old))
 
     def _moved_aside(self) -> Iterator[Entry]:
-        """Yield the parts of other environments, examples and tests into which files of production have moved.
-
-        A file does not count if production has a copy too, as when a base is copied into each overlay.
-        """
-        files = map(self._file, dict.fromkeys(self._vanished_files.values()))
-        read = self._pair.new_draft.drawn_from if self._pair.new_draft else ()
-        names = {shown_path(path) for path in read}.intersection(self._changed)
-        still_read = [file for file in map(self._file, names) if not file.old]
-        deleted = [file for file in files if file.old and not file.new and not _has_moved(file, still_read)]
-        for entry in self._after.entries if deleted else ():
-            inside = (self._file(name) for name in self._changed if f"{name}/".startswith(f"{entry.path}/"))
-            added = [file for file in inside if not file.old] if entry.role not in _HARMLESS_ROLES else []
+        """Yield the parts for other environments, examples and tests into which production files have moved."""
+        read_paths = self._pair.new_draft.drawn_from if self._pair.new_draft else ()
+        changed_inputs = {shown_path(path) for path in read_paths}.intersection(self._changed)
+        added_to_production = [file for file in map(self._file, changed_inputs) if not file.old]
+        deleted = []
+        for name in dict.fromkeys(self._vanished_files.values()):
+            file = self._file(name)
+            is_deleted = file.old and not file.new
+            # Production may have a copy too, as when a Kustomize base is copied into each overlay.
+            if is_deleted and not _has_moved(file, added_to_production):
+                deleted.append(file)
+        if not deleted:
+            return
+        for entry in self._after.entries:
+            if entry.role in _HARMLESS_ROLES:
+                continue
+            changed_files = [self._file(name) for name in self._changed if f"{name}/".startswith(f"{entry.path}/")]
+            added = [file for file in changed_files if not file.old]
             if any(_has_moved(file, added) for file in deleted):
                 yield entry
 
@@ -222,21 +228,26 @@ class LostParts:
         files = self._vanished_files
         vanished_files = {address: files[address] for address in self._vanished_components.values() if address in files}
         unseen = {subject.address for subject in revisions.deleted if revisions.is_out_of_sight(subject)}
-        hidden = [
+        hiding_files = [
             file
             for address, file in vanished_files.items()
             if address in unseen and revisions.after.hides(revisions.moved(address))
         ]
-        fresh = [
+        newly_skipped = [
             entry
             for entry in self._newly_aside
-            if entry.environment and (hidden or entry.path in vanished_files.values())
+            if entry.environment and (hiding_files or entry.path in vanished_files.values())
         ]
-        named = (entry for entry in self._after.entries if entry.environment and entry.path in vanished_files.values())
-        if unexpected := [*filter(self._is_unexpectedly_aside, fresh), *filter(self._is_named_more, named)]:
+        with_environment = (
+            entry for entry in self._after.entries if entry.environment and entry.path in vanished_files.values()
+        )
+        if unexpected := [
+            *filter(self._is_unexpectedly_aside, newly_skipped),
+            *filter(self._is_named_more, with_environment),
+        ]:
             return list(map(_with_reason, unexpected))
-        unknown = () if fresh else dict.fromkeys(hidden)
-        return [Entry(name, "unread", reason="archlint can't tell what it deploys") for name in unknown]
+        unresolved_files = () if newly_skipped else dict.fromkeys(hiding_files)
+        return [Entry(name, "unread", reason="archlint can't tell what it deploys") for name in unresolved_files]
 
 
 def _parts_around(file: str, parts: Iterable[Entry]) -> list[Entry]:
@@ -264,11 +275,19 @@ def _count_word(name: str, text: str) -> int:
 
 def _unread_only_in(side: Contents, other: Contents) -> list[Entry]:
     """Return the unread parts of `side` that `other` does not have, not even in another file."""
-    known = {(entry.path, entry.form, entry.is_refused) for entry in other.of("unread")}
-    stayed = {(entry.path, entry.reason) for entry in side.entries}
-    moved = {_key_without_path(entry) for entry in other.of("unread") if (entry.path, entry.reason) not in stayed}
-    unread = (entry for entry in side.of("unread") if (entry.path, entry.form, entry.is_refused) not in known)
-    return [entry for entry in unread if _key_without_path(entry) not in moved]
+    entries_in_side = {(entry.path, entry.reason) for entry in side.entries}
+    unread_in_other = set()
+    possibly_moved = set()
+    for entry in other.of("unread"):
+        unread_in_other.add((entry.path, entry.form, entry.is_refused))
+        if (entry.path, entry.reason) not in entries_in_side:
+            possibly_moved.add(_key_without_path(entry))
+    only_in_side = []
+    for entry in side.of("unread"):
+        is_in_both = (entry.path, entry.form, entry.is_refused) in unread_in_other
+        if not is_in_both and _key_without_path(entry) not in possibly_moved:
+            only_in_side.append(entry)
+    return only_in_side
 
 
 def _key_without_path(entry: Entry) -> tuple[str, str]:

@@ -1,4 +1,4 @@
-"""Judges the edits of manifests: weaker and deleted safeguards, and what a change hides by saying less."""
+"""Checks manifest edits for weakened or deleted safeguards, and for removed values that hide a risk."""
 
 from __future__ import annotations
 
@@ -28,23 +28,27 @@ _Group = tuple["ListedEdit", list["JudgedEdit"]]
 
 
 class ManifestFindings:
-    """Runs the checks of changes on the stated edits of a comparison."""
+    """Runs the checks of changes on a comparison's manifest edits."""
 
     def __init__(self, comparison: Comparison) -> None:
         self._comparison = comparison
         self._edits = comparison.sides.edits
 
     def findings(self, reported: Container[str]) -> list[ReportedFinding]:
-        """Return the findings. `reported` are the manifests of which a finding says already that they hide a risk."""
+        """Return the findings on manifest edits. `reported` are the manifests already reported for hiding a risk."""
         return [*self.on_edited_fields(), *self._on_hidden_risks(reported)]
 
     def on_edited_fields(self) -> Iterator[ReportedFinding]:
-        judged = [edit for edit in self._edits.stated if edit.has_effect("weakened", "cut", "replaced")]
-        groups = self._comparison.edit_list.grouped(edit for edit in judged if not self._comparison.is_advised(edit))
-        shown = self._shown_by_worst_values(groups)
+        """Yield the findings on edits that weaken a safeguard, cut a limit or replace a key."""
+        risky_edits = [edit for edit in self._edits.stated if edit.has_effect("weakened", "cut", "replaced")]
+        groups = self._comparison.edit_list.grouped(
+            edit for edit in risky_edits if not self._comparison.is_advised(edit)
+        )
+        risk_messages = self._risks_with_worst_values(groups)
         for listed, edits in groups:
-            if listed.effect != "weakened" or listed.effect_name or listed in shown:
-                subject = self._subject(listed, edits[0], shown.get(listed, ""))
+            # An unnamed safeguard is only reported if its worst value would cause a finding.
+            if listed.effect != "weakened" or listed.effect_name or listed in risk_messages:
+                subject = self._subject(listed, edits[0], risk_messages.get(listed, ""))
                 yield from self._run_checks_on(listed, edits[0], subject, Revisions(Production(), Production()))
 
     def _subject(self, listed: ListedEdit, edit: JudgedEdit, shown: str) -> EditedField:
@@ -63,25 +67,25 @@ class ManifestFindings:
             shown=shown,
         )
 
-    def _shown_by_worst_values(self, groups: Sequence[_Group]) -> dict[ListedEdit, str]:
+    def _risks_with_worst_values(self, groups: Sequence[_Group]) -> dict[ListedEdit, str]:
         """Return the message of the worst new finding that each deleted safeguard would give with its worst value.
 
-        Only those are tried that are no warning by their name.
+        Named safeguards are skipped, because deleting one is reported anyway.
         """
-        tried = [group for group in groups if group[0].after is None and not group[0].effect_name]
+        deletions = [(listed, members) for listed, members in groups if listed.after is None and not listed.effect_name]
         deleted_or_eased = {edit.change for edit in self._edits.deleted_or_eased}
-        edits = [edit for _, members in tried for edit in members if edit.change in deleted_or_eased]
+        edits = [edit for _, members in deletions for edit in members if edit.change in deleted_or_eased]
         sides = self._comparison.sides
         with_worst_values = sides.after_with(self._edits.old_values(worst=edits)) if edits else None
         if with_worst_values is None or sides.after_with_old_values is None:
             return {}
         with_old_values = Matching(sides.after_with_old_values, with_worst_values)
-        shown: dict[ListedEdit, str] = {}
+        messages: dict[ListedEdit, str] = {}
         for finding in self._comparison.new_only_in(with_worst_values):
             if not with_old_values.existed_before(finding):
-                nearest = max(tried, key=lambda group: max(_nearness(edit, finding) for edit in group[1]))
-                shown.setdefault(nearest[0], finding.message)
-        return shown
+                nearest, _ = max(deletions, key=lambda group: max(_nearness(edit, finding) for edit in group[1]))
+                messages.setdefault(nearest, finding.message)
+        return messages
 
     def _on_hidden_risks(self, reported: Container[str]) -> Iterator[ReportedFinding]:
         """Yield a finding for each edit that hides a risk which the same change adds."""
@@ -108,12 +112,12 @@ class ManifestFindings:
 
         blamed = {edit.change: edit for edits in hiding.values() for edit in edits}
         measurable = filter(measurable_values, self._edits.deleted_or_eased)
-        others = [edit for edit in measurable if edit.change not in blamed]
+        unblamed = [edit for edit in measurable if edit.change not in blamed]
         # Values can hide a risk together although none does alone. They would block the next run.
-        if not self._hide_a_risk(others):
-            others = []
+        if not self._hide_a_risk(unblamed):
+            unblamed = []
         for listed, edits in hiding.items():
-            values = measurable_values(*edits, *others) if measurable_values(edits[0]) else []
+            values = measurable_values(*edits, *unblamed) if measurable_values(edits[0]) else []
             yield listed, measured_origin_lines(values, self._comparison.request.today)
 
     def _hide_a_risk(self, edits: Sequence[JudgedEdit]) -> bool:

@@ -103,23 +103,27 @@ class Comparison(JudgedChange):
         return Comparison(self.revision, self.sides.with_other_after(trial), self.request, self.settings_of)
 
     def new_only_in(self, trial: Side) -> list[ReportedFinding]:
-        """Return the new warnings and errors of a trial that the change itself neither shows nor has accepted."""
-        as_written = Matching(trial, self.after)
-        seen = {
-            old.fingerprint
-            for finding in self.after.report.findings
-            if (old := as_written.old.get(finding.fingerprint))
-            if finding.suppressed or (finding.severity >= WARNING and self.is_new(finding))
-        }
-        new = (finding for finding in self.new_in(trial) if finding.harm and finding.severity >= WARNING)
-        return sorted(distinct_findings(finding for finding in new if finding.fingerprint not in seen), key=by_urgency)
+        """Return a trial's new warnings and errors, except those that the real change reports or suppresses too."""
+        trial_to_head = Matching(trial, self.after)
+        known = set()
+        for finding in self.after.report.findings:
+            in_trial = trial_to_head.old.get(finding.fingerprint)
+            if not in_trial:
+                continue
+            if finding.suppressed or (finding.severity >= WARNING and self.is_new(finding)):
+                known.add(in_trial.fingerprint)
+        risks = [finding for finding in self.new_in(trial) if finding.harm and finding.severity >= WARNING]
+        only_in_trial = [finding for finding in risks if finding.fingerprint not in known]
+        return sorted(distinct_findings(only_in_trial), key=by_urgency)
 
     def new_in(self, trial: Side) -> list[ReportedFinding]:
         """Return the findings that would be new if the newer revision were this trial."""
         comparison = self.with_other_after(trial)
         # A trial has lost the comments of its manifests, so the older revision says what these accept.
-        older = comparison.matching_as_written.old
-        return [new for new in comparison.new if not (new.fingerprint in older and older[new.fingerprint].suppressed)]
+        in_base = comparison.matching_as_written.old
+        return [
+            new for new in comparison.new if not (new.fingerprint in in_base and in_base[new.fingerprint].suppressed)
+        ]
 
     def is_new(self, finding: ReportedFinding) -> bool:
         return self._reason(finding) is None
@@ -153,7 +157,7 @@ class Comparison(JudgedChange):
 
         The findings that are not new must already be suppressed.
         """
-        findings = tuple(self._with_way_back(self.with_edits(finding)) for finding in report.findings)
+        findings = tuple(self._with_revert_advice(self.with_edits(finding)) for finding in report.findings)
         findings = tuple(self._with_why_undocumented(self._with_new_harm(finding)) for finding in findings)
         not_new = (finding for finding in findings if finding.suppressed and finding.suppressed.by == SUPPRESSOR_NAME)
         revealed = tuple(finding for finding in not_new if (reason := self._reason(finding)) and reason.is_listed)
@@ -178,13 +182,13 @@ class Comparison(JudgedChange):
             code_notes=self.code_notes,
             fails_if_not_judged=self.request.fail_on_not_judged,
         )
-        # A file that was broken before stops no change.
+        # A file that was already broken doesn't block the change, so its error becomes a note.
         broken = {error.file for error in self.before.report.source_error_records}
-        old = [error for error in report.source_error_records if error.file in broken]
-        errors = tuple(error for error in report.source_error_records if error not in old)
-        # Reports show the others next to their edits.
+        old_errors = [error for error in report.source_error_records if error.file in broken]
+        errors = tuple(error for error in report.source_error_records if error not in old_errors)
+        # Unchecked findings that have edits need no note, because reports show them next to those edits.
         unexplained = (Note(unjudged.text) for unjudged in since.no_longer_judged if not unjudged.edits)
-        notes = (*report.note_records, *old, *unexplained)
+        notes = (*report.note_records, *old_errors, *unexplained)
         return replace(report, findings=findings, since=since, source_error_records=errors, note_records=notes)
 
     def _as_documented(self, finding: ReportedFinding) -> ReportedFinding:
@@ -215,15 +219,18 @@ class Comparison(JudgedChange):
         return replace(finding, remarks=(*remarks, *finding.remarks), edits=edits)
 
     def _unjudged_findings(self) -> Iterator[UnjudgedFinding]:
-        """Yield the old warnings and errors that are gone because their check misses a value, or has an eased one."""
+        """Yield the base warnings and errors that are only gone because a value was removed or relaxed."""
         hidden = self.repairs.gone_with_deleted_or_eased
-        missing = {old.fingerprint for old in self.repairs.no_longer_judged}
-        gone = (old for old in self.matching.gone if old.fingerprint in missing or old.fingerprint in hidden)
-        for old in distinct_findings(old for old in gone if old.severity >= WARNING):
+        missing_a_value = {old.fingerprint for old in self.repairs.no_longer_judged}
+        unchecked = missing_a_value.union(hidden)
+        gone = [old for old in self.matching.gone if old.fingerprint in unchecked and old.severity >= WARNING]
+        for old in distinct_findings(gone):
             edits = self.edits_that_remove_finding(hidden[old.fingerprint]) if old.fingerprint in hidden else ()
-            if old.harm or not edits:  # a mistake in the manifest itself does go with its line
-                listed = tuple(edit for edit, _ in self.edit_list.grouped(edits))
-                yield UnjudgedFinding(old, listed[:_MAX_HIDING_EDITS], old.fingerprint in missing)
+            # A finding without harm is a mistake in the manifest, which deleting its line really fixes.
+            if edits and not old.harm:
+                continue
+            listed = tuple(edit for edit, _ in self.edit_list.grouped(edits))
+            yield UnjudgedFinding(old, listed[:_MAX_HIDING_EDITS], old.fingerprint in missing_a_value)
 
     def _callers_of_lost_hosts(self) -> Iterator[tuple[str, str]]:
         """Yield the system and name of each component that calls a host which the change removes."""
@@ -241,9 +248,9 @@ class Comparison(JudgedChange):
         edits = self.edits(finding.system).to_show(finding, is_of_change=finding.code in self.codes_of_changes)
         return replace(finding, edits=edits)
 
-    def _with_way_back(self, finding: ReportedFinding) -> ReportedFinding:
-        """Return the finding with the offer to take its edits back, if there is an older state to return to."""
-        # The Fix of a check of changes, or for another team's system, begins with that offer.
+    def _with_revert_advice(self, finding: ReportedFinding) -> ReportedFinding:
+        """Return the finding with the advice to revert its edits, unless its component is new."""
+        # The Fix of a check of changes, or for another team's system, already begins with that advice.
         if not finding.edits or finding.elsewhere or finding.code in self.codes_of_changes:
             return finding
         from archlint.engine.gate.edits.rollback_advice import with_rollback

@@ -125,22 +125,24 @@ def _is_left_by_repair(finding: ReportedFinding, change: JudgedChange) -> bool:
     """Return whether the finding is what remains of a worse finding on its component that the change has eased."""
     if change.matching.has_blocking_new_harm(finding):
         return False
-    older = change.matching.old_findings_of(finding.system, finding.component) if finding.component else []
+    base_findings = change.matching.old_findings_of(finding.system, finding.component) if finding.component else []
     is_matched = finding.fingerprint in change.matching.old
-    # 1. A limit that was passed is now only near.
-    if same_limit := [before for before in older if is_same_limit(finding, before)]:
+    # 1. An exceeded limit is now only close to being reached.
+    if same_limit := [before for before in base_findings if is_same_limit(finding, before)]:
         return not is_matched and all(has_more_room(finding, old) for old in same_limit)
     # 2. An overloaded component gets more capacity, and now lacks only a margin.
-    overloads = (before for before in older if is_margin_of(finding, before) and not is_matched)
+    overloads = (before for before in base_findings if is_margin_of(finding, before) and not is_matched)
     if any(change.repairs.is_cleared(before) or change.matching.has_eased(before) for before in overloads):
         return True
-    # 3. A second instance makes a warning of what was information for one.
-    if is_matched and any(is_milder_for_one_instance(finding, old) and change.repairs.is_cleared(old) for old in older):
+    # 3. Adding a second instance turns an info finding into a warning.
+    if is_matched and any(
+        is_milder_for_one_instance(finding, old) and change.repairs.is_cleared(old) for old in base_findings
+    ):
         return True
-    # 4. A fixed finding was hiding it. No risk can have hidden what is wrong with the manifest itself.
+    # 4. A fixed finding was hiding it. That never applies to a mistake in the manifest itself.
     if finding.mistake or not finding.harm or (finding.exposure is not None and is_matched):
         return False
-    return any(_was_masked_by(before, finding, change) for before in older if change.repairs.is_cleared(before))
+    return any(_was_masked_by(before, finding, change) for before in base_findings if change.repairs.is_cleared(before))
 
 
 def _was_masked_by(fixed: ReportedFinding, finding: ReportedFinding, change: JudgedChange) -> bool:
@@ -173,13 +175,15 @@ def _is_imported(finding: ReportedFinding, change: JudgedChange) -> bool:
 
 
 def _was_undecided(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether the finding existed on a resource of which it was not known whether it is deployed."""
+    """Return whether the base revision had the finding on a resource that may or may not have been deployed."""
     pair = change.matching.pair(finding.system)
     if (stand_in := pair.decided.get(finding.component)) is None:
         return False
-    older = change.matching.old_findings_of(finding.system, pair.renamed(stand_in))
+    base_findings = change.matching.old_findings_of(finding.system, pair.renamed(stand_in))
     # Such a resource gets milder findings, so only exposures are compared.
-    return any(old.selector == finding.selector and not has_worsened(finding.exposure, old.exposure) for old in older)
+    return any(
+        old.selector == finding.selector and not has_worsened(finding.exposure, old.exposure) for old in base_findings
+    )
 
 
 def _follows_from_lost_part(finding: ReportedFinding, change: JudgedChange) -> bool:
@@ -242,7 +246,7 @@ def _is_unchanged(address: Address | None, revisions: Revisions) -> bool:
 def _is_unused(finding: ReportedFinding, change: JudgedChange) -> bool:
     """Return whether the finding says that nothing uses a component, or is on an unchanged one that nothing uses now.
 
-    The risks of an added component are new at once: its first use would find them old.
+    An added component isn't excused, because its risks would no longer count as new when it is first used.
     """
     if Trait.UNUSED_COMPONENT in finding.traits:
         return True
@@ -310,10 +314,10 @@ def _is_like_siblings(finding: ReportedFinding, change: JudgedChange) -> bool:
     if Trait.WHOLE_HOST in finding.traits and (before := change.matching.old.get(finding.fingerprint)):
         # All siblings on a host share one finding. An added component is one field, so this edit is of an older one.
         field = route_steps(finding.path)[2:]
-        edits_older = any(route[2:] == field for route in change.edits(finding.system).fields)
+        edits_existing = any(route[2:] == field for route in change.edits(finding.system).fields)
         return (
             is_practice(finding)
-            and not edits_older
+            and not edits_existing
             and _MIN_SIBLINGS <= (before.exposure or 1) < (finding.exposure or 1)
         )
     if not is_practice(finding) or not pair.is_added(finding.component):

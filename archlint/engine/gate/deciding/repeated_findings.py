@@ -23,7 +23,7 @@ _Line = tuple[str, int]
 def drop_repeated_findings(comparison: Comparison) -> None:
     """Remove the findings on weakenings, cuts and lost volumes that repeat another finding or go with a fix."""
     findings = comparison.after.report.findings
-    reporting = (finding for finding in findings if not _has_spread_under_older_acceptance(finding, comparison))
+    reporting = (finding for finding in findings if not _has_spread_since_suppressed(finding, comparison))
     new = [replace(finding, suppressed=None) for finding in reporting if comparison.is_new(finding)]
     repeated = _repeated_weakenings(new, lambda finding: comparison.with_edits(finding).edits)
     repeated |= _repairing_cuts(new, filter(comparison.repairs.is_fixed, comparison.matching.gone))
@@ -31,7 +31,7 @@ def drop_repeated_findings(comparison: Comparison) -> None:
     comparison.set_findings(_merge_lost_volumes(remaining, new, comparison.matching))
 
 
-def _has_spread_under_older_acceptance(finding: ReportedFinding, comparison: Comparison) -> bool:
+def _has_spread_since_suppressed(finding: ReportedFinding, comparison: Comparison) -> bool:
     """Return whether the finding's ignore or waiver predates its new harm, so nobody has decided on that edit."""
     return finding.suppressed is not None and not finding.suppressed.is_new and comparison.has_new_harm(finding)
 
@@ -65,7 +65,8 @@ def _repeated_weakenings(
     repeated = set()
     for finding in sorted(weakenings, key=_precedence):
         edits = edits_of(finding)
-        lines = _edited_lines(finding, edits if len(edits) == 1 else ())  # of several edits, any may be its own
+        # With several edits it is unclear which caused the finding, so its own line is used.
+        lines = _edited_lines(finding, edits if len(edits) == 1 else ())
         if not reported.isdisjoint(lines):
             repeated.add(finding.fingerprint)
         reported |= lines

@@ -48,15 +48,15 @@ class Retirement:
             return field.new is not None and field.new.text == "0"
         if route[2:] in _SCHEDULE_FIELDS:
             return field.new is None and not any(
-                (*route[:2], *other) in self._stated_routes for other in _SCHEDULE_FIELDS
+                (*route[:2], *other) in self._routes_set_in_head for other in _SCHEDULE_FIELDS
             )
         if not _is_deleted(field):
             return False
         if len(route) == 2 or route[2] == "topics":
             return True
         # A manifest cannot show whether a link is gone, or only no longer stated.
-        is_stated = field.old is not None and not field.old.version.is_drafted(field.old.path)
-        return (self._is_trigger(route) or (is_stated and _is_work(route))) and not self._gains_edge(route)
+        was_declared = field.old is not None and not field.old.version.is_drafted(field.old.path)
+        return (self._is_trigger(route) or (was_declared and _is_work(route))) and not self._gains_edge(route)
 
     def _is_trigger(self, route: Route) -> bool:
         """Return whether the route is a subscription to a queue, or a call by which requests enter the system."""
@@ -88,7 +88,7 @@ class Retirement:
         )
 
     @cached_property
-    def _stated_routes(self) -> set[Route]:
+    def _routes_set_in_head(self) -> set[Route]:
         """Return the routes of the edited fields that the newer revision states."""
         return {route for route, field in self._fields.items() if field.new}
 

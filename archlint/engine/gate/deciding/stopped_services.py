@@ -28,7 +28,7 @@ _MAX_NAMED = 4
 
 
 def stopped_services(comparison: Comparison) -> Iterator[ReportedFinding]:
-    """Yield a finding for each such service, at its replica count."""
+    """Yield a finding for each service that the change scales to 0 although a flow needs it."""
     joined = comparison.sides.joined
     for pair in comparison.sides.edits.pairs_with_stopped_service:
         systems = systems_around(pair.new, joined.after if joined else None)

@@ -37,7 +37,7 @@ class Strain:
 
     def hides(self, old: ReportedFinding, pair: Pair) -> bool:
         """Return whether the old finding would remain without the strain. A harmless cut may be a real repair."""
-        if old.address is not None:  # the fields of a draft don't show what was edited in an object
+        if old.address is not None:  # a draft's fields don't show what was edited in an object
             return False
         fields = self._fields if _needs_more_capacity(old) else self._harmful_fields
         if not fields:
@@ -73,6 +73,7 @@ class Strain:
         return harmful
 
     def _are_cause(self, cuts: Sequence[ChangedField], finding: ReportedFinding) -> bool:
+        """Return whether the cuts cause the finding. If no trial can tell, assume so when they are on its component."""
         if len(cuts) == len(self._edits.fields):
             return True
         are_cause = self._edits.reverting.is_cause(cuts, finding)

@@ -19,42 +19,50 @@ if TYPE_CHECKING:
 
 
 class WaiverDates:
-    """The ends of the waivers on both sides of a change."""
+    """Compares the expiry dates of the waivers before and after a change."""
 
     def __init__(self, change: JudgedChange) -> None:
         report = change.after.report
         self._codes = {rule.definition.name: rule.definition.code for rule in report.rules}
-        older: dict[str, list[DatedWaiver]] = {}
+        base_waivers: dict[str, list[DatedWaiver]] = {}
         for waiver in _waivers_in(change.before.written, change.before.report):
             system = change.matching.pairing.new_name(waiver.system)
-            older.setdefault(system, []).append(waiver)
-        newer = list(_waivers_in(change.after.written, report))
+            base_waivers.setdefault(system, []).append(waiver)
+        head_waivers = list(_waivers_in(change.after.written, report))
         self.prolonged: list[DatedWaiver] = []
         self._replaced: list[DatedWaiver] = []
-        for waiver in newer:
-            old = self._predecessor(waiver, older.get(waiver.system, []), newer)
+        for waiver in head_waivers:
+            old = self._predecessor(waiver, base_waivers.get(waiver.system, []), head_waivers)
             if old is not None and old.until < waiver.until:
                 self.prolonged.append(replace(waiver, until_before=old.until))
                 self._replaced.append(old)
-        self.expired = [waiver for waiver in newer if waiver.until < report.today.isoformat()]
+        self.expired = [waiver for waiver in head_waivers if waiver.until < report.today.isoformat()]
 
     def is_about_prolonged(self, old: ReportedFinding) -> bool:
         """Return whether a finding of the older revision is about the end of a waiver that the change prolongs."""
         return any((old.system, old.path) == (waiver.system, waiver.route) for waiver in self._replaced)
 
     def _predecessor(
-        self, waiver: DatedWaiver, older: Sequence[DatedWaiver], newer: Sequence[DatedWaiver]
+        self, waiver: DatedWaiver, base_waivers: Sequence[DatedWaiver], head_waivers: Sequence[DatedWaiver]
     ) -> DatedWaiver | None:
-        """Return the older waiver that this one was, or takes the place of. None if it is new or has the same end."""
-        related = [old for old in older if self._code(old) == self._code(waiver)]
-        same_path = [old for old in related if old.path == waiver.path]
-        if same := [old for old in same_path if old.productions == waiver.productions]:
-            return None if any(old.until == waiver.until for old in same) else max(same, key=lambda old: old.until)
-        # The change may also correct the path, or name productions.
-        kept = {(self._code(new), new.path, new.productions) for new in newer if new.system == waiver.system}
-        removed = (old for old in related if (self._code(old), old.path, old.productions) not in kept)
-        successors = (old for old in removed if _overlap(old.path, waiver.path) or old.reason == waiver.reason)
-        return max(successors, key=lambda old: old.until, default=None)
+        """Return the base waiver that `waiver` continues, or None if it is new or its expiry date is unchanged."""
+        same_check = [old for old in base_waivers if self._code(old) == self._code(waiver)]
+        same_scope = [old for old in same_check if (old.path, old.productions) == (waiver.path, waiver.productions)]
+        if same_scope:
+            if any(old.until == waiver.until for old in same_scope):
+                return None
+            return max(same_scope, key=lambda old: old.until)
+
+        # The change may also have edited `path` or `productions`, so look for a similar waiver that was removed.
+        same_system = [new for new in head_waivers if new.system == waiver.system]
+        scopes_in_head = {(self._code(new), new.path, new.productions) for new in same_system}
+        candidates = []
+        for old in same_check:
+            if (self._code(old), old.path, old.productions) in scopes_in_head:
+                continue
+            if _overlap(old.path, waiver.path) or old.reason == waiver.reason:
+                candidates.append(old)
+        return max(candidates, key=lambda old: old.until, default=None)
 
     def _code(self, waiver: DatedWaiver) -> str:
         """Return the code of the waiver's check, whether it names the code, the slug or a rule."""
@@ -69,7 +77,7 @@ def _overlap(first: str, second: str) -> bool:
 
 
 def _waivers_in(sources: Sequence[Source], report: Report) -> Iterator[DatedWaiver]:
-    """Yield the waivers with an end in the own, valid manifests."""
+    """Yield the waivers that have an expiry date, from the team's own valid manifests."""
     for source in sources:
         if source.is_other or "waivers" not in decode(source.content)[0]:  # a cached run parses no manifest
             continue

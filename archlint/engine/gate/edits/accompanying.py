@@ -46,6 +46,7 @@ class AccompanyingEdits:
                 yield from (shown_path(f"{self._code.root}/{span.file.path}") for span in spans)
 
     def _files_of_settings(self, blank: Field) -> Iterator[str]:
+        """Yield the files with a changed deployment setting that may determine the newly set field."""
         owner = owner_of(blank.path)
         if self._pair.revisions is None or blank.path[0] not in COMPONENT_SECTIONS or not owner.keys:
             return
@@ -54,9 +55,13 @@ class AccompanyingEdits:
         hosts = [target.partition("/")[0] for target in targets]
         settings = list(self._settings_of(str(blank.path[1])))
         if owner.is_link:
-            others = version.kinds.keys() - {blank.path[1], *hosts}
+            unrelated = version.kinds.keys() - {blank.path[1], *hosts}
             # BANK_TIMEOUT says nothing about a call to another component.
-            settings = [setting for setting in settings if _names(setting, *hosts) or not _names(setting, *others)]
+            settings = [
+                setting
+                for setting in settings
+                if _mentions_any(setting, *hosts) or not _mentions_any(setting, *unrelated)
+            ]
         # A queue or proxy configures the links to it. A service's own settings are about the calls that it makes.
         for host in (host for host in hosts if version.kinds.get(host, ("",))[0] in ("brokers", "networks")):
             settings += self._settings_of(host)
@@ -94,7 +99,7 @@ def _drafted_name(version: Version, name: str) -> str:
     return str(path[1]) if path else ""
 
 
-def _names(setting: Setting, *components: str) -> bool:
+def _mentions_any(setting: Setting, *components: str) -> bool:
     """Return whether the setting's last key has the name of one of the components."""
     key = setting.path.rpartition(".")[2]
     return any(f"_{path_of([name])}_" in f"_{key}_" for name in components)

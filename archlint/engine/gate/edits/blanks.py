@@ -50,11 +50,11 @@ def newly_declared_links(pair: Pair) -> Iterator[ChangedField]:
     if pair.old is None or pair.new is None or pair.revisions is None:
         return
     imported = (link for link in _links_of(pair.old) if link.is_imported)
-    older = {pair.moved(route_steps(route_of(link))): link for link in imported}
+    base_links = {pair.moved(route_steps(route_of(link))): link for link in imported}
     for link in (link for link in _links_of(pair.new) if not link.is_imported):
         route = route_steps(route_of(link))
-        if route in older:
-            for key, old in field_at(pair.old, older[route].path).inner.items():
+        if route in base_links:
+            for key, old in field_at(pair.old, base_links[route].path).inner.items():
                 if key in _IDENTITY_KEYS:
                     yield ChangedField((*route, key), old, None, Spot(pair.old, old.path), None, has_other_value=False)
 
@@ -65,7 +65,7 @@ def _links_of(version: Version) -> list[Element]:
 
 
 def as_older_values(blanks: Sequence[ChangedField]) -> Iterator[Rewrite]:
-    """Yield what writes the blanks into the older revision. A confirmed link gets only those of its own fields."""
+    """Yield the rewrites that fill in these blanks in the base revision. A link only gets its target and blanks."""
     for blank in blanks:
         spot = blank.old_spot
         if spot is None or NEW_ITEM in spot.path[:-1]:
@@ -75,6 +75,7 @@ def as_older_values(blanks: Sequence[ChangedField]) -> Iterator[Rewrite]:
 
 
 def _link_with(link: Field, blanks: Sequence[ChangedField]) -> dict[str, object]:
+    """Return the link's data, reduced to its identifying keys and the `blanks` inside it."""
     tree = TreeCopy({key: link.data[key] for key in link.data if key in _IDENTITY_KEYS})
     depth = len(link.path)
     for field in (blank.either for blank in blanks):
@@ -87,14 +88,20 @@ def _confirms_link(change: ChangedField, pairing: Pairing) -> bool:
     """Return whether a manifest adds a link to a component that the older files already showed as a dependency."""
     link = change.new
     spot = change.old_spot
-    if link is None or spot is None or spot.path[-1] != NEW_ITEM or link.version.is_drafted(link.path):
+    if link is None or spot is None:
+        return False
+    is_added_by_manifest = spot.path[-1] == NEW_ITEM and not link.version.is_drafted(link.path)
+    if not is_added_by_manifest:
         return False
     holder = element_at(spot.version, spot.path[:2])
     if spot.path[-2] not in EDGE_KEYS or not isinstance(holder, Component) or _names_new_part(change, pairing):
         return False
-    edges = (edge for edge in holder.outgoing if edge.kind == "depends_on" and spot.version.is_drafted(edge.item.path))
-    suggested = {target.name for edge in edges for target in edge.targets}
-    return all(target in suggested or target.partition("/")[0] in suggested for target in targets_of_link(link.data))
+    imported: set[str] = set()
+    for edge in holder.outgoing:
+        if edge.kind == "depends_on" and spot.version.is_drafted(edge.item.path):
+            imported |= {target.name for target in edge.targets}
+    # A dependency on a broker also covers a link to `broker/topic`.
+    return all(target in imported or target.partition("/")[0] in imported for target in targets_of_link(link.data))
 
 
 def replaced_routes(changes: Sequence[ChangedField]) -> list[Route]:

@@ -64,12 +64,15 @@ class Edits:
 
     @cached_property
     def _replaced_mappings(self) -> dict[Route, str]:
-        """Return the text of each stated mapping that a single value replaces, such as `none`, by route."""
-        return {
-            change.route: old.text
-            for change in self.differences
-            if (old := change.old) and change.new and old.is_mapping and not old.version.is_drafted(old.path)
-        }
+        """Return the text of each manifest mapping that is replaced by a single value such as `none`, by route."""
+        texts = {}
+        for change in self.differences:
+            old = change.old
+            if not old or not change.new:
+                continue
+            if old.is_mapping and not old.version.is_drafted(old.path):
+                texts[change.route] = old.text
+        return texts
 
     @cached_property
     def _routes_by_edit(self) -> dict[Edit, list[Route]]:
@@ -107,13 +110,13 @@ class Edits:
         return self._described(self._likeliest_edits(finding, is_of_change=is_of_change), finding)
 
     def proven_causes(self, finding: ReportedFinding) -> tuple[Edit, ...]:
-        """Return the edits to show of those without which the finding, in any system, is gone or milder."""
+        """Return the displayable edits whose rollback removes or eases the finding, which may be in another system."""
         edits = islice(self._routes_by_edit, _MAX_TRIED)
         causes = [edit for edit in edits if self._are_cause([edit], finding)]
         return self._shown(causes or (self._joint_causes(finding) if self._routes_by_edit else []), finding)
 
     def at_routes(self, routes: Sequence[Route], finding: ReportedFinding) -> tuple[Edit, ...]:
-        """Return the edits to show of those at, below or above the routes."""
+        """Return the displayable edits at, below or above these routes."""
         return self._shown(self._edits_at_routes(routes), finding)
 
     def _shown(self, causes: Sequence[Edit], finding: ReportedFinding) -> tuple[Edit, ...]:
@@ -155,11 +158,9 @@ class Edits:
         """Return the few edits that most likely caused the finding, or () if none can be told."""
         if finding.is_removed:
             line = self._file(finding.file).deleted.get(finding.place.line)
-            return (
-                (Edit(finding.file, line, str(finding.address), THERE),)
-                if line
-                else self._guess_edits_from_lines(finding, ())
-            )
+            if line:
+                return (Edit(finding.file, line, str(finding.address), THERE),)
+            return self._guess_edits_from_lines(finding, ())
         place = (finding.file, finding.place.line)
         if is_of_change:
             edits = list(self._edits_on_lines([place], _printed_by(finding)))[:1]
@@ -168,7 +169,7 @@ class Edits:
         places = [(edit.file, edit.line) for edit in edits] or [place]
         if any(self._file(name).is_changed(line) for name, line in places):
             return tuple(edits)
-        # A computed value does not show where the edit stands.
+        # None of these lines changed, so the value is computed from an edit elsewhere.
         return self._guess_edits_from_lines(finding, edits) or tuple(edit for edit in edits if edit.before)
 
     def suspects(self, finding: ReportedFinding) -> list[Edit]:
@@ -192,8 +193,9 @@ class Edits:
         """Return whether the edit only reveals values that the older revision did not know."""
         if edit not in self._routes_by_edit:
             return self._unknowns.hid_line(edit.file, edit.line)
-        stated = [field for route in self._routes_by_edit[edit] if (field := self.fields[route]).new]
-        return bool(stated) and all(map(self.was_hidden, stated))
+        fields = [self.fields[route] for route in self._routes_by_edit[edit]]
+        set_fields = [field for field in fields if field.new]
+        return bool(set_fields) and all(map(self.was_hidden, set_fields))
 
     def was_hidden(self, field: ChangedField) -> bool:
         """Return whether a variable or a function hid this field's new value in the older revision."""
@@ -231,11 +233,9 @@ class Edits:
             return list(self._edits_on_lines(places)) or nearby
         if spreading := self.reverting.routes_of_spread(finding):
             nearby = [edit for edit, routes in self._routes_by_edit.items() if spreading.intersection(routes)] or nearby
-        causes = (
-            nearby
-            if len(nearby) == len(self._routes_by_edit) == 1
-            else list(self._causes_by_reverting(finding, nearby))
-        )
+        if len(nearby) == len(self._routes_by_edit) == 1:  # the change's only edit needs no trial
+            return nearby
+        causes = list(self._causes_by_reverting(finding, nearby))
         return causes or nearby or list(self._edits_on_lines(places[:1])) or self._joint_causes(finding)
 
     def _causes_by_reverting(self, finding: ReportedFinding, nearby: Sequence[Edit]) -> Iterator[Edit]:
@@ -282,16 +282,16 @@ class Edits:
         Try in this order: a line that had a `derived` value, a line with a name from the finding, the only changed line
         in the finding's block, and the only changed line at all.
         """
-        figures = {edit.before for edit in derived}
+        old_values = {edit.before for edit in derived}
         names = _names_in(finding)
         values = self._changed_values
         block = () if finding.is_removed or derived else self._file(finding.file).block_at(finding.place.line)
-        with_figure = ((file, value) for file, value in values if value.old and value.old in figures)
+        had_value = ((file, value) for file, value in values if value.old and value.old in old_values)
         had_name = ((file, value) for file, value in values if value.old in names)
         has_name = ((file, value) for file, value in values if value.new in names)
         in_block = ((file, value) for file, value in values if file == finding.file and value.line in block)
         public = _printed_by(finding)
-        for candidates, limit in ((with_figure, 1), (had_name, _MAX_SHOWN), (has_name, 1), (in_block, 1), (values, 1)):
+        for candidates, limit in ((had_value, 1), (had_name, _MAX_SHOWN), (has_name, 1), (in_block, 1), (values, 1)):
             edits = self._one_per_line(
                 self._edit_for_value(file, value, public) for file, value in islice(candidates, _MAX_CANDIDATES)
             )
@@ -358,34 +358,38 @@ class Edits:
     def _edit_for_field(self, field: ChangedField) -> Edit | None:
         """Return the edit for a changed field, or None if it has no line.
 
-        The edit uses the key of the file if one figure on its line differs, else the name of the manifest's field.
+        If exactly one value on the line differs, the edit is named after its key, and otherwise after the field.
         """
         route = field.route
-        value = field.old.text if field.old else self._replaced_mappings.get(route, "")
-        old = field.old.version.line_of(field.old.path) if field.old else None
-        new = field.new.version.line_of(field.new.path) if field.new else None
-        before: dict[str, str] = {}
-        if old and old[1] not in self._file(old[0]).old_secrets:
-            before = stated_on(self._file(old[0]).old, old[1])
-        is_written = new is not None and new[1] in self._file(new[0]).replaced
+        old_text = field.old.text if field.old else self._replaced_mappings.get(route, "")
+        old_place = field.old.version.line_of(field.old.path) if field.old else None
+        new_place = field.new.version.line_of(field.new.path) if field.new else None
+        old_values: dict[str, str] = {}
+        if old_place:
+            old_file, old_line = old_place
+            if old_line not in self._file(old_file).old_secrets:
+                old_values = stated_on(self._file(old_file).old, old_line)
+        is_written = new_place is not None and new_place[1] in self._file(new_place[0]).replaced
         if not is_written and (deletion := line_of_deletion(field, self._file)):
-            if self._is_deleted_block(before.get(HEADING), *deletion):
-                return Edit(*deletion, before[HEADING], THERE)
-            new = deletion
-            keys = list(before.keys() - {HEADING})
-        elif new is None:
+            if self._is_deleted_block(old_values.get(HEADING), *deletion):
+                return Edit(*deletion, old_values[HEADING], THERE)
+            new_place = deletion
+            changed_keys = list(old_values.keys() - {HEADING})
+        elif new_place is None:
             return None
         else:
-            now = stated_on(self._file(new[0]).new, new[1])
-            keys = [key for key, text in before.items() if key != HEADING and now.get(key, text) != text]
-        if len(keys) == 1 and (figure := safe_to_show(keys[0], before[keys[0]])):
-            return Edit(*new, keys[0], figure)
-        written = list(self._edits_on_lines([new])) if not value and len(route) > 2 else []
+            new_values = stated_on(self._file(new_place[0]).new, new_place[1])
+            changed_keys = [
+                key for key, text in old_values.items() if key != HEADING and new_values.get(key, text) != text
+            ]
+        if len(changed_keys) == 1 and (safe_value := safe_to_show(changed_keys[0], old_values[changed_keys[0]])):
+            return Edit(*new_place, changed_keys[0], safe_value)
+        written = list(self._edits_on_lines([new_place])) if not old_text and len(route) > 2 else []
         if len(written) == 1 and _is_better_name(written[0], field):
             return written[0]
         name = _dotted(route)
         is_secret = names_a_secret(route[-1]) and not (field.old and field.old.is_whole)
-        return Edit(*new, name, DIFFERENT if value and is_secret else value)
+        return Edit(*new_place, name, DIFFERENT if old_text and is_secret else old_text)
 
     def _is_deleted_block(self, heading: str | None, file: str, line: int) -> bool:
         """Return whether a deployment file loses the whole mapping or block with this name at the line."""
@@ -409,14 +413,19 @@ def _is_better_name(written: Edit, added: ChangedField) -> bool:
 
 def _values_without_moves(names: Iterable[str], file: Callable[[str], ChangedFile]) -> list[tuple[str, ChangedValue]]:
     """Return the changed values of these files, except those that are removed in one place and added in another."""
-    values = [(name, value) for name in names for line in file(name).values.values() for value in line]
+    values: list[tuple[str, ChangedValue]] = []
+    for name in names:
+        for values_on_line in file(name).values.values():
+            values += [(name, value) for value in values_on_line]
     removed = {(value.key, value.old) for _, value in values if value.new is None}
-    moved = removed.intersection((value.key, value.new) for _, value in values if value.old is None)
-    return [
-        (name, value)
-        for name, value in values
-        if (value.old and value.new) or (value.key, value.old or value.new) not in moved
-    ]
+    added = {(value.key, value.new) for _, value in values if value.old is None}
+    moved = removed & added
+    unmoved = []
+    for name, value in values:
+        is_edited_in_place = value.old and value.new
+        if is_edited_in_place or (value.key, value.old or value.new) not in moved:
+            unmoved.append((name, value))
+    return unmoved
 
 
 def _names_in(finding: ReportedFinding) -> set[str]:

@@ -20,7 +20,7 @@ from archlint.system.elements import Component, stated
 
 
 def is_measurement(change: ChangedField) -> bool:
-    """Return whether the new value is a figure with a new `measured` origin."""
+    """Return whether the new value is a measurable number with a new `measured` origin."""
     old = change.old
     new = change.new
     if new is None or new.origin is None or not new.origin.is_measured:
@@ -50,13 +50,19 @@ def is_brought_by_technology(change: ChangedField) -> bool:
 
 
 def _is_newly_doubted(change: ChangedField) -> bool:
-    """Return whether a value that was a fact becomes an estimate or a default, or one that nearly all keep."""
-    if change.old is None or change.new is None or (new := change.new.origin) is None:
+    """Return whether the value's origin becomes less certain: an estimate, a default or a commonly kept default."""
+    if change.old is None or change.new is None:
         return False
-    old = change.old.origin
-    was_assumed = old is not None and (old.is_default or old.is_estimate)
-    was_common = old is not None and old.is_common
-    return (new.is_common and not was_common) or ((new.is_default or new.is_estimate) and not was_assumed)
+    new_origin = change.new.origin
+    if new_origin is None:
+        return False
+    old_origin = change.old.origin
+    was_common = old_origin is not None and old_origin.is_common
+    if new_origin.is_common and not was_common:
+        return True
+    was_assumed = old_origin is not None and (old_origin.is_default or old_origin.is_estimate)
+    is_assumed = new_origin.is_default or new_origin.is_estimate
+    return is_assumed and not was_assumed
 
 
 class ChangeJudge:
@@ -64,6 +70,7 @@ class ChangeJudge:
         self._changes = {change.route: change for change in changes}
 
     def effect_of(self, change: ChangedField) -> Effect | None:
+        """Return the effect of an edit, given its origin and the system's other edits, or None if it has none."""
         if change.either.is_whole and not owner_of(change.either.path).keys:
             is_fact = change.new is None and change.route[0] not in (COMPONENT, "teams")
             return Effect("deleted") if is_fact else None
@@ -81,14 +88,14 @@ class ChangeJudge:
         return effect
 
     def _is_of_other_key(self, change: ChangedField) -> bool:
-        """Return whether the figure is of a partition key that takes the place of another."""
+        """Return whether the edited value describes a partition key that replaces another key."""
         return change.route[-2:-1] == ("partition_key",) and (*change.route[:-1], "name") in self._changes
 
     def _is_given_otherwise(self, change: ChangedField, effect: Effect) -> bool:
-        """Return whether another field now gives a safeguard that goes, or a new technology."""
+        """Return whether a new technology, a setting or another field now provides the removed safeguard."""
         if is_brought_by_technology(change):
             return True
-        if change.new is None and _is_stated_by_settings(change):
+        if change.new is None and _is_set_by_settings(change):
             return True
         if change.new is not None and change.new.data != "none":
             return False
@@ -110,7 +117,7 @@ def _is_split(change: ChangedField) -> bool:
 
 
 def parts_near(change: ChangedField) -> list[Route]:
-    """Return the route of the change's component; for a link, that of its target in its place."""
+    """Return the route of the edited component, or for an edited link, the routes of its targets."""
     if not owner_of(change.spot.path).is_link:
         return [change.route[:2]]
     spot = Spot(change.either.version, change.either.path) if change.either.is_whole else change.spot
@@ -124,7 +131,7 @@ def _targets_at(spot: Spot) -> list[Part]:
 
 
 def _with_other_technology(change: ChangedField) -> Component | None:
-    """Return the component that gives a field its effect, if it has another technology now that archlint knows.
+    """Return the component behind an edited field if it switches to another known technology, and otherwise None.
 
     An alias or another version is the same technology.
     """
@@ -141,12 +148,12 @@ def _component_behind(spot: Spot) -> Component | None:
     """Return the component that a spot is in. For a topic or a link to one, that is the broker."""
     name = str(spot.path[1]) if spot.path[1:] else ""
     if owner_of(spot.path).is_link:
-        own = (target for target in _targets_at(spot) if target.system == spot.version.name)
-        name = next((target.route[1] for target in own), "")
+        local_targets = (target for target in _targets_at(spot) if target.system == spot.version.name)
+        name = next((target.route[1] for target in local_targets), "")
     return spot.version.system.components.get(name) if spot.version.system else None
 
 
-def _is_stated_by_settings(deleted: ChangedField) -> bool:
+def _is_set_by_settings(deleted: ChangedField) -> bool:
     """Return whether a setting still gives a deleted field its old value, as a plan gives a store its standby."""
     if deleted.old is None or deleted.new_spot is None:
         return False

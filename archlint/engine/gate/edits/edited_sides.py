@@ -1,4 +1,4 @@
-"""Checks each version of a system that the gate needs: the older side, the newer side, and these with edits."""
+"""Checks each version of a system that the gate needs: the base, the head, and edited copies of both."""
 
 from __future__ import annotations
 
@@ -26,10 +26,10 @@ SideInput = tuple["Request", Sequence[Source]]
 
 @dataclass(frozen=True, slots=True)
 class Sides:
-    """The two sides of a change, and the edits between them. A side with edits is None if there are no such edits.
+    """The base and head of a change, the edits between them, and edited copies. A copy is None if it isn't needed.
 
-    The older side gets what the change only makes known, because production had that risk before.
-    The newer side gets back what the change stops saying, because that hides a risk and repairs none.
+    Copies of the base get the facts that the change only documents, because production already had those risks.
+    Copies of the head get back the values that the change removes, because that hides a risk without fixing it.
     """
 
     before: Side
@@ -56,56 +56,73 @@ class Sides:
         return Sides(self.before, after, edits, self.after_with, self.before_with, self.before_with_new_facts)
 
 
-def check_sides(old_side: SideInput, new_side: SideInput, check_side: SideChecker) -> Sides:
-    """Check both revisions, pair their parts, list the edits between them, and check each side with its edits."""
-    old_request, old = old_side
-    request, new = new_side
-    trial_request = replace(request, before=None, allow_empty=True)
-    admission = Admission(request.allow_new_ignores)
-    manifests = ManifestChanges(old, new)
+def check_sides(base_input: SideInput, head_input: SideInput, check_side: SideChecker) -> Sides:
+    """Check the base and the head, list the edits between them, and check the edited copies that `Sides` describes."""
+    base_request, base_sources = base_input
+    head_request, head_sources = head_input
+    trial_request = replace(head_request, before=None, allow_empty=True)
+    admission = Admission(head_request.allow_new_ignores)
+    manifests = ManifestChanges(base_sources, head_sources)
 
-    def check_edited(edited: Sequence[Source] | None, side_request: Request) -> Side | None:
-        return check_side(edited, side_request, admit_all) if edited else None
+    def check_copy(sources: Sequence[Source] | None, request: Request) -> Side | None:
+        return check_side(sources, request, admit_all) if sources else None
 
-    before = check_side(old, old_request, admission.learn)
-    with_facts = check_edited(manifests.old_with_new_facts(old_request.tree), old_request) or before
-    # What a first manifest sends to other systems is not in their stated loads.
-    adds_manifest = len(with_facts.sources) > len(old)
-    base_sources = old if adds_manifest else with_facts.sources
-    load_base = old_request, base_sources
-    joined = _joined_systems(load_base, new_side)
+    # 1. Check the base, which records its ignores and waivers. Check it again with any new live manifest or `from`.
+    base = check_side(base_sources, base_request, admission.learn)
+    documented_sources = manifests.old_with_new_facts(base_request.tree)
+    documented_base = check_copy(documented_sources, base_request) or base
 
-    def after_with(rewrites: Sequence[Rewrite]) -> Side | None:
-        edited = rewritten_sources(new, rewrites)
-        return _check_newer_side((trial_request, edited), joined, check_side, admit_all) if edited else None
+    # 2. Choose the base for computing added load. Other systems' declared loads don't include a first manifest's calls.
+    adds_manifest = len(documented_base.sources) > len(base_sources)
+    load_sources = base_sources if adds_manifest else documented_base.sources
+    load_base = (base_request, load_sources)
+    joined = _joined_systems(load_base, head_input)
 
-    request = replace(request, drafts_before=tuple(before.drafts.items()))
-    after = _check_newer_side((request, new), joined, check_side, admission.judge)
-    pairing = Pairing(before, after)
-    if admission.follow(pairing.moved):  # an ignore that only goes with its renamed subject counts after all
-        after = _check_newer_side((request, list(new)), joined, check_side, admission.judge)
-        pairing = Pairing(before, after)
-    edits = StatedEdits(pairing, is_first=all(pair.is_first for pair in request.productions))
+    def check_head_with(rewrites: Sequence[Rewrite]) -> Side | None:
+        sources = rewritten_sources(head_sources, rewrites)
+        if not sources:
+            return None
+        return _check_with_added_loads((trial_request, sources), joined, check_side, admit_all)
 
-    # Only now is it known which components and links the change adds, and which figures it measures.
-    added = with_facts.orphans - before.orphans - after.orphans
-    links = after.drafted_links - with_facts.drafted_links if with_facts is not before else set()
-    if added or links:
-        with_facts = check_edited(manifests.old_with_new_facts(old_request.tree, added, links), old_request) or before
-    with_facts = check_edited(rewritten_sources(with_facts.sources, edits.measurements()), old_request) or with_facts
-    with_facts.written = old
-    entries = _guessed_entries(with_facts, after)
-    with_entries = check_edited(with_facts.sources, replace(old_request, entries=entries)) if entries else None
+    # 3. Check the head, and pair its parts with those of the base.
+    head_request = replace(head_request, drafts_before=tuple(base.drafts.items()))
+    head = _check_with_added_loads((head_request, head_sources), joined, check_side, admission.judge)
+    pairing = Pairing(base, head)
+    if admission.follow(pairing.moved):
+        # An ignore that seemed new has only moved with its renamed subject, so check again with it applied.
+        head = _check_with_added_loads((head_request, list(head_sources)), joined, check_side, admission.judge)
+        pairing = Pairing(base, head)
+    is_first_production = all(pair.is_first for pair in head_request.productions)
+    edits = StatedEdits(pairing, is_first=is_first_production)
+
+    # 4. The head shows which components and links are really new, so remove those from the documented base.
+    added_components = documented_base.orphans - base.orphans - head.orphans
+    added_links = set() if documented_base is base else head.drafted_links - documented_base.drafted_links
+    if added_components or added_links:
+        documented_sources = manifests.old_with_new_facts(base_request.tree, added_components, added_links)
+        documented_base = check_copy(documented_sources, base_request) or base
+
+    # 5. Newly measured values describe production as it already was, so add them to the documented base.
+    measured_sources = rewritten_sources(documented_base.sources, edits.measurements())
+    documented_base = check_copy(measured_sources, base_request) or documented_base
+    documented_base.written = base_sources
+
+    # 6. Check the copies that show whether a finding depends on guessed entry points or on removed values.
+    base_with_new_entries = None
+    if entries := _guessed_entries(documented_base, head):
+        base_with_new_entries = check_copy(documented_base.sources, replace(base_request, entries=entries))
+    head_with_old_demands = check_copy(manifests.new_with_old_demands(head_request.tree), trial_request)
+    head_with_old_values = check_head_with(edits.old_values())
     return Sides(
-        before,
-        after,
-        edits,
-        after_with,
-        before_with=partial(_check_older_side_with, with_facts, load_base, check_side),
-        before_with_new_facts=with_facts,
-        before_with_new_entries=with_entries,
-        after_with_old_demands=check_edited(manifests.new_with_old_demands(request.tree), trial_request),
-        after_with_old_values=after_with(edits.old_values()),
+        before=base,
+        after=head,
+        edits=edits,
+        after_with=check_head_with,
+        before_with=partial(_check_base_with, documented_base, load_base, check_side),
+        before_with_new_facts=documented_base,
+        before_with_new_entries=base_with_new_entries,
+        after_with_old_demands=head_with_old_demands,
+        after_with_old_values=head_with_old_values,
         joined=joined,
     )
 
@@ -122,22 +139,22 @@ def _joined_systems(old_side: SideInput, new_side: SideInput) -> JoinedSystems |
     return JoinedSystems(old_side, new_side) if len(sources) > 1 or may_be_measured(sources[0]) else None
 
 
-def _check_newer_side(
-    new_side: SideInput, joined: JoinedSystems | None, check_side: SideChecker, admits: Admits
+def _check_with_added_loads(
+    side_input: SideInput, joined: JoinedSystems | None, check_side: SideChecker, admits: Admits
 ) -> Side:
-    """Check the newer side, with what the change adds to the loads that other systems state."""
-    request, sources = new_side
+    """Check a revision after raising other systems' declared loads by what the change adds to them."""
+    request, sources = side_input
     if joined is None or not joined.added_loads:
         return check_side(sources, request, admits)
     overrides = [load.override for load in joined.added_loads]
-    # Another list, so that no cache takes this for the report of the files alone.
+    # Pass a copy of the list, so that no cache mistakes the result for the report without overrides.
     side = check_side(list(sources), replace(request, overrides=(*overrides, *request.overrides)), admits)
     if not request.is_what_if:
         side.report = replace(side.report, assumptions=())
     return side
 
 
-def _check_older_side_with(
+def _check_base_with(
     older: Side, load_base: SideInput, check_side: SideChecker, rewrites: Sequence[Rewrite]
 ) -> Side | None:
     """Check the older side with these values, and the load they add to other systems. Return None without values."""
@@ -145,16 +162,18 @@ def _check_older_side_with(
     if sources is None:
         return None
     request, _ = load_base
-    side = _check_newer_side((request, sources), _joined_systems(load_base, (request, sources)), check_side, admit_all)
+    side = _check_with_added_loads(
+        (request, sources), _joined_systems(load_base, (request, sources)), check_side, admit_all
+    )
     side.written = older.written
     return side
 
 
 def _guessed_entries(before: Side, after: Side) -> tuple[tuple[str, tuple[str, ...]], ...]:
-    """Return the entries that the newer side only guesses, for each manifest whose older side has others."""
+    """Return each manifest's guessed entry points in the head, if they differ from those in the base."""
     guessed = []
     for name, draft in after.drafts.items():
-        newer = draft.imported
-        if newer.guesses_entries and name in before.drafts and newer.entries != before.drafts[name].imported.entries:
-            guessed.append((name, newer.entries))
+        head = draft.imported
+        if head.guesses_entries and name in before.drafts and head.entries != before.drafts[name].imported.entries:
+            guessed.append((name, head.entries))
     return tuple(guessed)

@@ -1,4 +1,4 @@
-"""Looks up what the edit of a stated field means: a weaker safeguard, an eased demand, a deleted fact, or nothing."""
+"""Looks up the effect of a manifest edit: a weaker safeguard, an eased demand, a deleted fact, or none."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import EffectKind
 
 MEASURABLE = ("load", "capacity", "time", "availability")
-"""What is eased, and can be measured. A promise cannot."""
+"""The kinds of eased value that a measurement can justify. An SLO isn't one of them."""
 _NOT_SET = "-"
 _WORST_VALUES = {"0": 0, "1": 1, "off": False}
 _SET = "set"
-_UNSTATED = "absent"
+_ABSENT_LEVEL = "absent"
 
 
 class _Row(NamedTuple):
@@ -42,7 +42,7 @@ class _Row(NamedTuple):
 class Effect:
     """What an edit means. `name` is that of its row: the safeguard, the cut, or what is eased.
 
-    For a deleted safeguard, `worst` has the values in whose place it is judged, by their keys below the field.
+    For a deleted safeguard, `worst` has the worst-case values to check instead, by their keys below the field.
     """
 
     kind: EffectKind
@@ -51,7 +51,7 @@ class Effect:
 
 
 def effect_of(change: ChangedField) -> Effect | None:
-    """Return what the change of a field means, or None if it only says something else."""
+    """Return the effect that knowledge/manifest_edits.tsv gives to an edit, or None if the edit is neutral."""
     kind, keys = _owner_and_keys(change)
     if keys[:1] == (SETTINGS,):
         return _effect_of_setting(change, keys[1:])
@@ -59,7 +59,10 @@ def effect_of(change: ChangedField) -> Effect | None:
         return Effect("eased", "technology")
     if change.old is not None and change.new is None:
         return _effect_of_deletion(change.old, kind, keys)
-    rows = [row for leaf in _values_compared(change) for row in _fitting_rows(kind, (*keys, *leaf[0]), *leaf[1:])]
+    rows: list[_Row] = []
+    for inner_keys, before, after in _values_compared(change):
+        rows += _fitting_rows(kind, (*keys, *inner_keys), before, after)
+    # The first matching row of the table wins.
     row = min((row for row in rows if row.kind not in ("change", "strained", "unasked")), default=None)
     return Effect(row.kind, row.name) if row else None
 
@@ -79,8 +82,8 @@ def safeguards_in(change: ChangedField) -> set[str]:
         from archlint.production.safeguards import given_safeguard, level_of_text
 
         return set(filter(None, [given_safeguard(keys[1:], level_of_text(as_text(change.new.data)))]))
-    found = _safeguard_rows(change.new, kind, keys)
-    return {row.name or ".".join((*keys, *below)) for row, below, _ in found if row.kind == "weakened"}
+    safeguards = _safeguard_rows(change.new, kind, keys)
+    return {row.name or ".".join((*keys, *below)) for row, below, _ in safeguards if row.kind == "weakened"}
 
 
 def worst_value(field: Field) -> object:
@@ -92,7 +95,7 @@ def worst_value(field: Field) -> object:
 
 def is_never_a_blank(change: ChangedField) -> bool:
     """Return whether giving an unset field this value adds work or overrides a safe default."""
-    rows = _fitting_rows(*_owner_and_keys(change), _UNSTATED, _level(change.new))
+    rows = _fitting_rows(*_owner_and_keys(change), _ABSENT_LEVEL, _level(change.new))
     return any(row.kind == "change" for row in rows)
 
 
@@ -112,7 +115,7 @@ def _owner_and_keys(change: ChangedField) -> tuple[str, tuple[str, ...]]:
 
 
 def _values_compared(change: ChangedField) -> Iterator[tuple[tuple[str, ...], Any, Any]]:
-    """Yield the keys and both levels of the value. Where `none` replaces a mapping, also of each value in that."""
+    """Yield the relative keys, old level and new level of the edited value, and of each value that `none` replaces."""
     after = _level(change.new)
     yield (), _level(change.old), after
     if change.old is not None and change.old.is_mapping and after == "none":
@@ -122,17 +125,18 @@ def _values_compared(change: ChangedField) -> Iterator[tuple[tuple[str, ...], An
 def _effect_of_deletion(old: Field, kind: str, keys: tuple[str, ...]) -> Effect | None:
     if any(row.kind == "note" for row in _rows_for(kind, keys)):
         return None
-    found = list(_safeguard_rows(old, kind, keys))
-    if not found or any(row.kind == "deleted" for row in _rows_for(kind, keys)):
+    safeguards = list(_safeguard_rows(old, kind, keys))
+    if not safeguards or any(row.kind == "deleted" for row in _rows_for(kind, keys)):
         return Effect("deleted")
-    row = min(row for row, _, _ in found)
-    outermost = [entry for entry in found if not entry[1]] or found
+    row = min(row for row, _, _ in safeguards)
+    # A row for the deleted field itself takes precedence over rows for the values inside it.
+    outermost = [(entry, below, field) for entry, below, field in safeguards if not below] or safeguards
     worst = {below: _worst_value(entry, field) for entry, below, field in reversed(outermost)}
     return Effect(row.kind, row.name, tuple(worst.items()))
 
 
 def _safeguard_rows(field: Field, kind: str, keys: tuple[str, ...]) -> Iterator[tuple[_Row, tuple[str, ...], Field]]:
-    """Yield each row by which a value, or one inside it, is a safeguard; with its keys below the field, and itself."""
+    """Yield the table row, the relative keys and the value of each safeguard at or inside `field`."""
     inner = field.leaves() if field.is_mapping else ()
     for below, value in (((), field), *inner):
         for row in _rows_for(kind, (*keys, *below)):
@@ -159,7 +163,7 @@ def _is_known_technology(field: Field) -> bool:
 
 
 def _effect_of_setting(change: ChangedField, keys: tuple[str, ...]) -> Effect | None:
-    """Return the effect by the tables of deployment files. A deleted setting has no default that is known."""
+    """Return a setting's effect according to the tables for deployment files. A deleted setting's value is unknown."""
     if change.old is None:
         return None
     from archlint.production.safeguards import cut_of, level_of_text, weakened_safeguard
@@ -175,9 +179,9 @@ def _effect_of_setting(change: ChangedField, keys: tuple[str, ...]) -> Effect | 
 
 
 def _level(field: Field | None) -> Any:
-    """Return a value as the table speaks of it."""
+    """Return a value in the notation of manifest_edits.tsv: "absent", "set", "on", "off" or the value itself."""
     if field is None:
-        return _UNSTATED
+        return _ABSENT_LEVEL
     if field.is_mapping or field.is_list:
         return _SET
     return {True: "on", False: "off"}[field.value] if isinstance(field.value, bool) else field.value
@@ -194,8 +198,9 @@ def _fits(pattern: str, level: Any, before: Any) -> bool:
 
 
 def _fits_one(word: str, level: Any, before: Any) -> bool:
+    """Return whether a value matches one pattern of manifest_edits.tsv. Relative patterns compare it with `before`."""
     if word == "any":
-        return level not in ("none", _UNSTATED)
+        return level not in ("none", _ABSENT_LEVEL)
     if word == "other":
         return not set(before) <= set(level) if isinstance(level, tuple) else bool(level != before)
     number = _number(level)
@@ -211,7 +216,7 @@ def _fits_one(word: str, level: Any, before: Any) -> bool:
 
 
 def _compares(word: str, number: float, before: float | None) -> bool:
-    """Return whether a number is less or more than the old one, or a factor away from it."""
+    """Return whether a number matches `less`, `more`, `/N` (N times smaller) or `*N` (N times larger) than `before`."""
     if before is None:
         return False
     if word in ("less", "more"):
@@ -220,13 +225,14 @@ def _compares(word: str, number: float, before: float | None) -> bool:
 
 
 def _number(level: Any) -> float | None:
-    """Return a figure, or the length of a list."""
+    """Return the level as a number, which is the length for a list, or None if it isn't numeric."""
     if isinstance(level, tuple):
         return len(level)
     return level if isinstance(level, int | float) else None
 
 
 def _rows_for(kind: str, keys: tuple[str, ...]) -> list[_Row]:
+    """Return the table's rows for a field, including those with a `*` as last key or a `kind:` prefix."""
     routes = (".".join(keys), ".".join((*keys[:-1], "*")))
     rows = _rows_by_field()
     return sorted(row for route in routes for name in (route, f"{kind}:{route}") for row in rows.get(name, ()))

@@ -31,9 +31,9 @@ _COLLECTIONS = frozenset({*EDGE_KEYS, SETTINGS, "operations", "guards"})
 
 @dataclass(frozen=True, slots=True)
 class ChangedField:
-    """The old and the new value at a route, which has the newer names. A side that does not state it has None.
+    """The old and new value at a route, which uses the head's names. A value that isn't set is None.
 
-    The spots say where the value is or would be. A side without its system, or without its broker, has none.
+    The locations say where the value is or would be. They are None in a revision that lacks its system or broker.
     """
 
     route: Route
@@ -64,7 +64,7 @@ class ChangedField:
         return ChangedField((*self.route, key), old, new, old_spot, _spot_below(self.new_spot, new, key))
 
     def leaves(self) -> Iterator[ChangedField]:
-        """Yield a change for each single value of a mapping that comes or goes. A whole thing stays one change."""
+        """Yield a change for each single value of an added or removed mapping. A whole element stays one change."""
         old, new = (field.inner if field else {} for field in (self.old, self.new))
         if self.either.is_whole or not (old or new):
             yield self
@@ -93,33 +93,43 @@ def _spot_of_item(items: Spot | None, item: Field | None) -> Spot | None:
 
 def differences(pair: Pair) -> list[ChangedField]:
     """Return what differs in a system, each at the outermost place. A part that comes or goes is one change."""
-    walk = _Walk(pair)
+    walk = _SystemDiffer(pair)
     return [*walk.sections(), *walk.parts(), *walk.removed_parts()]
 
 
 def differences_from(takeover: Takeover, pair: Pair) -> list[ChangedField]:
-    """Return what a component or link states otherwise than the older one whose work it does, apart from links."""
+    """Return the fields, apart from links, in which a component or link differs from the one whose work it takes."""
     old = takeover.old
     new = takeover.new
     whole = ChangedField(takeover.route, old, new, Spot(old.version, old.path), Spot(new.version, new.path))
     keys = (takeover.only_keys or frozenset(old.inner | new.inner)) - LINKING_KEYS
-    changes = _Walk(pair).compare_mappings(whole, old, new)
+    changes = _SystemDiffer(pair).compare_mappings(whole, old, new)
     return [change for change in changes if change.route[len(takeover.route)] in keys]
 
 
 def single_values(pair: Pair, changes: Iterable[ChangedField]) -> dict[Route, ChangedField]:
-    """Return the differences as single values, by route. Of a new system, only those of the parts that move into it."""
-    leaves = [leaf for change in changes if change.has_other_value for leaf in change.leaves()]
+    """Split the changes into single values, and return those by route."""
+    leaves: list[ChangedField] = []
+    for change in changes:
+        if change.has_other_value:
+            leaves += change.leaves()
     if pair.old is None or pair.new is None:
+        # In an added or removed system, only parts that move between systems have two values to compare.
         leaves = [leaf for leaf in leaves if leaf.old_spot and leaf.new_spot]
-    whole = {leaf.route for leaf in leaves if leaf.either.is_whole}
-    outermost = (leaf for leaf in leaves if leaf.route[2:3] != (TOPICS,) or leaf.route[:2] not in whole)
-    # A field says more than the setting that states it, so it comes first.
-    return {leaf.route: leaf for leaf in sorted(outermost, key=lambda leaf: SETTINGS in leaf.route)}
+    whole_elements = {leaf.route for leaf in leaves if leaf.either.is_whole}
+    outermost = []
+    for leaf in leaves:
+        # The change that adds or removes a whole broker already covers its topics.
+        is_covered_topic = leaf.route[2:3] == (TOPICS,) and leaf.route[:2] in whole_elements
+        if not is_covered_topic:
+            outermost.append(leaf)
+    # A field is more informative than the setting behind it, so settings come last.
+    outermost.sort(key=lambda leaf: SETTINGS in leaf.route)
+    return {leaf.route: leaf for leaf in outermost}
 
 
 def rollback_of(change: ChangedField, pair: Pair) -> Rewrite:
-    """Return what gives the newer revision its old value again, with the names that it has now."""
+    """Return the rewrite that restores the base value in the head, with its references updated for renames."""
     old = change.old
     new = change.new
     spot = change.new_spot
@@ -132,19 +142,25 @@ def rollback_of(change: ChangedField, pair: Pair) -> Rewrite:
 
 
 def line_of_deletion(change: ChangedField, file: Callable[[str], ChangedFile]) -> tuple[str, int] | None:
-    """Return the file and line at which the old value's line is deleted or replaced, or None if it stays.
-
-    Many lines may be replaced at once. So if a manifest writes the line of the field's owner anew, that line counts.
-    """
-    old = change.old.version.line_of(change.old.path) if change.old else None
-    if change.old is None or old is None or (line := file(old[0]).deleted.get(old[1])) is None:
+    """Return the file and line at which the old value's line is deleted or replaced, or None if it stays."""
+    if change.old is None:
         return None
+    old_place = change.old.version.line_of(change.old.path)
+    if old_place is None:
+        return None
+    old_file, old_line = old_place
+    deleted_at = file(old_file).deleted.get(old_line)
+    if deleted_at is None:
+        return None
+    # A hunk may replace many lines, so the line of the field's owner is more exact if that was moved or rewritten.
     spot = change.new_spot
-    is_stated_field = not change.old.is_whole and not change.old.version.is_drafted(change.old.path)
-    owner = spot.version.line_of(spot.path) if spot and is_stated_field else None
-    if owner is not None and (owner[0] != old[0] or owner[1] in file(owner[0]).replaced):
-        return owner
-    return old[0], line
+    is_manifest_field = not change.old.is_whole and not change.old.version.is_drafted(change.old.path)
+    owner_place = spot.version.line_of(spot.path) if spot and is_manifest_field else None
+    if owner_place is not None:
+        owner_file, owner_line = owner_place
+        if owner_file != old_file or owner_line in file(owner_file).replaced:
+            return owner_place
+    return old_file, deleted_at
 
 
 def overlap(route: Route, other: Route) -> bool:
@@ -152,7 +168,7 @@ def overlap(route: Route, other: Route) -> bool:
     return route[: len(other)] == other[: len(route)]
 
 
-class _Walk:
+class _SystemDiffer:
     """Walks both versions of a system in parallel."""
 
     def __init__(self, pair: Pair) -> None:
@@ -198,16 +214,19 @@ class _Walk:
         return Spot(self._new, (old_path[0], *removed.route[1:])) if self._new else None
 
     def _compare(self, change: ChangedField) -> Iterator[ChangedField]:
+        """Yield the differences between an old and a new value, descending into mappings and lists."""
         old = change.old
         new = change.new
         key = change.route[-1]
-        if old and new:
-            old, new = (old.as_mapping(key), new.as_mapping(key)) if old.is_mapping != new.is_mapping else (old, new)
+        if old and new and old.is_mapping != new.is_mapping:
+            # Expand a short form such as `replicas: 3`, so that it can be compared with the long form.
+            old = old.as_mapping(key)
+            new = new.as_mapping(key)
         sides = [field for field in (old, new) if field]
-        is_open = len(sides) == 2 or key in _COLLECTIONS
-        if is_open and all(field.is_mapping for field in sides):
+        compares_contents = len(sides) == 2 or key in _COLLECTIONS
+        if compares_contents and all(field.is_mapping for field in sides):
             yield from self.compare_mappings(change, old, new)
-        elif is_open and all(field.items for field in sides):
+        elif compares_contents and all(field.items for field in sides):
             yield from self._compare_items(change)
         elif old is None or new is None or not self._is_same(key, old, new):
             yield change
@@ -221,7 +240,9 @@ class _Walk:
             if key == TOPICS and len(change.route) == 2:  # they are parts of their own
                 continue
             is_on_one_side = (key in before) != (key in after)
-            if is_on_one_side and (_states_default(old if key in before else new, key) or _is_respelt(change, key)):
+            if is_on_one_side and (
+                _is_set_to_default(old if key in before else new, key) or _only_changes_notation(change, key)
+            ):
                 continue
             old_value = before.get(key)
             new_value = after.get(key)
@@ -234,12 +255,17 @@ class _Walk:
         for item in self._pairing.paired_items(change.old, change.new, self._pair.name):
             spots = _spot_of_item(change.old_spot, item.old), _spot_of_item(change.new_spot, item.new)
             inner = ChangedField((*change.route, item.step), item.old, item.new, *spots)
-            yield from self.compare_mappings(inner, item.old, item.new) if item.old and item.new else (inner,)
+            if item.old and item.new:
+                yield from self.compare_mappings(inner, item.old, item.new)
+            else:
+                yield inner
 
     def _is_same(self, key: str, old: Field, new: Field) -> bool:
+        """Return whether two single values are equal, allowing for references to renamed parts."""
         if old.is_mapping or new.is_mapping or old.is_list or new.is_list:
             return False
         if old.value == new.value:
+            # In Python, 1 equals True.
             return isinstance(old.value, bool) == isinstance(new.value, bool)
         if key not in NAMESPACES:
             return False
@@ -259,14 +285,15 @@ def _origin_text(field: Field) -> str:
     return field.origin.text if field.origin else ""
 
 
-def _states_default(mapping: Field | None, key: str) -> bool:
-    """Return whether a key states what holds anyway, such as `required: true`."""
+def _is_set_to_default(mapping: Field | None, key: str) -> bool:
+    """Return whether a key is set to its default, such as `required: true`."""
     default = mapping.default_of_language(key) if mapping else None
     return mapping is not None and default is not None and mapping.inner[key].value == default
 
 
 def _has_other_settings(change: ChangedField) -> bool:
     """Return whether the settings of the component or topic around a change differ."""
+    # A component's path has 2 steps, and a topic's has 4.
     settings = [
         [value_at(spot.version.merged, (*spot.path[:depth], SETTINGS)) for depth in (2, 4)]
         for spot in (change.old_spot, change.new_spot)
@@ -275,8 +302,8 @@ def _has_other_settings(change: ChangedField) -> bool:
     return settings[0] != settings[-1]
 
 
-def _is_respelt(settings: ChangedField, key: str) -> bool:
-    """Return whether a setting that only one side has states fields which are equal on both."""
+def _only_changes_notation(settings: ChangedField, key: str) -> bool:
+    """Return whether an added or removed setting is equivalent to fields that the other revision sets directly."""
     if settings.route[-1] != SETTINGS or settings.old_spot is None or settings.new_spot is None:
         return False
     old, new = (element_at(spot.version, spot.path[:-1]) for spot in (settings.old_spot, settings.new_spot))

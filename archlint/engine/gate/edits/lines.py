@@ -42,7 +42,7 @@ _NAMED = re.compile(r"""^[\s{-]*(?:variable\s+|name:\s*|"?ParameterKey"?:\s*)["'
 _NAMED_ABOVE = {"value": _NAMED, "default": _NAMED, "ParameterValue": _NAMED, "Default": _HEADING}
 """Generic keys, each with the pattern that finds their real name in a line above."""
 _PLACE = re.compile(r"[a-z/][a-z0-9/-]{0,62}")
-_FIGURE = re.compile(r"-?\d[\d.]{0,11}[A-Za-z%/]{0,4}|true|false")
+_NUMBER_OR_BOOLEAN = re.compile(r"-?\d[\d.]{0,11}[A-Za-z%/]{0,4}|true|false")
 
 _SWITCH = re.compile(r"[A-Za-z]{1,40}=(?:true|false)")
 
@@ -73,10 +73,13 @@ class ChangedFile:
     @cached_property
     def deleted(self) -> dict[int, int]:
         """Return for each old line that is deleted or replaced the nearest line in the new file."""
-        return {line: nearest for old, new in self._hunks for nearest in [self._first_code_line(new)] for line in old}
+        nearest: dict[int, int] = {}
+        for old, new in self._hunks:
+            nearest |= dict.fromkeys(old, self._first_code_line(new))
+        return nearest
 
     def _first_code_line(self, hunk: range) -> int:
-        """Return the first new line of a hunk that is no ignore, or the line after it. An ignore moves no edit."""
+        """Return the hunk's first line that isn't an ignore comment, so that adding one doesn't move the edit."""
         line = next((line for line in hunk if not _IGNORE_LINE.match(self.new[line - 1])), hunk.stop)
         return max(1, min(line, len(self.new)))
 
@@ -107,11 +110,14 @@ class ChangedFile:
         return line in self.replaced or line in self.deleted.values()
 
     def has_new_content(self, line: int) -> bool:
-        """Return whether a line is added or has another figure, which is more than a repair of its syntax."""
+        """Return whether a line is added or changes a number or boolean, which is more than a syntax fix."""
         if line in self.replaced and not self.replaced[line]:
             return True
         values = self.values.get(line, ())
-        return any(_FIGURE.fullmatch(value.old or "") and _FIGURE.fullmatch(value.new or "") for value in values)
+        return any(
+            _NUMBER_OR_BOOLEAN.fullmatch(value.old or "") and _NUMBER_OR_BOOLEAN.fullmatch(value.new or "")
+            for value in values
+        )
 
     def hunk_at(self, old_line: int) -> range:
         """Return the range of old lines that are deleted or replaced together with this old line."""
@@ -150,8 +156,12 @@ class ChangedFile:
         for line, key, value in after:
             if (key, value) in unchanged:
                 continue
-            old_value = removed[key].pop(0) if removed.get(key) and (key != HEADING or len(old) == len(new)) else None
-            yield ChangedValue(line, key, old_value if len(old) <= _MAX_HUNK_LINES else old_value and "", value)
+            old_value = None
+            if removed.get(key) and (key != HEADING or len(old) == len(new)):
+                old_value = removed[key].pop(0)
+                if len(old) > _MAX_HUNK_LINES:
+                    old_value = ""  # in a long hunk, the same key may belong to an unrelated line
+            yield ChangedValue(line, key, old_value, value)
         for key, values in removed.items():
             yield from (ChangedValue(self.deleted[old.start], key, value, None) for value in values)
         old_code = _code_without_spaces(self.old, old)
@@ -171,20 +181,30 @@ class ChangedFile:
         first = start + 1
         blocks = SequenceMatcher(None, old, new).get_opcodes()
         return [
-            (range(first + a, first + b), range(first + c, first + d)) for kind, a, b, c, d in blocks if kind != "equal"
+            (range(first + old_start, first + old_end), range(first + new_start, first + new_end))
+            for kind, old_start, old_end, new_start, new_end in blocks
+            if kind != "equal"
         ]
 
 
 def stated_on(lines: list[str], line: int) -> dict[str, str]:
     """Return each `key: value` or `key = value` on a line, also in braces, and the block that it opens as HEADING."""
     text = without_comment(lines[line - 1]) if line <= len(lines) else ""
-    stated: dict[str, str] = {}
+    values: dict[str, str] = {}
     for key, value in _ASSIGNMENT.findall(text):
-        above = map(_NAMED_ABOVE[key].match, reversed(lines[max(0, line - 7) : line])) if key in _NAMED_ABOVE else ()
-        names = (named[1] for named in above if named)
-        name = stated["name"] if key == "value" and "name" in stated else next(names, key)
-        stated[name] = value.strip(" \t\"'")
-    return stated | {HEADING: heading[1]} if (heading := _HEADING.match(text)) else stated
+        name = key
+        if key == "value" and "name" in values:  # as in `{name: POOL, value: 5}`
+            name = values["name"]
+        elif key in _NAMED_ABOVE:
+            # A generic key such as `default` takes its name from this line or one just above it.
+            for nearby_line in reversed(lines[max(0, line - 7) : line]):
+                if match := _NAMED_ABOVE[key].match(nearby_line):
+                    name = match[1]
+                    break
+        values[name] = value.strip(" \t\"'")
+    if heading := _HEADING.match(text):
+        values[HEADING] = heading[1]
+    return values
 
 
 def without_comment(line: str) -> str:
@@ -202,9 +222,9 @@ def _code_without_spaces(lines: list[str], hunk: range) -> str:
 
 
 def safe_to_show(key: str, value: str, public: Container[str] = ()) -> str:
-    """Return the value if it is a figure, a switch, a place or public anyway; else "", as it may be a secret."""
+    """Return the value if it is a number, a flag, a location or already public, and "" if it may be a secret."""
     is_place = key in word_set("key of a place") and _PLACE.fullmatch(value)
-    is_plain = _FIGURE.fullmatch(value) or _SWITCH.fullmatch(value)
+    is_plain = _NUMBER_OR_BOOLEAN.fullmatch(value) or _SWITCH.fullmatch(value)
     return value if (is_plain or is_place or value in public) and not names_a_secret(key) else ""
 
 

@@ -48,27 +48,30 @@ class EditList:
         """Return the edits of each system: renames and replacements first, then the others in manifest order."""
         listed: list[ListedEdit] = []
         for pair in self._edits.pairs:
-            listed += self._of_system(pair)
-            listed += self._of_paired_parts(pair)
-            listed += self._of_moved_work(pair)
+            listed += self._system_edits(pair)
+            listed += self._paired_part_edits(pair)
+            listed += self._moved_work_edits(pair)
             listed += (edit for edit, _ in self.grouped(_with_inner_edits(self._edits.of(pair))))
-        return listed + self._from_edits()
+        return listed + self._edits_of_from_field()
 
     def named(self) -> list[ListedEdit]:
-        """Return the stated edits that no pass may leave unnamed."""
-        edits = [edit for edit in _with_inner_edits(self._edits.stated) if edit.effect or self._unchanged_source(edit)]
-        named = [edit for edit, _ in self.grouped(edits)]
+        """Return the manifest edits that a report must mention even if the change passes."""
+        manifest_edits = _with_inner_edits(self._edits.stated)
+        notable = [edit for edit in manifest_edits if edit.effect or self._unchanged_source(edit)]
+        listed = [edit for edit, _ in self.grouped(notable)]
         for pair in self._edits.edited_pairs:
             if self._pairing.has_renames:
-                named += (edit for edit in self._of_paired_parts(pair) if edit.kind == "replaced" and edit.is_stated)
-            named += self._of_moved_work(pair)
-        return named + [edit for edit in self._from_edits() if edit.effect]
+                part_edits = self._paired_part_edits(pair)
+                listed += [edit for edit in part_edits if edit.kind == "replaced" and edit.is_stated]
+            listed += self._moved_work_edits(pair)
+        listed += [edit for edit in self._edits_of_from_field() if edit.effect]
+        return listed
 
-    def _from_edits(self) -> list[ListedEdit]:
-        return [edit for pair in self._edits.edited_pairs if (edit := _from_edit(pair))]
+    def _edits_of_from_field(self) -> list[ListedEdit]:
+        return [edit for pair in self._edits.edited_pairs if (edit := _edit_of_from_field(pair))]
 
     def grouped(self, edits: Iterable[JudgedEdit]) -> list[tuple[ListedEdit, list[JudgedEdit]]]:
-        """Return each edit as it is listed. Those that one line of `defaults` makes are listed as one."""
+        """Return each list entry with the edits behind it. The edits from one line of `defaults` share an entry."""
         groups: dict[object, list[tuple[ListedEdit, JudgedEdit]]] = {}
         for number, edit in enumerate(edits):
             listed = self._listed(edit)
@@ -96,8 +99,8 @@ class EditList:
             noun=owner.noun,
             owner=label_of(owner, version),
             field=route.removeprefix(format_route(owner.path, version.merged)).removeprefix(".") or _section_key(owner),
-            before=_shown(change.old) if change.old else None,
-            after=_shown(change.new) if change.new else None,
+            before=_display_value(change.old) if change.old else None,
+            after=_display_value(change.new) if change.new else None,
             file=file,
             line=line,
             effect=edit.effect.kind if edit.effect else None,
@@ -112,7 +115,7 @@ class EditList:
         )
 
     def line_of(self, change: ChangedField) -> tuple[str, int]:
-        """Return the file and the line of an edit. What is gone stands where its old line was."""
+        """Return the file and line of an edit. A deleted value is placed where its line used to be."""
         spot = change.new_spot
         old = change.old.version.line_of(change.old.path) if change.old else None
         new = None
@@ -126,17 +129,21 @@ class EditList:
             return deletion
         return new or old or (change.either.version.document.name, 1)
 
-    def _of_system(self, pair: Pair) -> Iterator[ListedEdit]:
+    def _system_edits(self, pair: Pair) -> Iterator[ListedEdit]:
         """Yield the edit that adds, removes or renames the system itself, if there is one."""
         version = pair.new or pair.old
-        if version is None or not version.is_written or (pair.old and pair.new and pair.old_name == pair.name):
+        if version is None or not version.is_written:
+            return
+        keeps_name = pair.old and pair.new and pair.old_name == pair.name
+        if keeps_name:
             return
         kind = _kind(pair.old, pair.new, "renamed")
         before, after = (pair.old_name, pair.name) if kind == "renamed" else (None, None)
-        file, line = (pair.new and pair.new.line_of(("system", "name"))) or (version.document.name, 1)
+        name_place = pair.new.line_of(("system", "name")) if pair.new else None
+        file, line = name_place or (version.document.name, 1)
         yield ListedEdit(kind, pair.name, "system", "system", pair.name, "", before, after, file, line)
 
-    def _of_paired_parts(self, pair: Pair) -> Iterator[ListedEdit]:
+    def _paired_part_edits(self, pair: Pair) -> Iterator[ListedEdit]:
         """Yield an edit for each part that gets another name, manifest or section. A topic follows its broker."""
         pairing = self._pairing
         for new, old in pairing.former.items():
@@ -163,7 +170,7 @@ class EditList:
             listed = ListedEdit(kind, pair.name, route, owner.noun, new.name, "", before, after, file, line)
             yield replace(listed, has_moved=has_moved and kind == "renamed", is_stated=not version.is_drafted(path))
 
-    def _of_moved_work(self, pair: Pair) -> Iterator[ListedEdit]:
+    def _moved_work_edits(self, pair: Pair) -> Iterator[ListedEdit]:
         """Yield an edit for each component whose work all moves to one it isn't paired with, as in a merge."""
         moved_work = self._edits.moved_work
         for old, new, field in moved_work.replacements() if moved_work else ():
@@ -183,20 +190,23 @@ class EditList:
         new = edit.change.new
         if new is None or not new.version.origins or edit.effect or not edit.change.has_other_value:
             return ""
-        origins = (field.origin for field in (new, *(leaf for _, leaf in new.leaves())))
-        names = [origin.source_file for origin in origins if origin and origin.source_file]
-        if not names or not safeguards_in(edit.change):
+        origins = [new.origin] + [leaf.origin for _, leaf in new.leaves()]
+        cited_files = [origin.source_file for origin in origins if origin and origin.source_file]
+        if not cited_files or not safeguards_in(edit.change):
             return ""
+        # The cited path may be relative to the manifest or to the repository root.
         manifest = Path(new.version.document.name)
-        paths = [os.path.realpath(folder / names[0]) for folder in (manifest.parent, repository_root(manifest))]
-        return "" if any(path in self._revision.changed for path in paths) else without_credentials(names[0])
+        paths = [os.path.realpath(folder / cited_files[0]) for folder in (manifest.parent, repository_root(manifest))]
+        if any(path in self._revision.changed for path in paths):
+            return ""
+        return without_credentials(cited_files[0])
 
 
 def _name_in(system: str, part: Part) -> str:
     return part.name if part.system == system else f"{part.system}/{part.name}"
 
 
-def _from_edit(pair: Pair) -> ListedEdit | None:
+def _edit_of_from_field(pair: Pair) -> ListedEdit | None:
     """Return the edit that removes `from`, or changes it to or from `none`, if there is one."""
     assert pair.new is not None
     manifest = pair.new.manifest
@@ -213,7 +223,7 @@ def _from_edit(pair: Pair) -> ListedEdit | None:
 
 
 def _with_inner_edits(edits: Iterable[JudgedEdit]) -> Iterator[JudgedEdit]:
-    """Yield the edits, and after each thing that comes or goes its links and what it excuses from the start."""
+    """Yield the edits. Follow each added or removed element with its links and its fields that ease a check."""
     for edit in edits:
         keys = edit.owner.keys
         if edit.is_stated or not keys or keys[0] not in _ONLY_FOR_CHECKS or (edit.effect and keys[0] == SETTINGS):
@@ -247,7 +257,9 @@ def _members_of(key: str, field: Field) -> Iterable[Field]:
 
 def _excuses_of(added: JudgedEdit) -> Iterator[JudgedEdit]:
     """Yield an edit for each field of a new thing that eases a check, such as `duplicates: harmless`."""
-    for key, field in added.change.new.inner.items() if added.change.new and added.is_stated else ():
+    if not added.change.new or not added.is_stated:
+        return
+    for key, field in added.change.new.inner.items():
         change = ChangedField((*added.change.route, key), None, field, None, Spot(field.version, field.path))
         effect = effect_of(change)
         if effect is not None and effect.name != "load":  # a new call has no older load
@@ -271,7 +283,7 @@ def _default_behind(change: ChangedField) -> tuple[str | int, ...] | None:
     return paths[0][1] if all(path != written for path, written in paths) else None
 
 
-def _shown(field: Field) -> str:
+def _display_value(field: Field) -> str:
     """Return a value for a report: without secrets, and cut to a line. A whole thing has only its own facts."""
     data = field.data
     is_drafted = field.version.is_drafted(field.path)
@@ -288,6 +300,7 @@ def _shown(field: Field) -> str:
 
 
 def _default_in_its_place(change: ChangedField) -> str:
+    """Return the default that applies now that a link's field is deleted, or "" if there is none."""
     if change.old is None or change.new is not None or change.old.is_whole:
         return ""
     owner = owner_of(change.old.path)
@@ -300,14 +313,21 @@ def _default_in_its_place(change: ChangedField) -> str:
 
 
 def _new_origin(change: ChangedField) -> str:
-    leaves = (leaf.origin for _, leaf in change.new.leaves()) if change.new and not change.new.is_whole else ()
-    new = next(filter(None, leaves), None)
-    old = change.old and change.old.origin
-    return without_credentials(new.text)[:_MAX_VALUE_LENGTH] if new and not (old and old.text == new.text) else ""
+    """Return the new value's first origin for display, or "" if it has none or the origin is unchanged."""
+    if not change.new or change.new.is_whole:
+        return ""
+    origins = (leaf.origin for _, leaf in change.new.leaves())
+    new_origin = next(filter(None, origins), None)
+    if not new_origin:
+        return ""
+    old_origin = change.old.origin if change.old else None
+    if old_origin and old_origin.text == new_origin.text:
+        return ""
+    return without_credentials(new_origin.text)[:_MAX_VALUE_LENGTH]
 
 
 def _links(owner: Owner, field: Field) -> Sequence[tuple[str, str]]:
-    """Return the arrows of a link or of a flow. Those of a flow pass its networks."""
+    """Return the source and target of each hop of a link, or of a flow through its networks to its entry."""
     if owner.is_link:
         return ends_of(owner, field.version)
     if owner.kind != "flows" or "entry" not in field.inner:

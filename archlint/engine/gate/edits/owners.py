@@ -45,13 +45,14 @@ class Owner(NamedTuple):
 
 
 def owner_of(path: Path) -> Owner:
-    end = 2 if path[0] in NAMED_SECTIONS else 1
+    """Split a field path into the innermost part or link that contains the field, and the keys below that."""
+    owner_length = 2 if path[0] in NAMED_SECTIONS else 1
     if path[0] in COMPONENT_SECTIONS:
-        for index in (2, 4):  # a call may be one of an operation
-            if len(path) > index + 1 and index == end and path[index] in (TOPICS, "operations", *EDGE_KEYS):
-                end = index + 2
-    kind = str(path[max(end - 2, 0)])
-    return Owner(kind, path[:end], tuple(step for step in path[end:] if isinstance(step, str)))
+        for index in (2, 4):  # two levels, because a call may be nested in an operation
+            if len(path) > index + 1 and index == owner_length and path[index] in (TOPICS, "operations", *EDGE_KEYS):
+                owner_length = index + 2
+    kind = str(path[max(owner_length - 2, 0)])
+    return Owner(kind, path[:owner_length], tuple(step for step in path[owner_length:] if isinstance(step, str)))
 
 
 def ends_of(link: Owner, version: Version) -> list[tuple[str, str]]:

@@ -1,4 +1,4 @@
-"""Compares what comes with a new service with its older peers. A split may remove nothing, and then looks the same."""
+"""Compares a new service and its links with existing peers, because a split that removes nothing looks the same."""
 
 from __future__ import annotations
 
@@ -15,19 +15,20 @@ if TYPE_CHECKING:
 
 
 def additions_unlike_peers(pairing: Pairing) -> Iterator[Takeover]:
-    """Yield each added component and link with an older one of its kind, for the fields that all of these state."""
+    """Yield a takeover for each added component or link that lacks fields which all existing ones of its kind set."""
     links = Links(pairing)
     components = (pairing.old_field(part) for part in pairing.old_parts if part.namespace == COMPONENT)
     peers: dict[tuple[str, Hashable], list[Field]] = {}
     for field in (*components, *(link.field for link in links.old)):
         peers.setdefault((pairing.new_name(field.version.name), _kind(field)), []).append(field)
-    usual = {
-        kind: frozenset(fields[0].inner).intersection(*(f.inner for f in fields)) for kind, fields in peers.items()
+    common_keys = {
+        kind: frozenset(fields[0].inner).intersection(*(peer.inner for peer in fields))
+        for kind, fields in peers.items()
     }
     added = [(part.route, pairing.new_field(part)) for part in pairing.new_parts if part not in pairing.former]
     for route, field in (*added, *((link.route, link.field) for link in links.gained)):
         kind = field.version.name, _kind(field)
-        if missing := usual.get(kind, frozenset()).difference(field.inner):
+        if missing := common_keys.get(kind, frozenset()).difference(field.inner):
             yield Takeover(field.version.name, route, peers[kind][0], field, is_successor=False, only_keys=missing)
 
 

@@ -32,7 +32,7 @@ class RevealedValues:
         self._file = file
 
     def hid(self, origin: Origin, value: str, *, was_stated: bool) -> bool:
-        """Return whether the value at a place of the newer revision was unknown before. Its line may have others."""
+        """Return whether the value at this place in the head was hidden behind a variable or function in the base."""
         if self._only_edits_numbers(origin):
             return False
         for old, new in self._now_known:

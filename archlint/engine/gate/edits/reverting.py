@@ -60,7 +60,8 @@ class RevertTrials:
 
     def is_cause(self, fields: Sequence[ChangedField], finding: ReportedFinding) -> bool | None:
         """Return whether the finding is gone or milder with the old values of these fields; None if not testable."""
-        if not (reverted := self._linked(tuple(fields))) or not self._findings_like(finding, ()):
+        reverted = self._linked(tuple(fields))
+        if not reverted or not self._findings_like(finding, ()):
             return None
         if self._affects_less(reverted, finding):
             return True
@@ -75,13 +76,16 @@ class RevertTrials:
 
     def routes_of_spread(self, finding: ReportedFinding) -> set[Route]:
         """Return the routes of the links, and of their fields, through which an existing finding may have spread."""
-        system = self._pair.new.system if self._pair.new and self._matching.newly_affected(finding) else None
+        if not self._pair.new or not self._matching.newly_affected(finding):
+            return set()
+        system = self._pair.new.system
         component = system.components.get(finding.component) if system else None
         if component is None:
             return set()
         links = {*ways_towards(component), *(edge.item for edge in component.outgoing)}
         routes = [route_steps(route_of(link)) for link in links if isinstance(link, Item) and link.system is system]
-        return {*routes, *((*route, field) for route in routes for field in _ROUTING_FIELDS)}
+        field_routes = [(*route, field) for route in routes for field in _ROUTING_FIELDS]
+        return {*routes, *field_routes}
 
     def has_with_old_value(self, field: ChangedField, finding: ReportedFinding) -> bool:
         """Return whether the system has the finding, at least as bad, with the old value of this field."""
@@ -125,8 +129,10 @@ class RevertTrials:
             self._budget.left -= max(0, linked.size - cost)  # only now is the cost of the other systems known
         if self._pair.name not in linked.analyses.systems:
             return None
-        # A reference to another system may have been broken by their copy, and so on both sides.
-        return linked if (self._link and not fields) or self._has_no_new_problem(linked, new.document.name) else None
+        # Another team's export may break a reference in both revisions, so the unedited system may have problems.
+        if self._link and not fields:
+            return linked
+        return linked if self._has_no_new_problem(linked, new.document.name) else None
 
     def _has_no_new_problem(self, linked: Linked, file: str) -> bool:
         problems = linked.workspace.problems[file]

@@ -1,4 +1,4 @@
-"""Writes the advice to take back the edits that caused a finding."""
+"""Writes the advice to revert the edits that caused a finding."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from archlint.records import replace
 
 
 def advise_rollback(edit: Edit) -> str:
-    """Return the sentence that takes an edit back."""
+    """Return the sentence that tells the user to revert an edit."""
     if not edit.before:
         return f"Remove the new `{edit.name}`."
     if edit.before in (THERE, DIFFERENT):
@@ -16,16 +16,16 @@ def advise_rollback(edit: Edit) -> str:
 
 
 def with_rollback(finding: ReportedFinding) -> ReportedFinding:
-    """Return the finding with one more alternative in its remedy: to take back the edits that are shown with it."""
+    """Return the finding with reverting its edits as a further way to fix it."""
     edits = finding.edits
-    if not finding.fix_text or all(_only_states_risk(edit, finding) or _is_advised(edit, finding) for edit in edits):
+    if not finding.fix_text or all(_only_declares_risk(edit, finding) or _is_advised(edit, finding) for edit in edits):
         return finding
     rollback = "revert the edit." if len(edits) == 1 else "revert the edits."
     return replace(finding, rollback=rollback)
 
 
-def _only_states_risk(edit: Edit, finding: ReportedFinding) -> bool:
-    """Return whether the edit first states the finding's field, such as `backup: none`. To delete it only hides it."""
+def _only_declares_risk(edit: Edit, finding: ReportedFinding) -> bool:
+    """Return whether the edit only declares the risk, as `backup: none` does. Reverting that would just hide it."""
     return not edit.before and _last_key(edit.name) == _last_key(finding.path)
 
 

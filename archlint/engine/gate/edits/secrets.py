@@ -1,4 +1,4 @@
-"""Decides which values an edit must not quote. A PIN looks like any figure, so the place decides, not the form."""
+"""Decides which values an edit must not quote. A PIN looks like any other number, so its location decides."""
 
 from __future__ import annotations
 

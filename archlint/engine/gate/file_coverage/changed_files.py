@@ -47,17 +47,17 @@ class ChangedFileVerdicts:
     """Gives verdicts on the changed files, from the comparisons of all productions. Paths are real and absolute."""
 
     def __init__(self, revision: Revision, usual: Compared, comparisons: Sequence[Compared], request: Request) -> None:
-        older = [comparison.before for comparison in comparisons]
-        newer = [comparison.after for comparison in comparisons]
+        base_sides = [comparison.before for comparison in comparisons]
+        head_sides = [comparison.after for comparison in comparisons]
         self._revision = revision
         self._request = request
         self._comparisons = comparisons
         self._usual = usual.report.inventory or Contents()
-        self._sides = (*older, *newer)
-        self._old = _merge_inventories(older, revision)
-        self._new = _merge_inventories(newer, revision)
+        self._sides = (*base_sides, *head_sides)
+        self._old = _merge_inventories(base_sides, revision)
+        self._new = _merge_inventories(head_sides, revision)
         is_chosen = bool(usual.report.inventory and usual.report.inventory.is_chosen)
-        roles = _stated_roles(self._sides, request)
+        roles = _configured_roles(self._sides, request)
         self._unused = UnusedFiles(revision, self._old, self._new, roles, is_chosen=is_chosen)
         self._environments = OtherEnvironments(revision, self._old, self._new)
         self._lost_parts = lost_parts(comparisons)
@@ -134,23 +134,24 @@ class ChangedFileVerdicts:
 
         The repair of a broken file counts as compared.
         """
+        # A file that is read may also belong to an unread part that covers one of its folders.
         places = set(with_folders(path)) if path in self._read_paths else {path}
-        new = [unread for unread in self._new.unread_inputs if unread.path in places and not unread.form]
-        old = [unread for unread in self._old.unread_inputs if unread.path in places and not unread.form]
-        if not new and not old:
+        head_parts = [unread for unread in self._new.unread_inputs if unread.path in places and not unread.form]
+        base_parts = [unread for unread in self._old.unread_inputs if unread.path in places and not unread.form]
+        if not head_parts and not base_parts:
             return []
         file = self._file(path)
         if not any(file.old) and not any(file.new):  # no text, such as an archive
-            return list(filter(self._counts, (*new, *old)))
+            return list(filter(self._counts, (*head_parts, *base_parts)))
         written = _lines_with_code(file.replaced, file.new)
         deleted = _lines_with_code(file.deleted, file.old)
         if (not written and not deleted) or changes_only_comments(path, self._revision):
             return []
-        touched = [unread for unread in new if unread.has_any(written)]
-        touched += [unread for unread in old if unread.has_any(deleted) and not unread.is_refused]
+        touched = [unread for unread in head_parts if unread.has_any(written)]
+        touched += [unread for unread in base_parts if unread.has_any(deleted) and not unread.is_refused]
         if changes_only_image_tags(file):
-            touched = [unread for unread in touched if unread.is_other_version or unread not in old]
-        reduced = set(reduced_parts(old, new, deleted, written, file))
+            touched = [unread for unread in touched if unread.is_other_version or unread not in base_parts]
+        reduced = set(reduced_parts(base_parts, head_parts, deleted, written, file))
         return [unread for unread in touched if self._counts(unread, reduced)]
 
     def _edited_unsupported_programs(self, path: str) -> list[UnreadInput]:
@@ -190,26 +191,29 @@ class ChangedFileVerdicts:
         return programs
 
     def _verdicts_for_computed_inputs(self, verdicts: Mapping[str, FileVerdict]) -> dict[str, FileVerdict]:
-        """Return "not judged" for the compared files if an input of an unread module differs on no changed line.
+        """Mark the compared files as not checked if an unread module's input changes although its own line doesn't.
 
-        Any edit may be the cause then.
+        Such an input is computed, so any edit may be the cause. Terraform files are suspected first.
         """
         compared = [path for path, verdict in verdicts.items() if verdict.status == "compared"]
         suspects = [path for path in compared if path.endswith((*MODULE_FILES, *VARIABLE_FILES, ".hcl"))] or compared
         if all(changes_only_image_tags(self._file(path)) for path in compared):
             return {}
-        named = {part for verdict in verdicts.values() for part in verdict.parts}
-        changed = []
+        reported_parts = {part for verdict in verdicts.values() for part in verdict.parts}
+        changed_parts = []
         for inputs, is_removed in _changed_inputs(self._comparisons):
             side = self._old if is_removed else self._new
             path = os.path.realpath(inputs.origin.file.name)
             in_file = (unread for unread in side.unread_inputs if unread.path == path and self._counts(unread))
             unread = next((unread for unread in in_file if unread.has_any({inputs.origin.place.line})), None)
-            if unread is None or unread.is_refused or (path in verdicts and verdicts[path].status == "not-judged"):
+            if unread is None or unread.is_refused:
                 continue
-            if unread.part_id not in named:
-                changed.append(unread)
-        return {suspect: _not_judged(suspect, changed) for suspect in suspects if changed}
+            is_file_reported = path in verdicts and verdicts[path].status == "not-judged"
+            if not is_file_reported and unread.part_id not in reported_parts:
+                changed_parts.append(unread)
+        if not changed_parts:
+            return {}
+        return {suspect: _not_judged(suspect, changed_parts) for suspect in suspects}
 
     def _verdicts_for_switched_parts(self) -> Iterator[tuple[str, FileVerdict]]:
         """Yield "not judged" for each unchanged unread part that another edit adds to or removes from production."""
@@ -230,8 +234,8 @@ class ChangedFileVerdicts:
                 yield path, replace(verdict, reason=reason, has_old_state=True)
 
 
-def _stated_roles(sides: Iterable[Side], request: Request) -> list[StatedRole]:
-    """Return the `roles` that the configurations of all manifests of these sides state."""
+def _configured_roles(sides: Iterable[Side], request: Request) -> list[StatedRole]:
+    """Return the `roles` from the configurations of all manifests of these sides."""
     if (configurations := request.configurations) is None:
         return []
     manifests = dict.fromkeys(source.name for side in sides for source in side.sources if not source.is_other)

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 def with_policy_changes(
     report: Report, changed: Sequence[str], compared: Compared, request: Request, settings_of: SettingsOf
 ) -> Report:
-    """Return the report with each easing named, and with a warning for each check that may not be ignored.
+    """Return the report with a list of the relaxed checks, and a warning for each one that is mandatory.
 
     `changed` are the paths of the configurations and rule files that differ.
     """
@@ -50,13 +50,13 @@ def with_policy_changes(
     required = {easing.check.code: easing for easing in reversed(easings) if _is_required(easing) and easing.check}
     warnings = [_warning(required[code], changed, compared, request) for code in sorted(required)]
     waived = {name for warning in warnings if warning.suppressed for name in (warning.code, warning.name)}
-    kept = (finding for finding in report.findings if not _is_about_unused_waiver(finding, waived))
+    remaining_findings = (finding for finding in report.findings if not _is_about_unused_waiver(finding, waived))
     since = replace(report.since, switched_off=tuple(_sentences(easings)))
     if missing := set(dropped).difference(entry.distribution for entry in find_entry_points()):
         reason = f"it removes {listed(sorted(missing))}, which isn't installed, so the lost checks are unknown"
         verdict = FileVerdict(shown_path(changed[0]), "not-judged", reason, "install the plugin to check this change")
         since = replace(since, files=(*since.files, verdict))
-    return replace(with_findings(report, (*kept, *warnings)), since=since)
+    return replace(with_findings(report, (*remaining_findings, *warnings)), since=since)
 
 
 def _is_required(easing: Easing) -> bool:
@@ -127,7 +127,8 @@ def _edited_line(paths: Sequence[str], check: Check, request: Request) -> tuple[
         file = ChangedFile(name, request.revision)
         for line in sorted({*file.replaced, *file.deleted.values()}):
             text = "".join(file.new[line - 1 : line])
-            places.append((check.code not in text and check.name not in text, name, line))
+            is_unrelated = check.code not in text and check.name not in text
+            places.append((is_unrelated, name, line))
     _, name, line = min(places, key=lambda place: place[0], default=(True, shown_path(paths[0]), 1))
     return name, line
 

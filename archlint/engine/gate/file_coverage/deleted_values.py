@@ -27,7 +27,7 @@ _KEYS_WITHOUT_VALUE = (HEADING, "name", "Name")
 
 
 @dataclass(frozen=True, slots=True)
-class _Deleted:
+class _DeletedValue:
     """A key and its value on a line of the older revision."""
 
     file: str
@@ -71,23 +71,28 @@ def _passing_files(report: Report) -> list[str]:
     return [name for name in compared if name not in failing]
 
 
-def _deleted_values(files: Mapping[str, ChangedFile]) -> Iterator[_Deleted]:
+def _deleted_values(files: Mapping[str, ChangedFile]) -> Iterator[_DeletedValue]:
     """Yield the deleted values that have not moved, and are not replaced by another value or another key."""
-    written = {pair for file in files.values() for line in file.replaced for pair in stated_on(file.new, line).items()}
+    written = {
+        assignment
+        for file in files.values()
+        for line in file.replaced
+        for assignment in stated_on(file.new, line).items()
+    }
     for name, file in files.items():
-        successors: dict[range, set[str]] = {}
+        new_texts_by_hunk: dict[range, set[str]] = {}
         for line, hunk in file.replaced.items():
-            successors.setdefault(hunk, set()).update(*stated_on(file.new, line).items())
+            new_texts_by_hunk.setdefault(hunk, set()).update(*stated_on(file.new, line).items())
         for line in file.deleted if file.new else ():
-            in_place = successors.get(file.hunk_at(line), set())
+            new_texts = new_texts_by_hunk.get(file.hunk_at(line), set())
             for key, text in stated_on(file.old, line).items():
-                is_kept = (key, text) in written or key in in_place or text in in_place
+                is_kept = (key, text) in written or key in new_texts or text in new_texts
                 if (
                     not is_kept
                     and key not in _KEYS_WITHOUT_VALUE
                     and _affects_deployment(key, file.old_headings_above(line))
                 ):
-                    yield _Deleted(name, line, key, text)
+                    yield _DeletedValue(name, line, key, text)
 
 
 def _affects_deployment(key: str, headings: Sequence[str]) -> bool:
@@ -101,7 +106,7 @@ def _public_values(pairs: Sequence[Pair]) -> set[str]:
     return {item for value in values for item in value.split(",")}
 
 
-def _safe_key_and_value(value: _Deleted, file: ChangedFile, public: Container[str]) -> tuple[str, str]:
+def _safe_key_and_value(value: _DeletedValue, file: ChangedFile, public: Container[str]) -> tuple[str, str]:
     """Return the key and the old value for a message, with a placeholder for whichever may be a secret."""
     if value.line in file.old_secrets:
         return "a secret", THERE

@@ -43,7 +43,7 @@ class Easing:
 
 
 def find_easings(manifests: Sequence[str], request: Request, settings_of: SettingsOf) -> Iterator[Easing]:
-    """Yield how the newer configuration and rules check the manifests less than `settings_of` does."""
+    """Yield each way in which the head's configuration and rules are less strict than the base's `settings_of`."""
     assert request.revision is not None
     assert isinstance(settings_of, SettingsFinder)
     newer_files = request.revision.newer.with_untracked
@@ -55,16 +55,16 @@ def find_easings(manifests: Sequence[str], request: Request, settings_of: Settin
     newer_settings = SettingsFinder(registry, settings_of.command_line.known_to(registry), newer)
     for name in manifests:
         before = settings_of(name)
-        easings = list(_of_settings(before, newer_settings(name)))
+        easings = list(_easings_of_settings(before, newer_settings(name)))
         if newer is None or request.configurations is None:
             yield from easings
             continue
         older_run = request.configurations.of_run()
-        easings += _of_run(older_run, newer.of_run(), name, before)
+        easings += _easings_of_run(older_run, newer.of_run(), name, before)
         adopted: list[Easing] = []
         if (policy := _adopted_policy(request.configurations.of_manifest(name), newer.of_manifest(name))) is not None:
-            adopted += _of_settings(before, newer_settings.under(policy, name))
-            adopted += _of_run(older_run, policy, name, before)
+            adopted += _easings_of_settings(before, newer_settings.under(policy, name))
+            adopted += _easings_of_run(older_run, policy, name, before)
         for easing in easings:
             # The options of a policy are its standard, and need not be lower than the defaults.
             if easing not in adopted or easing.action != _OTHER_OPTIONS:
@@ -77,18 +77,18 @@ def _adopted_policy(before: Configuration, after: Configuration) -> Configuratio
     return Configuration(shipped) if shipped and not any(file.plugin for file in before.files) else None
 
 
-def _of_settings(before: Settings, after: Settings) -> Iterator[Easing]:
+def _easings_of_settings(before: Settings, after: Settings) -> Iterator[Easing]:
     checks = {check.code: check for check in after.checks}
     for check in before.checks:
         if check.code not in checks:
             yield Easing("disables {}", check, check.code)
         else:
-            yield from _of_check(check, checks[check.code], before, after)
+            yield from _easings_of_check(check, checks[check.code], before, after)
     if PROFILES.index(after.profile) < PROFILES.index(before.profile):
         yield Easing(f"lowers `profile` from {before.profile} to {after.profile}")
 
 
-def _of_check(old: Check, new: Check, before: Settings, after: Settings) -> Iterator[Easing]:
+def _easings_of_check(old: Check, new: Check, before: Settings, after: Settings) -> Iterator[Easing]:
     code = old.code
     lowered = _lowered_severity(old, new, "", before, after)
     if lowered is not None:
@@ -96,10 +96,11 @@ def _of_check(old: Check, new: Check, before: Settings, after: Settings) -> Iter
     for rule in (rule for rule in old.rules if before.selects(code, rule)):
         if not after.selects(code, rule):
             yield Easing("disables {}", old, f"{code}/{rule}")
-        elif (severity := _lowered_severity(old, new, rule, before, after)) not in (None, lowered):
-            assert severity is not None
+            continue
+        severity = _lowered_severity(old, new, rule, before, after)
+        if severity is not None and severity != lowered:
             yield Easing(f"downgrades {{}} to {severity.label}", old, f"{code}/{rule}")
-    # No program can say whether another figure or condition finds less.
+    # It is unknown whether a different option or condition is less strict, so every change is reported.
     if (code in before.options or code in after.options) and _options(old, before) != _options(new, after):
         yield Easing(_OTHER_OPTIONS, old, code)
     elif old.definition != new.definition:
@@ -116,9 +117,12 @@ def _options(check: Check, settings: Settings) -> str:
     return repr(settings.options.get(check.code) or load_check(check).options())
 
 
-def _of_run(before: Configuration, after: Configuration, manifest: str, settings: Settings) -> Iterator[Easing]:
+def _easings_of_run(before: Configuration, after: Configuration, manifest: str, settings: Settings) -> Iterator[Easing]:
     """Yield the easings by keys that act on all checks of a run."""
-    old_level, new_level = (stated.value if (stated := side.stated("fail-on")) else "error" for side in (before, after))
+    old_fail_on = before.stated("fail-on")
+    new_fail_on = after.stated("fail-on")
+    old_level = old_fail_on.value if old_fail_on else "error"
+    new_level = new_fail_on.value if new_fail_on else "error"
     passing = set(_FAILING[old_level]) - set(_FAILING[new_level])
     if passing:
         yield Easing(f"raises `fail-on` from {old_level} to {new_level}")
@@ -126,8 +130,8 @@ def _of_run(before: Configuration, after: Configuration, manifest: str, settings
         yield Easing("disables `fail-on-not-judged`")
     if _is_switched_on(before, "others") and not _is_switched_on(after, "others"):
         yield Easing("no longer reads other teams' systems (`others`)")
-    old_patterns = {pattern for stated in before.lists("exclude") for pattern in stated.value}
-    added = [pattern for stated in after.lists("exclude") for pattern in stated.value if pattern not in old_patterns]
+    old_patterns = {pattern for exclude in before.lists("exclude") for pattern in exclude.value}
+    added = [pattern for exclude in after.lists("exclude") for pattern in exclude.value if pattern not in old_patterns]
     yield from (Easing(f"excludes `{pattern}` from all checks") for pattern in added if not pattern.startswith("!"))
     is_excluded = added and TrackedExclusion(after.exclusion()).leaves_out_path_or_parent(os.path.abspath(manifest))
     for check in settings.checks:
@@ -138,5 +142,5 @@ def _of_run(before: Configuration, after: Configuration, manifest: str, settings
 
 
 def _is_switched_on(configuration: Configuration, key: str) -> bool:
-    stated = configuration.stated(key)
-    return stated is not None and bool(stated.value)
+    setting = configuration.stated(key)
+    return setting is not None and bool(setting.value)

@@ -80,7 +80,7 @@ def _file_or_folder(path: str, in_use: set[str]) -> str:
 
 def _configuration_edit(targets: Sequence[str], configuration: Configuration) -> str | None:
     """Return the instruction to exclude the targets, or None if the configuration's patterns can't reach them."""
-    existing = next((stated for stated in configuration.lists("exclude") if not stated.file.plugin), None)
+    existing = next((exclude for exclude in configuration.lists("exclude") if not exclude.file.plugin), None)
     file = configuration.files[-1] if configuration.files else None
     if existing and _contains_all(existing.file.folder, targets):
         file = existing.file  # a list in an extending file would replace this one
@@ -106,7 +106,7 @@ def _options(targets: Sequence[str], configuration: Configuration) -> str:
     folder = os.getcwd()
     if not _contains_all(folder, targets):
         return "run archlint from the repository root and `exclude` it there"
-    patterns = [pattern for stated in configuration.lists("exclude") for pattern in _rebased(stated, folder)]
+    patterns = [pattern for exclude in configuration.lists("exclude") for pattern in _rebased(exclude, folder)]
     patterns += (_pattern(target, folder) for target in targets)
     options = " ".join(f"--exclude {shell_words(pattern)}" for pattern in patterns)
     return f"add `{options}` to the command"

@@ -23,7 +23,7 @@ _FILTER_ADVICE = f"move what isn't secret to a file without a filter, or {_AUDIT
 
 
 def verdicts_without_old_state(
-    revision: Revision, older: Sequence[Side], verdicts: Mapping[str, FileVerdict]
+    revision: Revision, base_sides: Sequence[Side], verdicts: Mapping[str, FileVerdict]
 ) -> Iterator[tuple[str, FileVerdict]]:
     """Yield the path and "not judged" for each deployment file that has no older state in git.
 
@@ -36,24 +36,26 @@ def verdicts_without_old_state(
                 path, f"git stores it through the '{name}' filter, so it can't be compared", _FILTER_ADVICE
             )
     for path in revision.moved_submodules:
-        if _may_deploy(path, revision, older):
+        if _may_deploy(path, revision, base_sides):
             yield path, moved_submodule_verdict(path)
-    # Any source may decide what a generator writes, but no document does.
+    # An ignored file may be generated from any changed file, unless the change only edits documentation.
     if not revision.changed or not all(path.endswith(word_list("ending of a document")) for path in revision.changed):
-        for path in _ignored_files(revision, older):
+        for path in _ignored_files(revision, base_sides):
             if not _is_private_input(path):
                 yield _not_judged(path, "git ignores it, so it can't be compared", f"commit it, or {_AUDIT_ADVICE}")
 
 
-def notes_on_private_inputs(revision: Revision, older: Iterable[Side]) -> Iterator[str]:
+def notes_on_private_inputs(revision: Revision, base_sides: Iterable[Side]) -> Iterator[str]:
     """Yield a note for each variable or secret file that is read, but that git ignores."""
-    for path in filter(_is_private_input, _ignored_files(revision, older)):
+    for path in filter(_is_private_input, _ignored_files(revision, base_sides)):
         yield f"git ignores {shown_path(path)}, so changes to it aren't detected"
 
 
-def _ignored_files(revision: Revision, older: Iterable[Side]) -> list[str]:
+def _ignored_files(revision: Revision, base_sides: Iterable[Side]) -> list[str]:
     """Return the files that the older side had to read from today's disk, because git does not have them."""
-    drawn = {os.path.realpath(path) for side in older for draft in side.drafts.values() for path in draft.drawn_from}
+    drawn = {
+        os.path.realpath(path) for side in base_sides for draft in side.drafts.values() for path in draft.drawn_from
+    }
     # Leave out installed Terraform modules: their version identifies them.
     return sorted(path for path in drawn if revision.lacks(path) and ".terraform" not in Path(path).parts)
 
@@ -91,11 +93,11 @@ def without_excluded_files(report: Report, exclude: Sequence[Rules]) -> Report:
     return replace(report, since=replace(report.since, files=files))
 
 
-def _may_deploy(path: str, revision: Revision, older: Iterable[Side]) -> bool:
+def _may_deploy(path: str, revision: Revision, base_sides: Iterable[Side]) -> bool:
     """Return whether a missing path may hold deployment files: it is in a searched folder, or a part is unread."""
     if purpose_of(revision.from_root(path)) in ("examples", "tests", "development"):
         return False
-    inventories = [side.report.inventory for side in older if side.report.inventory]
+    inventories = [side.report.inventory for side in base_sides if side.report.inventory]
     is_searched = any(Path(path).is_relative_to(folder) for inventory in inventories for folder in inventory.searched)
     return is_searched or any(inventory.of("unread") for inventory in inventories)
 

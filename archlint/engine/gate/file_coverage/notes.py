@@ -68,11 +68,11 @@ def _is_installed(path: str, since: Revision, request: Request) -> bool:
 def _changed_technologies(since: Revision, request: Request) -> Iterator[str]:
     """Yield a note if a custom technology file has changed.
 
-    Both sides use today's figures, so no finding shows such a change.
+    Both revisions are checked with the current values, so no finding shows such a change.
     """
     files = [str(file) for folder in request.technologies for file in sorted(folder.glob("*.yaml"))]
-    own = (file for file in files if not _is_installed(file, since, request))
-    changed = [shown_path(file) for file in own if _content(file, DISK) != _content(file, since)]
+    local_files = (file for file in files if not _is_installed(file, since, request))
+    changed = [shown_path(file) for file in local_files if _content(file, DISK) != _content(file, since)]
     if changed:
         yield f"{', '.join(changed)} changed since {since.name}, and the comparison uses the new values"
 
@@ -89,13 +89,16 @@ def vanished_manifests(
 
 
 def _changed_configuration_files(now: Configuration, before: Configuration) -> Iterator[str]:
-    """Yield the paths of the configuration files whose settings differ, or that only one side has."""
-    settings = [{file.path: file.data for file in side.files} for side in (now, before)]
-    shipped = {file.path for side in (now, before) for file in side.files if file.plugin}
-    for path in dict.fromkeys((*settings[0], *settings[1])):
-        # A plug-in comes and goes with the line that extends it.
-        is_only_on_one_side = path in shipped and not all(path in side for side in settings)
-        if settings[0].get(path) != settings[1].get(path) and not is_only_on_one_side:
+    """Yield the paths of the configuration files whose settings differ, or that only one revision has."""
+    head_settings = {file.path: file.data for file in now.files}
+    base_settings = {file.path: file.data for file in before.files}
+    plugin_paths = {file.path for file in (*now.files, *before.files) if file.plugin}
+    for path in head_settings | base_settings:
+        is_in_both = path in head_settings and path in base_settings
+        # A plugin's file is added or removed by an `extend` line, and the file with that line is reported instead.
+        if path in plugin_paths and not is_in_both:
+            continue
+        if head_settings.get(path) != base_settings.get(path):
             yield path
 
 
@@ -115,11 +118,11 @@ def mark_older_notes(report: Report, change: JudgedChange) -> Report:
     """
     assert report.since is not None
     before = change.before.report
-    older = (*before.note_records, *before.source_error_records)
-    old = set(map(_identity_in_file, older))
+    base_notes = (*before.note_records, *before.source_error_records)
+    old = set(map(_identity_in_file, base_notes))
     new = set(map(_identity_in_file, report.note_records))
     # Only a note that has left its place can have moved. The same note on a second file is new.
-    vanished = [note for note in older if _identity_in_file(note) not in new]
+    vanished = [note for note in base_notes if _identity_in_file(note) not in new]
     pairs = map(change.matching.pair, report.scope.systems)
     moved = {_identity(_renamed(note, pair.renamed)) for pair in pairs for note in vanished}
     repeated = frozenset(

@@ -30,8 +30,8 @@ def undecided_files(
         for doubt in doubts_of(comparison):
             if any(is_excluded_part(part, exclude) for part in doubt.parts):
                 continue
-            stating_path = os.path.realpath(doubt.file)
-            for path in [stating_path] if stating_path in verdicts else verdicts:
+            source_path = os.path.realpath(doubt.file)
+            for path in [source_path] if source_path in verdicts else verdicts:
                 earlier = undecided.get(path, verdicts[path])
                 if verdicts[path].status == "compared":
                     undecided[path] = _with_steps_of(earlier, replace(doubt, file=earlier.file))

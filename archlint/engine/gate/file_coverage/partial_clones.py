@@ -25,7 +25,7 @@ _ADVICE = "add their folders with `git sparse-checkout add`"
 def account_for_partial_clone(report: Report, comparison: Compared, revision: Revision) -> Report:
     """Return the report in which a changed file is "not judged" if the files that use it may be missing.
 
-    If the older side fails without these files, the change is not to blame: that stops nothing.
+    If the older side fails without these files, the change is not to blame and isn't blocked.
     """
     assert report.since is not None
     if not any(map(_may_deploy, revision.not_fetched)):

@@ -89,14 +89,21 @@ def _owners(folder: str, manifests: Sequence[Source]) -> list[Source]:
     These are the closest ones at or above the folder, and any that share more of its path, as `pay/docs` does with
     `pay/k8s`.
     """
-    homes = {source: os.path.realpath(os.path.dirname(source.name)) for source in manifests if not source.is_other}
-    shared = {source: len(os.path.commonpath([home, folder])) for source, home in homes.items()}
-    above = [source for source, home in homes.items() if shared[source] == len(home)]
-    depth_above = max((shared[source] for source in above), default=0)
-    most_shared = max(shared.values(), default=0)
-    owners = [source for source in homes if shared[source] == most_shared > depth_above]
-    owners.sort(key=lambda source: len(homes[source]))
-    return owners + [source for source in above if shared[source] == depth_above]
+    manifest_folders = {
+        source: os.path.realpath(os.path.dirname(source.name)) for source in manifests if not source.is_other
+    }
+    shared_length = {
+        source: len(os.path.commonpath([manifest_folder, folder]))
+        for source, manifest_folder in manifest_folders.items()
+    }
+    above = [
+        source for source, manifest_folder in manifest_folders.items() if shared_length[source] == len(manifest_folder)
+    ]
+    depth_above = max((shared_length[source] for source in above), default=0)
+    most_shared = max(shared_length.values(), default=0)
+    owners = [source for source in manifest_folders if shared_length[source] == most_shared > depth_above]
+    owners.sort(key=lambda source: len(manifest_folders[source]))
+    return owners + [source for source in above if shared_length[source] == depth_above]
 
 
 def _is_edited_manifest(path: str, revision: Revision) -> bool:

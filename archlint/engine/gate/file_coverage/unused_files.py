@@ -19,7 +19,7 @@ from archlint.importers.selection.rules import CONFIGURED, OTHER_PRODUCTION
 from archlint.knowledge.auxiliary_parts import is_auxiliary
 from archlint.knowledge.words import word_list, word_set
 
-_STATE_ITS_ROLE = "list it under `roles` in the configuration"
+_ROLE_ADVICE = "list it under `roles` in the configuration"
 _USED_BY_OTHERS = ("applied-elsewhere", "installed-elsewhere", "base-of-others")
 MODULE_FILES = (".tf", ".tofu", ".tf.json")
 VARIABLE_FILES = (".tfvars", ".tfvars.json")
@@ -113,14 +113,14 @@ class UnusedFiles:
         reason = "no known release or module uses these values"
         option = "--var-file" if path.endswith((*VARIABLE_FILES, ".json")) else "--values"
         unread = FileVerdict(
-            shown_path(path), "not-judged", reason, f"pass it with `{option}` in a separate run, or {_STATE_ITS_ROLE}"
+            shown_path(path), "not-judged", reason, f"pass it with `{option}` in a separate run, or {_ROLE_ADVICE}"
         )
         return self.by_name(path) or unread
 
     def by_name(self, path: str) -> FileVerdict | None:
         """Return "unused" or "other-environment" if `roles` or the file's path shows that; else None."""
         relative_path = self._revision.from_root(path)
-        role = self._stated_role(path)
+        role = self._configured_role(path)
         if role == "deploys":
             return None
         if purpose := role or purpose_of(relative_path):
@@ -140,11 +140,11 @@ class UnusedFiles:
             )
         return FileVerdict(shown_path(path), "other-environment", f"it is for {label.name}") if is_other else None
 
-    def _stated_role(self, path: str) -> str | None:
+    def _configured_role(self, path: str) -> str | None:
         """Return the role of the last pattern in `roles` that matches the file, or None."""
-        for stated in reversed(self._roles):
-            if any(stated.rules.verdict(ancestor, ancestor != path) for ancestor in with_folders(path)):
-                return stated.role
+        for configured in reversed(self._roles):
+            if any(configured.rules.verdict(ancestor, ancestor != path) for ancestor in with_folders(path)):
+                return configured.role
         return None
 
     def is_searched(self, path: str) -> bool:

@@ -1,4 +1,4 @@
-"""Adds what a change sends to a load that is measured, or that another system states. Neither includes the change."""
+"""Adds a change's extra traffic to measured loads and to other systems' declared loads, which don't include it."""
 
 from __future__ import annotations
 
@@ -29,34 +29,34 @@ if TYPE_CHECKING:
 _PARTS = {"peak": "total", "reads": "reads", "writes": "writes"}
 """The fields of `load`, each with its part of what arrives."""
 _LOAD_KEY = re.compile(r"""load["']? *:""")
-"""Where no text has it, nothing must be linked."""
+"""If no manifest matches this, the systems don't need to be linked."""
 _MAX_ROUNDS = 10
 """Each round passes the added load on over one more component that states its load."""
 _NOISE = 1e-6
 
-_Field = tuple[str, str, str]
+_LoadField = tuple[str, str, str]
 """A system, a component and a field of its `load`."""
 
 
 @dataclass(frozen=True, slots=True)
 class AddedLoad:
-    """Requests per second that a change adds to the `stated` load of a component, at the field with this route."""
+    """Requests per second that a change adds to the `declared` load of a component, at the field with this route."""
 
     system: str
     component: str
     route: str
-    stated: float
+    declared: float
     added: float
 
     @property
     def override(self) -> str:
         """Return the new load as a value of `--set`."""
-        return f"{self.system}:{self.route}={self.stated + self.added:.6f}/s"
+        return f"{self.system}:{self.route}={self.declared + self.added:.6f}/s"
 
     @property
     def remark(self) -> str:
         name = f"{self.system}/{self.component}"
-        return f"'{name}' declares a load of {show(self.stated, '/s')}, and this change adds {show(self.added, '/s')}"
+        return f"'{name}' declares a load of {show(self.declared, '/s')}, and this change adds {show(self.added, '/s')}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,29 +120,31 @@ class JoinedSystems:
         return self._with_added_loads(linked).linked if self.added_loads else linked
 
     def _with_added_loads(self, linked: Linked) -> _Propagation:
-        """Return the systems with their stated loads raised by what more arrives than before, and these additions."""
+        """Raise each declared load by the extra traffic that reaches it, and repeat until the additions are stable."""
         written = linked
         loads: list[AddedLoad] = []
-        found = list(self._additions(written, _arriving(linked)))
+        next_loads = list(self._additions(written, _arriving(linked)))
         for _ in range(_MAX_ROUNDS):
-            if found == loads:
+            if next_loads == loads:
                 break
-            loads = found
+            loads = next_loads
             linked = with_edits(written, (_with_raised_loads(file, loads) for file in written.files))
-            found = list(self._additions(written, _arriving(linked)))
-        return _Propagation(linked, loads, pending=[load for load in found if load not in loads])
+            next_loads = list(self._additions(written, _arriving(linked)))
+        return _Propagation(linked, loads, pending=[load for load in next_loads if load not in loads])
 
-    def _additions(self, written: Linked, arriving: Mapping[_Field, float]) -> Iterator[AddedLoad]:
+    def _additions(self, written: Linked, arriving: Mapping[_LoadField, float]) -> Iterator[AddedLoad]:
+        """Yield an addition for each declared load that receives more traffic than in the base revision."""
         for key, component, rate in _stated_loads(written):
+            system_name, component_name, load_field = key
             old_rate, old_arriving = self._loads_before.get(key, (None, 0.0))
             added = arriving.get(key, 0.0) - old_arriving
             if added > 0 and not self._is_sent_to_by_others(component):
-                # Up to the measured figure, an edit of the own callers only tells the truth.
-                added = min(added, arriving[key] - rate) if was_measured(component, f"load.{key[2]}") else 0.0
-            # Whoever edits the stated load in the same change has said what it will be.
+                # Up to the measured load, editing the system's own callers only documents existing traffic.
+                added = min(added, arriving[key] - rate) if was_measured(component, f"load.{load_field}") else 0.0
+            # If the change also edits the declared load, that value already includes the new traffic.
             if rate == old_rate and added > _NOISE * (rate or 1):
-                route = format_route((*component.path, "load", key[2]), component.system.document.data)
-                yield AddedLoad(key[0], key[1], route, rate, round(added, 6))
+                route = format_route((*component.path, "load", load_field), component.system.document.data)
+                yield AddedLoad(system_name, component_name, route, rate, round(added, 6))
 
     def _is_sent_to_by_others(self, component: Component) -> bool:
         """Return whether requests reach the component from another system that the change touches."""
@@ -150,7 +152,7 @@ class JoinedSystems:
         return any(system.document.name in self._request.others.touched for system in systems)
 
     @cached_property
-    def _loads_before(self) -> dict[_Field, tuple[float, float]]:
+    def _loads_before(self) -> dict[_LoadField, tuple[float, float]]:
         """Return each stated load of the older revision, with what its callers sent."""
         arriving = _arriving(self.before)
         return {key: (rate, arriving[key]) for key, _, rate in _stated_loads(self.before)}
@@ -167,7 +169,7 @@ def _unfollowed_verdict(file: str, load: AddedLoad) -> FileVerdict:
     return FileVerdict(file, "not-judged", reason, f"raise `{load.route}` to the load that you expect")
 
 
-def _stated_loads(linked: Linked) -> Iterator[tuple[_Field, Component, float]]:
+def _stated_loads(linked: Linked) -> Iterator[tuple[_LoadField, Component, float]]:
     for system in linked.workspace.systems.values():
         for component in system.components.values():
             for field in _PARTS:
@@ -176,12 +178,13 @@ def _stated_loads(linked: Linked) -> Iterator[tuple[_Field, Component, float]]:
                     yield (system.name, component.name, field), component, float(rate)
 
 
-def _arriving(linked: Linked) -> dict[_Field, float]:
+def _arriving(linked: Linked) -> dict[_LoadField, float]:
     """Return for each stated load the known part of what the callers send."""
     rates = {}
     for key, component, _ in _stated_loads(linked):
+        _, _, load_field = key
         amount = linked.analyses.load.solution.arriving.get(component)
-        rates[key] = amount.part(_PARTS[key[2]]).value if amount else 0.0
+        rates[key] = amount.part(_PARTS[load_field]).value if amount else 0.0
     return rates
 
 

@@ -107,8 +107,8 @@ class ChangeConfigurations(Configurations):
 
 
 def _production_choice(configuration: Configuration) -> list[object]:
-    """Return the values of `env` and `applications`, each None if it is not stated."""
-    return [stated and stated.value for stated in map(configuration.stated, ("env", "applications"))]
+    """Return the values of `env` and `applications`, with None for one that isn't set."""
+    return [setting and setting.value for setting in map(configuration.stated, ("env", "applications"))]
 
 
 def _verify_choice(configuration: Configuration, tree: Tree) -> None:

@@ -29,7 +29,7 @@ _MAX_WORDS = 2_000
 """A longer hunk is compared line by line."""
 
 
-class _Piece(NamedTuple):
+class _DiffPiece(NamedTuple):
     """A part of the text in both revisions."""
 
     old: str
@@ -51,35 +51,40 @@ def corrected(old: Source, new: Source, error_lines: Set[int], is_valid: Callabl
         return None
     hunks = _pieces(old_lines, new_lines)
     at_errors = set(_at_lines(hunks, error_lines))
-    needed = _needed(hunks, at_errors if is_valid(_text(hunks, at_errors)) else _edited(hunks), is_valid)
+    sufficient = at_errors if is_valid(_text(hunks, at_errors)) else _edited(hunks)
+    needed = _needed(hunks, sufficient, is_valid)
     # A hunk may hold a repair and another edit, also on one line.
-    words = [
-        piece
-        for index, hunk in enumerate(hunks)
-        for piece in (_split(hunk) if index in needed else [_Piece(hunk.old, hunk.old)])
-    ]
+    words: list[_DiffPiece] = []
+    for index, hunk in enumerate(hunks):
+        if index in needed:
+            words += _split(hunk)
+        else:
+            words.append(_DiffPiece(hunk.old, hunk.old))
     return _text(words, _needed(words, _edited(words), is_valid)).encode()
 
 
-def _pieces(old: Sequence[str], new: Sequence[str]) -> list[_Piece]:
+def _pieces(old: Sequence[str], new: Sequence[str]) -> list[_DiffPiece]:
     opcodes = SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
-    return [_Piece("".join(old[a:b]), "".join(new[c:d])) for _, a, b, c, d in opcodes]
+    return [
+        _DiffPiece("".join(old[old_start:old_end]), "".join(new[new_start:new_end]))
+        for _, old_start, old_end, new_start, new_end in opcodes
+    ]
 
 
-def _split(hunk: _Piece) -> Iterator[_Piece]:
-    """Yield the edited words of a hunk. What is edited over several lines is split into these."""
+def _split(hunk: _DiffPiece) -> Iterator[_DiffPiece]:
+    """Split a hunk into word-level pieces, none of which spans more than one line."""
     old = _WORD.findall(hunk.old)
     new = _WORD.findall(hunk.new)
     for piece in _pieces(old, new) if len(old) + len(new) <= _MAX_WORDS else [hunk]:
         lines = zip_longest(piece.old.splitlines(True), piece.new.splitlines(True), fillvalue="")
-        yield from (_Piece(old_line, new_line) for old_line, new_line in lines)
+        yield from (_DiffPiece(old_line, new_line) for old_line, new_line in lines)
 
 
-def _edited(pieces: Sequence[_Piece]) -> set[int]:
+def _edited(pieces: Sequence[_DiffPiece]) -> set[int]:
     return {index for index, piece in enumerate(pieces) if piece.old != piece.new}
 
 
-def _at_lines(hunks: Sequence[_Piece], lines: Set[int]) -> Iterator[int]:
+def _at_lines(hunks: Sequence[_DiffPiece], lines: Set[int]) -> Iterator[int]:
     """Yield the index of each edited hunk that has one of these lines of the older text."""
     first = 1
     for index, hunk in enumerate(hunks):
@@ -89,12 +94,12 @@ def _at_lines(hunks: Sequence[_Piece], lines: Set[int]) -> Iterator[int]:
         first = end
 
 
-def _text(pieces: Sequence[_Piece], applied: Set[int]) -> str:
+def _text(pieces: Sequence[_DiffPiece], applied: Set[int]) -> str:
     return "".join(piece.new if index in applied else piece.old for index, piece in enumerate(pieces))
 
 
-def _needed(pieces: Sequence[_Piece], applied: Set[int], is_valid: Callable[[str], bool]) -> set[int]:
-    """Return those of the applied pieces without which the text is not valid. Groups are tried first, then halves."""
+def _needed(pieces: Sequence[_DiffPiece], applied: Set[int], is_valid: Callable[[str], bool]) -> set[int]:
+    """Return the indexes of the applied pieces that the text needs to be valid, found by bisection."""
     needed = set(applied)
     groups = [sorted(needed)]
     while groups:
@@ -103,5 +108,5 @@ def _needed(pieces: Sequence[_Piece], applied: Set[int], is_valid: Callable[[str
             needed.difference_update(group)
         elif middle := len(group) // 2:
             groups += [group[:middle], group[middle:]]
-    # What one piece has needed may be free now: a new service, once the call to it is taken back.
+    # Dropping one piece can make another unnecessary, such as a new service once the call to it is reverted.
     return needed if needed == applied else _needed(pieces, needed, is_valid)

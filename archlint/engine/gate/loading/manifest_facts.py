@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from archlint.files.tree import Tree
 
 _DEMANDS = frozenset({"load", "peak", "average", "capacity", "connections", "slo", "tier", "requires"})
-"""The fields on what a system must serve and promise, and the figures that this is compared with."""
+"""The fields for a system's load and SLOs, and for the capacities that they are compared with."""
 _NON_FACT_KEYS = frozenset({"waivers", MISREAD, DEPLOYED, FROM})
 
 DraftedLink = tuple[str, str, str]
@@ -39,7 +39,7 @@ class ManifestChanges:
     def __init__(self, old: Sequence[Source], new: Sequence[Source]) -> None:
         self._old = old
         self._new = new
-        has_live = any(map(is_live, (*old, *new)))  # else no manifest must be parsed
+        has_live = any(map(is_live, (*old, *new)))  # otherwise no manifest needs parsing
         before = _data_by_file(old) if has_live else {}
         after = _data_by_file(new) if has_live else {}
         pairs = [(former_file(name, before, after), name) for name in after]
@@ -108,7 +108,7 @@ def former_file(name: str, before: Mapping[str, Data], after: Mapping[str, Data]
 
 
 def _merge_missing(data: Any, other: Any, only: Container[str] | None, path: tuple[str, ...] = ()) -> Any:
-    """Return `data` plus what only `other` states: everything, or with `only` just these fields and all flows."""
+    """Return `data` with its missing values copied from `other`. With `only`, copy just those keys and whole flows."""
     if isinstance(data, list) and isinstance(other, list) and all(map(item_name, (*data, *other))):
         names = list(map(item_name, data))
         others = {item_name(item): item for item in other}
@@ -116,14 +116,17 @@ def _merge_missing(data: Any, other: Any, only: Container[str] | None, path: tup
         return [*(_merge_missing(item, others.get(item_name(item)), only, path) for item in data), *extra_items]
     if not isinstance(data, dict) or not isinstance(other, dict):
         return data
+    is_root_or_component = not path or (len(path) == 2 and path[0] in COMPONENT_SECTIONS)
     joined = dict(data)
     for key, value in other.items():
-        only_below = None if only is None or key in only or (path == ("flows",) and key not in data) else only
-        if key in _NON_FACT_KEYS and (len(path) == 0 or (len(path) == 2 and path[0] in COMPONENT_SECTIONS)):
+        is_missing_flow = path == ("flows",) and key not in data
+        copies_everything = only is None or key in only or is_missing_flow
+        only_below = None if copies_everything else only
+        if key in _NON_FACT_KEYS and is_root_or_component:
             continue
         if key in data:
             joined[key] = _merge_missing(data[key], value, only_below, (*path, key))
-        elif path == ("flows",) and key in renamed_flows(data, other).values():
+        elif is_missing_flow and key in renamed_flows(data, other).values():
             continue
         elif only_below is None:
             joined[key] = value
@@ -206,4 +209,5 @@ def _reachable_from_field(data: Data, name: str, tree: Tree) -> Any:
         existing = [path for path in listed if key == "env" or tree.has(os.path.join(folder, with_slashes(str(path))))]
         if existing:
             reachable[key] = paths if existing == listed else existing
-    return reachable if reachable.keys() - {"env", "values", "var_files"} or reachable == data[FROM] else data[FROM]
+    source_keys = reachable.keys() - {"env", "values", "var_files"}
+    return reachable if source_keys or reachable == data[FROM] else data[FROM]

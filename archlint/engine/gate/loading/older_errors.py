@@ -73,9 +73,9 @@ def _is_valid_in_base(name: str, before: Side, check_base: BaseChecker, text: st
 
 def _error_lines(side: Side) -> dict[str, set[int]]:
     """Return the lines with errors, for each manifest of the team that has any."""
-    own = {source.name for source in side.sources if not source.is_other}
+    own_manifests = {source.name for source in side.sources if not source.is_other}
     lines: dict[str, set[int]] = {}
     for finding in side.report.findings:
-        if finding.code in MANIFEST_ERRORS and finding.file in own:
+        if finding.code in MANIFEST_ERRORS and finding.file in own_manifests:
             lines.setdefault(finding.file, set()).add(finding.place.line)
     return lines

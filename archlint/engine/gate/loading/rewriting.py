@@ -60,13 +60,13 @@ def rewritten_sources(sources: Sequence[Source], rewrites: Sequence[Rewrite]) ->
     """Return the sources with these values written into their manifests, or None if there is nothing to write."""
     changed = {}
     for source in sources:
-        if own := [rewrite for rewrite in rewrites if rewrite.spot.version.document.name == source.name]:
-            changed[source.name] = rewritten(data_of(source), own)
+        if source_rewrites := [rewrite for rewrite in rewrites if rewrite.spot.version.document.name == source.name]:
+            changed[source.name] = rewritten(data_of(source), source_rewrites)
     return with_data(sources, changed)
 
 
 def rewritten(data: Data, rewrites: Iterable[Rewrite]) -> Data:
-    """Return a copy of a tree with these values. It is the tree of their version, or of its live manifest alone."""
+    """Return a copy of `data` with the rewrites applied. `data` is their version's tree, or just its live manifest."""
     tree = TreeCopy(data)
     added_items: dict[Path, int] = {}
     removals = []
@@ -74,8 +74,8 @@ def rewritten(data: Data, rewrites: Iterable[Rewrite]) -> Data:
         if rewrite.data is ABSENT:
             removals.append(rewrite.spot.version.written_path(rewrite.spot.path))
         else:
-            _write(tree, rewrite, _make_room(tree, rewrite.spot, data, added_items))
-    # Last, and from the end, so that the indexes of the other items stay.
+            _write(tree, rewrite, _prepare_parents(tree, rewrite.spot, data, added_items))
+    # Remove last and in reverse order, so that the other indexes stay valid. Padding sorts them numerically.
     for path in sorted(set(removals), key=lambda path: [str(step).zfill(9) for step in path], reverse=True):
         _remove_and_prune(tree, path)
     return tree.data
@@ -87,36 +87,49 @@ def _write(tree: TreeCopy, rewrite: Rewrite, path: Path) -> None:
     else:
         tree.put(path, rewrite.data)
     if rewrite.origin:
+        # `origins` belongs to the `system` section, or to a named part such as `services.web`.
         depth = 1 if path[0] == "system" else 2
         route = format_route(path[depth:], value_at(tree.data, path[:depth]))
         tree.put((*path[:depth], "origins", route), rewrite.origin)
 
 
-def _make_room(tree: TreeCopy, spot: Spot, original: Data, added_items: dict[Path, int]) -> Path:
-    """Make the mappings and list items on the way to a spot, and return the path that it has in the tree.
+def _prepare_parents(tree: TreeCopy, spot: Spot, original: Data, added_items: dict[Path, int]) -> Path:
+    """Prepare the parents of a location so that a value can be written there, and return its path in `tree`.
 
-    A live manifest lacks the flows and items that only its deployment files give. `added_items` has the items' indexes.
+    The location's path refers to the manifest merged with its draft. `tree` is a copy of `original`, which may be the
+    live manifest alone, without the imported flows and list items. Such an item is appended, so its index may differ.
+    `added_items` records those indexes by the item's merged path, for later rewrites.
     """
-    if spot.path[0] == "flows" and spot.path[2:] and value_at(tree.data, spot.path[:2]) is ABSENT:
-        entry = (*spot.path[:2], "entry")
-        tree.put(entry, value_at(spot.version.merged, entry))
-    path: Path = ()
+    is_inside_flow = spot.path[0] == "flows" and len(spot.path) > 2
+    flow_path = spot.path[:2]
+    if is_inside_flow and value_at(tree.data, flow_path) is ABSENT:
+        # Only the draft has this flow, so declare it with the same entry.
+        entry_path = (*flow_path, "entry")
+        tree.put(entry_path, value_at(spot.version.merged, entry_path))
+
+    tree_path: Path = ()
     for depth, step in enumerate(spot.path):
-        holder = value_at(tree.data, path)
-        if isinstance(step, str):
-            if holder is not ABSENT and (mapping := long_form(path[-1], holder) if path else holder) is not holder:
-                tree.put(path, mapping)
-        else:
-            if not isinstance(holder, list):
-                tree.put(path, [holder] if isinstance(holder, dict) else [])
-            outer = spot.path[: depth + 1]
-            if step != NEW_ITEM and value_at(original, outer) is ABSENT:
-                step = _index_of_added_item(tree, path, Spot(spot.version, outer), added_items)
-        path = (*path, step)
-    return path
+        parent = value_at(tree.data, tree_path)
+        if isinstance(step, int):
+            if isinstance(parent, dict):  # a single mapping is short for a list of one
+                tree.put(tree_path, [parent])
+            elif not isinstance(parent, list):
+                tree.put(tree_path, [])
+            item_path = spot.path[: depth + 1]
+            is_only_in_draft = step != NEW_ITEM and value_at(original, item_path) is ABSENT
+            if is_only_in_draft:
+                step = _index_of_added_item(tree, tree_path, Spot(spot.version, item_path), added_items)
+        elif tree_path and parent is not ABSENT:
+            # Expand a short form such as `replicas: 3`, so that setting `min` keeps `max`.
+            expanded = long_form(tree_path[-1], parent)
+            if expanded is not parent:
+                tree.put(tree_path, expanded)
+        tree_path = (*tree_path, step)
+    return tree_path
 
 
 def _index_of_added_item(tree: TreeCopy, items: Path, item: Spot, added_items: dict[Path, int]) -> int:
+    """Return the index of an imported list item in `tree`. On first use, append it with just its identifying keys."""
     if item.path not in added_items:
         fields = value_at(item.version.merged, item.path)
         added_items[item.path] = len(value_at(tree.data, items))

@@ -47,7 +47,7 @@ class Side:
         self.written = sources
         self._analyses = analyses
         systems = analyses.systems.values() if analyses else ()
-        # With `--set`, they are not what the manifests state.
+        # With `--set`, the linked systems differ from the manifests, so they can't be reused.
         self._linked = {system.document.name: system for system in systems if not request.is_what_if}
         self.version_of = cache(self._read_version)
 
@@ -70,11 +70,13 @@ class Side:
         return link_files(files, self.request, load_catalogue(self.request)).analyses
 
     def versions_unlike(self, other: Side, left_out: Container[str] = ()) -> dict[str, Version]:
-        """Return the versions of the own manifests that have a draft, or that the other side has not like this."""
-        same = set(other.sources)
-        own = (source for source in self.sources if not source.is_other and source.name not in left_out)
-        versions = self._by_name([source for source in own if source not in same or source.name in self.drafts])
-        versions.pop("", None)  # it does not parse
+        """Return the versions of the team's manifests that differ from `other` or have a draft, by system name."""
+        other_sources = set(other.sources)
+        candidates = (source for source in self.sources if not source.is_other and source.name not in left_out)
+        versions = self._by_name(
+            [source for source in candidates if source not in other_sources or source.name in self.drafts]
+        )
+        versions.pop("", None)  # a manifest that doesn't parse has no system name
         return versions
 
     def has_systems_of(self, after: Side) -> bool:
@@ -104,6 +106,7 @@ class Side:
         document = linked.document if linked else read(source.content, source.name)
         file = self._written_by_name.get(source.name)
         if file is not None and file != source:
+            # The source is a rewritten copy, so keep its data but use the line numbers of the real file.
             document = replace(read(file.content, file.name), data=document.data, layers=document.layers)
         return Version(document, draft, file is not None and not self.report.drafted, self._link)
 

@@ -65,13 +65,13 @@ class Field:
 
     @property
     def is_whole(self) -> bool:
-        """Return whether it is a thing of its own: a component, a topic, a flow or an item of a list."""
+        """Return whether it is a whole element: a component, a topic, a flow or a list item."""
         is_topic = len(self.path) == 4 and self.path[2] == "topics"
         return self.is_mapping and (len(self.path) == 2 or is_topic or isinstance(self.path[-1], int))
 
     @cached_property
     def inner(self) -> dict[str, Field]:
-        """Return the stated values of a mapping by key, without notes for people and empty lists."""
+        """Return a mapping's values by key, without `origins`, `description` and empty lists."""
         if not self.is_mapping:
             return {}
         inner = {key: self._child(key) for key in self.data if key not in _NOTES and self.data[key] != []}
@@ -161,6 +161,7 @@ def element_at(version: Version, path: Path) -> Element | None:
     """Return the linked component or topic at exactly this path, or None."""
     if version.system is None or len(path) not in (2, 4):
         return None
+    # Every second step is a name: `brokers.events.topics.placed` gives `events/placed`.
     name = "/".join(map(str, path[1::2]))
     element = version.system.components.get(name) or version.system.topics.get(name)
     return element if element is not None and element.path == path else None
@@ -194,6 +195,7 @@ def _at(spec: Any, step: str | int) -> Any:
 
 
 def _resolved(key: str | int, value: Any) -> Hashable:
+    """Return a hashable form of a value that ignores rounding noise, and order where it has no meaning."""
     if isinstance(value, float):
         return float(f"{value:.{_SIGNIFICANT_DIGITS}g}")
     if isinstance(value, dict):

@@ -60,58 +60,60 @@ class Matching:
         self.pairing = pairing or Pairing(before, after)
         self._pair_between = cache(partial(Pair, self.pairing))
         self.old: dict[str, ReportedFinding] = {}
-        older = before.report.with_subsumed
-        old_risks = [(risk_of(finding, self.pair_of(finding)), finding) for finding in older]
-        self._unmatched = {id(finding): (risk, finding) for risk, finding in old_risks}
+        base_findings = before.report.with_subsumed
+        base_risks = [(risk_of(finding, self.pair_of(finding)), finding) for finding in base_findings]
+        self._unmatched = {id(finding): (risk, finding) for risk, finding in base_risks}
         self._moved: set[int] = set()
         self._predecessors: dict[str, list[ReportedFinding]] = {}
-        newer = [(risk_of(finding), finding) for finding in after.report.with_subsumed]
+        head_risks = [(risk_of(finding), finding) for finding in after.report.with_subsumed]
         for identity in _IDENTITIES:
-            self._match(newer, identity)
+            self._match(head_risks, identity)
         if self.pairing.has_renames:
-            self._match(newer, self._without_changed_names)
-        self._match_hosts([finding for _, finding in newer])
-        if old_risks and newer and self.pairing.may_move_work:
-            self._match_moved_work(old_risks, newer)
-        self._match_split_sends(old_risks, newer)
+            self._match(head_risks, self._without_changed_names)
+        self._match_hosts([finding for _, finding in head_risks])
+        if base_risks and head_risks and self.pairing.may_move_work:
+            self._match_moved_work(base_risks, head_risks)
+        self._match_split_sends(base_risks, head_risks)
         if self.pairing.moves_traffic:
-            self._match_standbys(older, after.report.with_subsumed)
+            self._match_standbys(base_findings, after.report.with_subsumed)
         self.gone = [finding for finding in before.report.findings if self.is_gone(finding)]
 
-    def _match(self, newer: _Risks, identity: Callable[[Risk], Hashable]) -> None:
+    def _match(self, head_risks: _Risks, identity: Callable[[Risk], Hashable]) -> None:
         """Match the unmatched findings of both sides that have the same `identity`, one to one."""
         candidates: dict[Hashable, list[ReportedFinding]] = {}
         for risk, before in self._unmatched.values():
             candidates.setdefault(identity(risk), []).append(before)
         for fits in _PREFERENCES:
-            for risk, finding in newer:
+            for risk, finding in head_risks:
                 if finding.fingerprint in self.old:
                     continue
-                free = (before for before in candidates.get(identity(risk), ()) if id(before) in self._unmatched)
-                if match := next((before for before in free if fits(finding, before)), None):
+                unmatched = (before for before in candidates.get(identity(risk), ()) if id(before) in self._unmatched)
+                if match := next((before for before in unmatched if fits(finding, before)), None):
                     self.old[finding.fingerprint] = match
                     del self._unmatched[id(match)]
 
     def _without_changed_names(self, risk: Risk) -> Risk:
         return replace(risk, key=self.pairing.without_changed_names(risk.key), field=())
 
-    def _match_hosts(self, newer: list[ReportedFinding]) -> None:
+    def _match_hosts(self, head_findings: list[ReportedFinding]) -> None:
         """Match the unmatched findings on a host or provider that are one risk under another code or component."""
         for risk, before in list(self._unmatched.values()):
             if not may_be_of_host(before):
                 continue
-            free = (
-                finding for finding in newer if finding.system == risk.system and finding.fingerprint not in self.old
+            unmatched = (
+                finding
+                for finding in head_findings
+                if finding.system == risk.system and finding.fingerprint not in self.old
             )
             pair = self.pair(risk.system)
-            for finding in free:
+            for finding in unmatched:
                 if is_same_outage(finding, before, pair) or is_same_risk_of_host(finding, before, pair):
                     self.old[finding.fingerprint] = before
                     del self._unmatched[id(before)]
                     break
 
-    def _match_moved_work(self, older: _Risks, newer: _Risks) -> None:
-        """Give the findings of a moved link or a replaced component to what takes its place. A merge gets several."""
+    def _match_moved_work(self, base_risks: _Risks, head_risks: _Risks) -> None:
+        """Match the findings on a moved link or replaced component with those on its successor, even many to one."""
         from archlint.engine.gate.matching.takeovers import Takeovers
 
         takeovers = Takeovers(self.pairing)
@@ -121,14 +123,14 @@ class Matching:
             return place, risk.rule, replace_names(self._without_changed_names(risk).key, masks)
 
         by_identity: dict[Hashable, list[ReportedFinding]] = {}
-        for risk, finding in newer:
+        for risk, finding in head_risks:
             by_identity.setdefault(identity(risk, (risk.system, risk.thing)), []).append(finding)
         inherited: dict[str, tuple[ReportedFinding, list[ReportedFinding]]] = {}
-        for risk, before in older:
+        for risk, before in base_risks:
             place = takeovers.successor_of(risk.system, risk.thing)
             findings = by_identity.get(identity(risk, place), []) if place else []
             if not findings and self.is_gone(before):
-                # A risk goes with a part of the work only if it stays one risk.
+                # If the work is split, the finding only carries over when exactly one of the new parts has it.
                 places = takeovers.heirs_of(risk.system, risk.thing)
                 findings = [finding for place in places for finding in by_identity.get(identity(risk, place), ())]
                 findings = findings if len(findings) == 1 else []
@@ -137,39 +139,43 @@ class Matching:
         for finding, predecessors in inherited.values():
             self._inherit(finding, predecessors)
 
-    def _match_split_sends(self, older: _Risks, newer: _Risks) -> None:
+    def _match_split_sends(self, base_risks: _Risks, head_risks: _Risks) -> None:
         """Give the findings of a call or publish to the parts that it is split into, or to the one that merges them."""
-        unmatched = [risk for risk, finding in newer if finding.fingerprint not in self.old]
+        unmatched = [risk for risk, finding in head_risks if finding.fingerprint not in self.old]
         unmatched += (risk for risk, _ in self._unmatched.values())
         rules = {risk.rule for risk in unmatched}
-        if not any(risk.rule in rules and risk.is_of_twin for risk, _ in (*older, *newer)):
+        if not any(risk.rule in rules and risk.is_of_twin for risk, _ in (*base_risks, *head_risks)):
             return
         from archlint.engine.gate.matching.split_sends import redistributed
 
-        for finding, predecessors in redistributed(self.pairing, older, newer):
+        for finding, predecessors in redistributed(self.pairing, base_risks, head_risks):
             self._inherit(finding, predecessors)
 
-    def _match_standbys(self, older: Sequence[ReportedFinding], newer: Sequence[ReportedFinding]) -> None:
+    def _match_standbys(
+        self, base_findings: Sequence[ReportedFinding], head_findings: Sequence[ReportedFinding]
+    ) -> None:
         """Let a workload keep its own findings when traffic moves. Nothing on an idle one counts as fixed."""
         from archlint.engine.gate.matching.standbys import is_on_standby, own_predecessors
 
-        for finding in newer:
-            if predecessors := own_predecessors(finding, older, self.pairing):
+        for finding in head_findings:
+            if predecessors := own_predecessors(finding, base_findings, self.pairing):
                 self._inherit(finding, predecessors)
-        for before in older:
+        for before in base_findings:
             if is_on_standby(before, self.pairing):
                 self._unmatched.pop(id(before), None)
 
     def _inherit(self, finding: ReportedFinding, predecessors: list[ReportedFinding]) -> None:
-        """Match a finding with an old one of what it replaces. Its own match stays if only that was as bad."""
+        """Match a finding with the first predecessor that was at least as bad, or otherwise keep its direct match."""
         for before in predecessors:
             self._unmatched.pop(id(before), None)
             self._moved.add(id(before))
-        own = self.old.get(finding.fingerprint)
-        older = [*predecessors, own] if own else predecessors
-        as_bad = [before for before in older if not is_worse_for_gate(finding, before)]
-        self._predecessors[finding.fingerprint] = [before for before in older if before.severity >= finding.severity]
-        self.old[finding.fingerprint] = as_bad[0] if as_bad else older[-1]
+        direct_match = self.old.get(finding.fingerprint)
+        candidates = [*predecessors, direct_match] if direct_match else predecessors
+        as_bad = [before for before in candidates if not is_worse_for_gate(finding, before)]
+        self._predecessors[finding.fingerprint] = [
+            before for before in candidates if before.severity >= finding.severity
+        ]
+        self.old[finding.fingerprint] = as_bad[0] if as_bad else candidates[-1]
 
     def existed_before(self, finding: ReportedFinding) -> bool:
         """Return whether the older revision has the finding, and it is no worse now."""
@@ -182,9 +188,9 @@ class Matching:
 
     def has_newly_known_harm(self, finding: ReportedFinding) -> bool:
         """Return whether the harm is known for this component, but was only assumed for the one it replaces."""
-        older = self._matches_of(finding) if has_known_harm(finding) else ()
-        is_successor = all(old.subject != finding.subject for old in older)
-        return bool(older) and is_successor and all(Trait.ASSUMED_HARM in old.traits for old in older)
+        matches = self._matches_of(finding) if has_known_harm(finding) else ()
+        is_successor = all(old.subject != finding.subject for old in matches)
+        return bool(matches) and is_successor and all(Trait.ASSUMED_HARM in old.traits for old in matches)
 
     def newly_affected(self, finding: ReportedFinding) -> tuple[Affected, ...]:
         """Return the flows and the harmful writes that a matched finding affects only in the newer side."""
@@ -193,7 +199,7 @@ class Matching:
         return self._spreads.by_fingerprint.get(finding.fingerprint, ())
 
     def newly_affected_in(self, trial: Analyses, finding: ReportedFinding) -> set[Affected]:
-        """Return those of the newly affected flows and writes that are also affected in a trial of the newer side."""
+        """Return the newly affected flows and writes that are still affected in a trial of the head revision."""
         affected = set(self.newly_affected(finding))
         return affected.intersection(self._spreads.in_trial(trial, finding)) if affected and self._spreads else set()
 
@@ -233,8 +239,10 @@ class Matching:
 
     def has_eased(self, old: ReportedFinding) -> bool:
         """Return whether the newer revision has the old finding with less exposure."""
-        newer = self._after.report.with_subsumed
-        return any(self.old.get(finding.fingerprint) is old and has_less_exposure(finding, old) for finding in newer)
+        head_findings = self._after.report.with_subsumed
+        return any(
+            self.old.get(finding.fingerprint) is old and has_less_exposure(finding, old) for finding in head_findings
+        )
 
     def old_findings_of(self, system: str, component: str) -> list[ReportedFinding]:
         """Return the old findings on a component, given the newer names of its system and of itself."""

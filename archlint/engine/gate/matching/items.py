@@ -58,6 +58,7 @@ def _partners(old: Sequence[Field], new: Sequence[Field], renamed: Callable[[str
     ]
     partners: dict[int, int] = {}
     taken: set[int] = set()
+    # Pair greedily. The scores are negated, so the most similar items come first.
     for _, index, old_index in sorted(candidates):
         if index not in partners and old_index not in taken:
             partners[index] = old_index
@@ -86,6 +87,7 @@ def equal_values(old: Field, new: Field) -> float:
 
 
 def _steps(names: Sequence[str]) -> Iterator[str]:
+    """Yield the route step for each item name, numbering repeats as `db`, `db#2` and so on."""
     seen: Counter[str] = Counter()
     for name in names:
         seen[name] += 1

@@ -21,14 +21,14 @@ from archlint.engine.gate.matching.parts import (
 from archlint.engine.gate.matching.renames import pair_by_words
 from archlint.manifest.text.tree import value_at
 
-_Key = Callable[["_Revision", Part], Hashable]
+_Key = Callable[["_RevisionParts", Part], Hashable]
 _Fact = tuple[Hashable, Hashable]
 _UNPAIRED = "?"
 _MIN_UNCHANGED_SHARE = 2 / 3
 """The share of fields that must stay equal for a component that becomes optional to count as renamed."""
 
 
-class _Revision:
+class _RevisionParts:
     """The parts of one revision. `unpaired` are those that the other has not; `names` gives the others their new name.
 
     A description of a part uses the new names, so that it is equal in both revisions.
@@ -47,7 +47,7 @@ class _Revision:
                 self._users.setdefault(part.broker, []).append((TOPICS, part))
 
     def kind(self, part: Part) -> Hashable:
-        """Return what a part cannot change and stay the same thing: its section, and the technology of a store."""
+        """Return what a renamed part must keep: its section, and for a datastore its technology."""
         version, path = self.parts[part]
         if part.broker:
             return TOPICS
@@ -85,14 +85,25 @@ class _Revision:
         return TOPICS if part.broker else self.parts[part][1][0]
 
     def callers(self, part: Part) -> set[tuple[str, Part]]:
-        """Return the paired parts that send work to this one or to its topics, or read them; each with its key.
+        """Return the paired parts that call, publish to or consume this part or its topics, each with the link's key.
 
-        If there is none, any other reference counts, such as `dead_letter`.
+        Without any, return the paired parts that refer to it in another way, such as `dead_letter`.
         """
-        topics = (topic for key, topic in self._users.get(part, ()) if key == TOPICS)
-        uses = (use for used in (part, *topics) for use in self._users.get(used, ()))
-        paired = {(key, self.names(user)) for key, user in uses if key != TOPICS and user not in self.unpaired}
-        return {("to" if key == "any_of" else key, user) for key, user in paired if key in CALLING_KEYS} or paired
+        topics = [topic for key, topic in self._users.get(part, ()) if key == TOPICS]
+        callers = set()
+        other_users = set()
+        for target in (part, *topics):
+            for key, user in self._users.get(target, ()):
+                if key == TOPICS or user in self.unpaired:
+                    continue
+                head_user = self.names(user)
+                if key == "any_of":  # a call with alternatives counts as a plain call
+                    callers.add(("to", head_user))
+                elif key in CALLING_KEYS:
+                    callers.add((key, head_user))
+                else:
+                    other_users.add((key, head_user))
+        return callers or other_users
 
     def entry(self, part: Part) -> Hashable:
         """Return the entry of a flow, and None for any other part."""
@@ -100,6 +111,7 @@ class _Revision:
         return entry and self._described("entry", entry)
 
     def _described(self, key: str, field: Field) -> Hashable:
+        """Return a hashable form of a value that is equal in both revisions if only names or order differ."""
         if field.is_mapping:
             return frozenset((name, self._described(name, inner)) for name, inner in field.inner.items())
         if field.is_list:
@@ -110,6 +122,7 @@ class _Revision:
         return frozenset(self._label(target_of(str(name), NAMESPACES[key], field.version)) for name in names)
 
     def _label(self, part: Part) -> Hashable:
+        """Return how a description refers to a part: by its head name, or only by its kind while it is unpaired."""
         if part in self.unpaired:
             return _UNPAIRED, self.kind(part)
         # A word such as `none` is no name, so it is the same in each system.
@@ -129,19 +142,22 @@ class Likeness:
         pairs: dict[Part, Part],
         new_part: Callable[[Part], Part],
     ) -> None:
-        self._old = _Revision(sides[0], unpaired[0], new_part)
-        self._new = _Revision(sides[1], unpaired[1], lambda part: part)
+        self._old = _RevisionParts(sides[0], unpaired[0], new_part)
+        self._new = _RevisionParts(sides[1], unpaired[1], lambda part: part)
         self._pairs = pairs
 
     def pair(self) -> set[Part]:
         """Add the pairs, and return the old parts that are paired with a successor rather than renamed."""
         paired: dict[Part, Part] = {}
         # Restart from the strongest evidence each time, because a new pair helps to identify its neighbours.
-        while self._old.unpaired and self._new.unpaired and (found := next(filter(None, self._attempts()), None)):
-            for old, new in found.items():
+        while self._old.unpaired and self._new.unpaired:
+            new_pairs = next(filter(None, self._attempts()), None)
+            if not new_pairs:
+                break
+            for old, new in new_pairs.items():
                 self._pairs[old] = new
                 del self._old.unpaired[old], self._new.unpaired[new]
-            paired.update(found)
+            paired.update(new_pairs)
         return {old for old, new in paired.items() if not self._resemble(old, new)}
 
     def _resemble(self, old: Part, new: Part) -> bool:
@@ -153,6 +169,7 @@ class Likeness:
         return before == after or (bool(before & after) and self._are_similar(old, new))
 
     def _attempts(self) -> Iterator[Mapping[Part, Part]]:
+        """Yield the pairs that each heuristic finds, starting with the most reliable."""
         yield self._topics_of_paired_brokers()
         yield self._unique(lambda side, part: None if part.broker else part.name)  # it moves to another manifest
         yield self._lookalikes(lambda side, part: (side.facts(part), side.users(part)))
@@ -209,7 +226,7 @@ class Likeness:
         return len(before & after) >= _MIN_UNCHANGED_SHARE * len(keys)
 
     def _are_similar(self, old: Part, new: Part) -> bool:
-        """Return whether at least half of the facts of the part that states fewer are equal in both."""
+        """Return whether the parts share at least half of the facts of the one that has fewer."""
         before = self._old.facts(old)
         after = self._new.facts(new)
         return 2 * len(before & after) >= min(len(before), len(after))
@@ -227,14 +244,15 @@ class Likeness:
     def _successors(self) -> dict[Part, Part]:
         """Return the components of any technology that take over all callers of a removed one in their section."""
         added = {part: self._new.callers(part) for part in self._new.unpaired if part.namespace == COMPONENT}
-        candidates = [
-            (old, new)
-            for old in self._old.unpaired
-            if old.namespace == COMPONENT and (callers := self._old.callers(old))
-            for new in added
-            if self._old.section(old) == self._new.section(new) and callers <= added[new]
-            if self._may_pair(old, new)
-        ]
+        candidates = []
+        for old in self._old.unpaired:
+            old_callers = self._old.callers(old) if old.namespace == COMPONENT else None
+            if not old_callers:
+                continue
+            for new, new_callers in added.items():
+                is_same_section = self._old.section(old) == self._new.section(new)
+                if is_same_section and old_callers <= new_callers and self._may_pair(old, new):
+                    candidates.append((old, new))
         # Queues of one worker have the same callers. They mostly keep their names on a new broker.
         namesakes = [(old, new) for old, new in candidates if old.route[-1] == new.route[-1]]
         return _unambiguous(namesakes) or _unambiguous(candidates)
@@ -259,7 +277,7 @@ def _unambiguous(candidates: Sequence[tuple[Part, Part]]) -> dict[Part, Part]:
     return {old: new for old, new in candidates if uses[old] == uses[new] == 1}
 
 
-def _by_key(side: _Revision, key: _Key) -> dict[Hashable, list[Part]]:
+def _by_key(side: _RevisionParts, key: _Key) -> dict[Hashable, list[Part]]:
     groups: dict[Hashable, list[Part]] = {}
     for part in side.unpaired:
         if (value := key(side, part)) is not None:

@@ -1,4 +1,4 @@
-"""Sorts the stated calls, publishes, consumes and dependencies of a change into those that stay, go and come."""
+"""Sorts the declared calls, publishes, consumers and dependencies of a change into kept, lost and gained ones."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ class Link:
         return is_optional(old.field) or not is_optional(self.field)
 
     def has_access_of(self, other: Link) -> bool:
-        """Return whether both links may do the same: it is not stated that one reads and the other writes."""
+        """Return True unless both links set `access`, and to different values."""
         accesses = {link.field.inner["access"].value for link in (self, other) if "access" in link.field.inner}
         return len(accesses) < 2
 

@@ -36,7 +36,7 @@ class Moves:
         """The components that get work of each older component."""
         self._rejected: dict[tuple[Link, Link], None] = {}
         self._follow_entries()
-        # The surest sign first. Each step has only the links that those before it have left.
+        # Start with the strongest evidence, because each step only sees the links that are still unmatched.
         self._follow_links(self._has_other_holder)
         self._follow_links(self._is_behind_new_service)
         self._follow_links(self._has_other_target)
@@ -101,21 +101,25 @@ class Moves:
             for old in self.links.lost
             if old not in self.moved_links
         }
-        nearest = {old: best[0] for old, links in candidates.items() if len(best := _nearest(old, links)) == 1}
+        nearest = {}
+        for old, links in candidates.items():
+            best = _nearest(old, links)
+            if len(best) == 1:
+                nearest[old] = best[0]
         claimed = set(nearest.values())
         for old, links in candidates.items():
             for link in links:
-                # A link that has an older one of its own is no second candidate.
+                # If the lost link has a clear match, skip the candidates that clearly match other lost links.
                 if link == nearest.get(old) or old not in nearest or link not in claimed:
                     self._add_takers(old, link)
         for old, link in nearest.items():
-            # Services and stores merge. A provider takes the place of only one other.
+            # Several services or datastores can merge into one, but a provider only replaces its closest match.
             is_provider = old.targets != link.targets and self._section(link.target) == "externals"
             if not is_provider or old in _nearest(link, [rival for rival in nearest if nearest[rival] == link]):
                 self.moved_links[old] = link
 
     def _unexplained(self) -> list[Link]:
-        """Return the gained links that are no older link so far."""
+        """Return the gained links that aren't matched with a lost link yet."""
         moved = set(self.moved_links.values())
         return [link for link in self.links.gained if link not in moved]
 
@@ -123,12 +127,15 @@ class Moves:
         return old.targets == new.targets and old.has_access_of(new)
 
     def _is_behind_new_service(self, old: Link, new: Link) -> bool:
-        """Return whether the older holder now calls a new service, which has a new store or provider in its place."""
-        sections = {self._section(link.target) for link in (old, new)}
-        if len(sections) > 1 or "services" in sections or not old.has_access_of(new):
+        """Return whether `caller -> target` became `caller -> new service -> new target`, with `new` as last hop."""
+        section = self._section(old.target)
+        if section == "services" or section != self._section(new.target):
             return False
-        hops = (link for link in self.links.gained if link.holder == old.holder and new.holder in link.targets)
-        return self.is_added(new.holder) and self.is_added(new.target) and any(hops)
+        if not old.has_access_of(new):
+            return False
+        if not self.is_added(new.holder) or not self.is_added(new.target):
+            return False
+        return any(link.holder == old.holder and new.holder in link.targets for link in self.links.gained)
 
     def _has_other_target(self, old: Link, new: Link) -> bool:
         return old.holder == new.holder and self._has_same_role(old, new)
@@ -154,12 +161,17 @@ class Moves:
                     self._add_takers(old, link)
 
     def _follow_dropped_stores(self) -> None:
-        """Follow a removed store to a store that its callers already had: such a merge adds no link."""
+        """Follow a removed datastore's work to one that its callers already used. Such a merge adds no link."""
         dropped = [link for link in self.links.lost if link.target not in self.takers and self.is_removed(link.target)]
-        for old in filter(self._is_to_store, dropped):
-            others = [link for link in self.links.new if link.holder == old.holder and self._is_to_store(link)]
-            similar = [link for link in others if _kind_of_target(link) == _kind_of_target(old)]
-            for link in self._admit(old, similar or (others if len(others) == 1 else ())):
+        for old in dropped:
+            if not self._is_to_store(old):
+                continue
+            remaining = [link for link in self.links.new if link.holder == old.holder and self._is_to_store(link)]
+            candidates = [link for link in remaining if _kind_of_target(link) == _kind_of_target(old)]
+            # A datastore with another technology only counts if it is the caller's only one.
+            if not candidates and len(remaining) == 1:
+                candidates = remaining
+            for link in self._admit(old, candidates):
                 self._add_takers(old, link)
 
     def _is_to_store(self, link: Link) -> bool:

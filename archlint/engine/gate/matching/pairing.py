@@ -95,7 +95,7 @@ class Pairing:
 
     @cached_property
     def may_move_work(self) -> bool:
-        """Return whether an edited manifest no longer has a part, or a reference of one. Most changes only add."""
+        """Return whether the change removes a part or a reference from a manifest. Most changes only add."""
         for old, (version, path) in self.old_parts.items():
             new = self.new_part(old)
             if not version.is_written or self.is_unchanged(old, new):
@@ -109,8 +109,8 @@ class Pairing:
                 return True
         return False
 
-    def is_stated(self, new: Part) -> bool:
-        """Return whether a changed manifest has a part of the newer revision, and no deployment file."""
+    def is_declared(self, new: Part) -> bool:
+        """Return whether a part of the head comes from a changed manifest rather than from deployment files."""
         return new in self.new_parts and _is_stated(new, self.new_parts)
 
     def renames_in(self, old_system: str) -> Iterator[tuple[Part, Part]]:
@@ -130,6 +130,7 @@ class Pairing:
         return old in self._succeeded or old_technology != new_technology or len(providers) > 1 or len(harms) > 1
 
     def _pair_parts(self) -> None:
+        """Find the renamed parts: first from the deployment files, and then by similarity."""
         drafted = set()
         for old_name in self.old:
             system = self.new_name(old_name)
@@ -196,7 +197,7 @@ class Pairing:
         return Part(self.new_name(old.system), old.namespace, old.name)
 
     def reference(self, text: str, namespace: str, version: Version, new_system: str) -> str:
-        """Return a reference of an older version as the system `new_system` must write it now."""
+        """Return a base reference as the system `new_system` must write it in the head, after renames and moves."""
         if not self.has_renames:
             return text
         old = target_of(text, namespace, version)
@@ -271,12 +272,17 @@ class Pairing:
 
     @cached_property
     def _masks(self) -> dict[str, str]:
-        names = (part.name for pair in self._renamed.items() for part in pair if pair[0].name != pair[1].name)
+        """Map the old and new name of each renamed part to `*`. A topic's name counts apart from its broker's."""
+        names: list[str] = []
+        for old, new in self._renamed.items():
+            if old.name != new.name:
+                names += [old.name, new.name]
         return dict.fromkeys((word for name in names for word in name.split("/")), "*")
 
 
 def _as_written(version: Version, path: Path) -> str:
-    """Return a part as text, because 1 equals true. A topic's origins are on its broker."""
+    """Return a part's data and origins as text, so that 1 and true compare as different."""
+    # A topic's origins are on its broker.
     origins = value_at(version.merged, (*path[:2], "origins")) if len(path) > 2 else None
     return repr((value_at(version.merged, path), origins))
 
@@ -292,14 +298,23 @@ def _is_stated(part: Part, parts: Located) -> bool:
 
 def _pair_systems(old: Mapping[str, Version], new: Mapping[str, Version], drafted: Mapping[str, str]) -> dict[str, str]:
     """Return the new name of each renamed system: it has the same manifest file, or mostly the same components."""
-    names = {old_name: name for old_name, name in drafted.items() if old_name != name}
+    renames = {old_name: name for old_name, name in drafted.items() if old_name != name}
     for is_same in (_is_same_file, _has_same_components):
-        removed = [name for name in old if name not in new and name not in names]
-        added = [name for name in new if name not in old and name not in names.values()]
-        candidates = [(gone, name) for gone in removed for name in added if is_same(old[gone], new[name])]
-        uses = Counter(name for candidate in candidates for name in candidate)
-        names |= {gone: name for gone, name in candidates if uses[gone] == uses[name] == 1}
-    return names
+        removed = [name for name in old if name not in new and name not in renames]
+        added = [name for name in new if name not in old and name not in renames.values()]
+        candidates = []
+        match_counts: Counter[str] = Counter()
+        for old_name in removed:
+            for new_name in added:
+                if is_same(old[old_name], new[new_name]):
+                    candidates.append((old_name, new_name))
+                    match_counts[old_name] += 1
+                    match_counts[new_name] += 1
+        for old_name, new_name in candidates:
+            is_unambiguous = match_counts[old_name] == match_counts[new_name] == 1
+            if is_unambiguous:
+                renames[old_name] = new_name
+    return renames
 
 
 def _is_same_file(old: Version, new: Version) -> bool:

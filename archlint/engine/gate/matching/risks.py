@@ -85,12 +85,12 @@ def without_name_of_domain(risk: Risk) -> Risk:
 def is_worse_for_gate(finding: ReportedFinding, before: ReportedFinding) -> bool:
     """Return whether a finding is worse than the old finding of the same risk.
 
-    It adds to `is_worse` what an edit by hand can do: hand a risk to another check, state a default, or add a doubt.
+    Unlike `is_worse`, this allows for edits that move a risk to another check, override a default or add uncertainty.
     """
     if finding.code != before.code:
         return finding.severity > before.severity  # each check has its own measure of exposure
     if _may_rest_on_default(before) and has_less_exposure(finding, before):
-        return False  # to raise a default is to state it, which turns a warning into an error
+        return False  # raising a default makes the value certain, which alone turns a warning into an error
     is_less_certain = _may_rest_on_default(finding) or finding.is_doubted
     return Accepted.of(before).outgrown_by(finding, even_if_milder=is_less_certain)
 

@@ -22,11 +22,11 @@ _Risks = Iterable[tuple["Risk", "ReportedFinding"]]
 
 
 def redistributed(
-    pairing: Pairing, older: _Risks, newer: _Risks
+    pairing: Pairing, base_risks: _Risks, head_risks: _Risks
 ) -> Iterator[tuple[ReportedFinding, list[ReportedFinding]]]:
     """Yield each finding on a split or merged send with its older findings, if no more requests have the risk."""
-    old_groups = _by_risk_and_target(pairing.before, older)
-    for key, group in _by_risk_and_target(pairing.after, newer).items():
+    old_groups = _by_risk_and_target(pairing.before, base_risks)
+    for key, group in _by_risk_and_target(pairing.after, head_risks).items():
         old_group = old_groups.get(key)
         if not old_group or len(old_group) == len(group):
             continue

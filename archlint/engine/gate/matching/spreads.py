@@ -71,12 +71,12 @@ class Spreads:
         for risk in (finding, *self._replaced.get((finding.code, finding.system, finding.path), ())):
             if not can_spread(risk) or not self._matches_of(risk):
                 continue
-            older = [*self._matches_of(risk), *self._ended_outages_in(risk)]
-            found = self._compared_with(after).by(risk, older)
+            base_findings = [*self._matches_of(risk), *self._ended_outages_in(risk)]
+            newly_affected = self._compared_with(after).by(risk, base_findings)
             # Relinking without guessed calls is expensive, so do it only to confirm a result.
-            if found and after.without_guesses is not after:
-                found = self._compared_with(after.without_guesses).by(risk, older)
-            affected += found
+            if newly_affected and after.without_guesses is not after:
+                newly_affected = self._compared_with(after.without_guesses).by(risk, base_findings)
+            affected += newly_affected
         return tuple(dict.fromkeys(affected))
 
     def _ended_outages_in(self, finding: ReportedFinding) -> Iterator[ReportedFinding]:

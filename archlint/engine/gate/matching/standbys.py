@@ -14,14 +14,14 @@ if TYPE_CHECKING:
 
 
 def own_predecessors(
-    finding: ReportedFinding, older: Sequence[ReportedFinding], pairing: Pairing
+    finding: ReportedFinding, base_findings: Sequence[ReportedFinding], pairing: Pairing
 ) -> list[ReportedFinding]:
     """Return the old findings of the same rule on the same workload. A successor has none, because it was idle."""
     traffic = pairing.traffic.get(finding.system)
     if traffic is None or any(switch.new.address == finding.address for switch in traffic.switches):
         return []
     system = pairing.old_name(finding.system)
-    same_rule = [old for old in older if (old.system, old.selector) == (system, finding.selector)]
+    same_rule = [old for old in base_findings if (old.system, old.selector) == (system, finding.selector)]
     if finding.address in traffic.after:
         return [old for old in same_rule if (old.address, old.message) == (finding.address, finding.message)]
     former = pairing.standbys.get(Part(finding.system, COMPONENT, finding.component))

@@ -53,7 +53,7 @@ class Pair:
         return {old.name: new.name for old, new in renames if old.namespace == COMPONENT or old.name not in components}
 
     def renamed(self, text: str) -> str:
-        """Return a text of the old side with the names of the new side."""
+        """Return a text from the base revision with each renamed part under its new name."""
         return self._renames.get(text) or replace_names(text, self._renames)
 
     @cached_property

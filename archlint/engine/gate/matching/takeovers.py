@@ -47,9 +47,9 @@ class Takeovers:
     def all(self) -> Iterator[Takeover]:
         """Yield each component and link with the older one whose safeguards it should have."""
         for old, takers in self._moves.takers.items():
-            yield from filter(None, (self._of_component(old, taker) for taker in takers))
+            yield from filter(None, (self._component_takeover(old, taker) for taker in takers))
         for link in self._moves.links.new:
-            for old_link in self._models_of(link):
+            for old_link in self._predecessors_of(link):
                 is_same = self._moves.moved_links.get(old_link) == link
                 yield Takeover(link.system, link.route, old_link.field, link.field, is_same)
         # These inherit nothing, but `required: false` must not hide a dropped safeguard from the reviewer.
@@ -75,7 +75,7 @@ class Takeovers:
         return _place_in(self._replaced[part], part, route) if part and part in self._replaced else None
 
     def heirs_of(self, system: str, route: Route) -> list[Place]:
-        """Return where else the subject of a route may be: in what has a part of its work, or leads to it now."""
+        """Return the matching places in the elements that take part of a route's work, or that now lead to it."""
         if old := self._moved_link_at(system, route):
             hops = (hop for hop in self._moves.links.gained if self._leads_to(hop, old))
             return [_place_in(hop, old, route) for hop in hops if hop.may_succeed(old)]
@@ -88,13 +88,13 @@ class Takeovers:
 
     @cached_property
     def _replaced(self) -> dict[Part, Part]:
-        """Return the component that has all the work of each older one which is removed, or has lost all callers."""
-        left = {target for link in self._moves.links.lost for target in link.targets}
-        left -= {target for link in self._moves.links.new for target in link.targets}
+        """Map each component that is removed or has lost all callers to the single one that takes all its work."""
+        without_callers = {target for link in self._moves.links.lost for target in link.targets}
+        without_callers -= {target for link in self._moves.links.new for target in link.targets}
         return {
             old: takers[0]
             for old, takers in self._moves.takers.items()
-            if len(takers) == 1 and (old in left or self._moves.is_removed(old))
+            if len(takers) == 1 and (old in without_callers or self._moves.is_removed(old))
         }
 
     @cached_property
@@ -113,17 +113,17 @@ class Takeovers:
             return None
         return before, after
 
-    def _of_component(self, old: Part, taker: Part) -> Takeover | None:
+    def _component_takeover(self, old: Part, taker: Part) -> Takeover | None:
         fields = self._comparable_fields(old, taker)
         if fields is None:
             return None
-        # What only gains a link of a component that stays, is what it was.
-        if not self._moves.is_added(taker) and old not in self._replaced and not self._is_used_first(taker):
+        # A component that was already in use isn't compared with one that remains, just for gaining a link from it.
+        if not self._moves.is_added(taker) and old not in self._replaced and not self._was_unlinked(taker):
             return None
         is_successor = old in self._replaced and self._moves.is_removed(old) and self._moves.is_added(taker)
         return Takeover(taker.system, taker.route, *fields, is_successor)
 
-    def _models_of(self, link: Link) -> list[Link]:
+    def _predecessors_of(self, link: Link) -> list[Link]:
         """Return the older links whose work this link does, or may do."""
         if same := [old for old, new in self._moves.moved_links.items() if new == link]:
             return same
@@ -147,7 +147,7 @@ class Takeovers:
         moved = self._moves.moved_links.get(old)
         return moved is not None and hop.holder == old.holder and moved.holder in hop.targets
 
-    def _is_used_first(self, part: Part) -> bool:
+    def _was_unlinked(self, part: Part) -> bool:
         """Return whether no link had the component at either end before."""
         return not any(part in (link.holder, *link.targets) for link in self._moves.links.old)
 

@@ -164,15 +164,15 @@ def _add_file_verdicts(report: Report, default: Compared, comparisons: Sequence[
     revision = request.revision
     assert revision is not None
     assert report.since is not None
-    older = [comparison.before for comparison in comparisons]
+    base_sides = [comparison.before for comparison in comparisons]
     verdicts = ChangedFileVerdicts(revision, default, comparisons, request).verdicts()
-    verdicts |= dict(verdicts_without_old_state(revision, older, verdicts))
+    verdicts |= dict(verdicts_without_old_state(revision, base_sides, verdicts))
     since = replace(
         report.since,
         files=tuple(verdicts[path] for path in sorted(verdicts)),
         is_same=report.since.is_same and not revision.moved_submodules,
     )
-    notes = map(Note, notes_on_private_inputs(revision, older))
+    notes = map(Note, notes_on_private_inputs(revision, base_sides))
     since = replace(since, unread_deletions=unread_deletions(comparisons, replace(report, since=since), revision))
     report = mark_uncompared(replace(report, since=since).with_notes(notes))
     return without_excluded_files(report, request.exclude)

@@ -1,7 +1,8 @@
-"""Compares once for productions that have the same objects before a change and after it, but for their names.
+"""Shares one comparison between production environments whose objects differ only in the environment's name.
 
-An equal edit is not enough: what it does depends on the rest of each system. Nor are equal files: a template may take
-the name apart. So all is rendered, and only the drafts and the checks are saved. In any doubt a production is compared.
+Equal edits aren't enough, because their effect depends on the rest of each system. Nor are equal files, because a
+template may parse the name. So everything is rendered, and only drafting and checking are skipped. If in doubt, an
+environment gets its own comparison.
 """
 
 from __future__ import annotations
@@ -47,7 +48,7 @@ class EqualProductions:
         self._compare = compare
         self._revision = revision
         self._settings_of = settings_of
-        self._originals: list[_Original] = []
+        self._originals: list[_ComparedProduction] = []
         self._has_failed = False
 
     def compare(self, pair: ProductionPair) -> Compared:
@@ -58,13 +59,14 @@ class EqualProductions:
         if original is not None and original.has_objects_of(pair):
             debug("production %s is not drafted: it has the objects of %s", pair.name, original.pair.name)
             return original.comparison_for(pair)
-        self._has_failed = original is not None  # templates that tell two names apart would waste each further survey
+        # After one mismatch, stop trying: the templates depend on the name, so further surveys would be wasted.
+        self._has_failed = original is not None
         comparison = self._compare(pair)
-        self._originals.append(_Original(pair, comparison, self._revision, self._settings_of))
+        self._originals.append(_ComparedProduction(pair, comparison, self._revision, self._settings_of))
         return comparison
 
 
-class _Original:
+class _ComparedProduction:
     """A production that was compared. Its methods take the pair of a later one, which may be a copy of it."""
 
     def __init__(self, pair: ProductionPair, comparison: Compared, revision: Revision, settings_of: SettingsOf) -> None:
@@ -76,7 +78,7 @@ class _Original:
         self._trees = (revision.tree, revision.now)
 
     def may_be_like(self, copy: ProductionPair) -> bool:
-        """Return whether only a survey is missing to show that both productions get the same results."""
+        """Return whether `copy` meets every condition for reusing this comparison, short of rendering its objects."""
         if copy.manifests != self.pair.manifests or not self._has_files_of(copy):
             return False
         manifests = [repr(manifest.content) for side in self._sides for manifest in side.written]
@@ -151,7 +153,9 @@ class _Original:
             return False
         try:
             texts = [(tree.content(path).decode(), tree.content(copied).decode()) for tree in self._trees]
-            is_equal = all(without_name(own, self.pair.name) == without_name(text, copy.name) for own, text in texts)
+            is_equal = all(
+                without_name(original, self.pair.name) == without_name(text, copy.name) for original, text in texts
+            )
             has_same_settings = is_equal and self._settings_of(path) is self._settings_of(copied)
         except (OSError, UnicodeError, UsageError):
             return False

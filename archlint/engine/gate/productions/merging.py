@@ -61,7 +61,10 @@ def _findings_of_first(
     The first draft also has what only a second production deploys, and the checks of objects see its twins.
     """
     for finding in report.findings:
-        reading = (other for other in others if finding.suppressed is None and finding.file in other[1].report.sources)
+        if finding.suppressed is not None:
+            yield name, finding
+            continue
+        reading = [(pair, other) for pair, other in others if finding.file in other.report.sources]
         owners = [(pair, other) for pair, other in reading if production_of(finding.file, pair.names) == pair.name]
         if not owners:
             yield name, finding
@@ -128,7 +131,7 @@ def _merge_equal_findings(named_findings: Sequence[tuple[str, ReportedFinding]])
         if finding.suppressed is not None:
             yield finding
             continue
-        # Routes are the same in all productions, and must not make one cause of two.
+        # Routes repeat across environments, so prefix a cause that another one already has to keep them apart.
         owner = names[0]
         causes = tuple(
             cause if owners.setdefault(cause, owner) == owner else (owner, *cause) for cause in finding.causes

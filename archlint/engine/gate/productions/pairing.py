@@ -30,11 +30,11 @@ def pair_productions(default: Compared, revision: Revision) -> list[ProductionPa
     """
     before = default.before.inventory
     after = default.after.inventory
-    older = {productions.manifest: productions for productions in before.productions}
-    removed_manifests = older.keys() - {productions.manifest for productions in after.productions}
+    in_base = {productions.manifest: productions for productions in before.productions}
+    removed_manifests = in_base.keys() - {productions.manifest for productions in after.productions}
     pairs: list[ProductionPair] = []
     for new in after.productions:
-        old = older.get(new.manifest) or (older[min(removed_manifests)] if len(removed_manifests) == 1 else new)
+        old = in_base.get(new.manifest) or (in_base[min(removed_manifests)] if len(removed_manifests) == 1 else new)
         if old.others or new.others:
             plain_pairs = list(_pairs_of_manifest(old, new, _paths_in(before), _paths_in(after), revision))
             pairs += (*plain_pairs, *_pairs_of_variants(old, new, plain_pairs))

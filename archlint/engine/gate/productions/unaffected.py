@@ -46,11 +46,11 @@ class UnaffectedProductions:
         surveys = self._surveys(*pair.manifests)
         if surveys is None:
             return False
-        older, newer = surveys
-        before = older.of(pair.name, pair.names, self._idle_files)
+        base_survey, head_survey = surveys
+        before = base_survey.of(pair.name, pair.names, self._idle_files)
         if self._is_about_edits(before, self._first.before):
             return False
-        after = newer.of(pair.name, pair.names, self._idle_files)
+        after = head_survey.of(pair.name, pair.names, self._idle_files)
         # An edit can reach a release in other ways: as a value of a helmfile, or by which chart a values file fits.
         is_same = after.deployed == before.deployed and after.contents.inputs == before.contents.inputs
         return is_same and not self._is_about_edits(after, self._first.after)

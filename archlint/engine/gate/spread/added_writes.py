@@ -36,6 +36,7 @@ def _added_among(
     after: RepeatedWrites,
     subject: Element,
 ) -> list[Call]:
+    """Return one of the writes that `select` picks for each target that gains some, if gains exceed losses in total."""
     harmful = select(after, subject)
     old_harmful = list(dict.fromkeys(call for old in old_subjects for call in select(before, old)))
     if _are_unchanged(old_harmful, harmful):
@@ -44,7 +45,8 @@ def _added_among(
     all_counts = _counts(after, [subject])
     counts = {write: all_counts[write] for write in harmful}
     added = []
-    gained = lost = 0.0
+    gained = 0.0
+    lost = 0.0
     for write in _one_per_target([*harmful, *old_harmful]):
         new = _to_target_of(write, counts)
         # A write that only now declares its harm was duplicated before.

@@ -78,10 +78,10 @@ class BlastRadius:
 
         return ReportedOutage(finding, subject, self._analyses)
 
-    def impacts_of(self, finding: ReportedFinding, newer: ReportedFinding) -> list[FlowImpact]:
+    def impacts_of(self, finding: ReportedFinding, head_finding: ReportedFinding) -> list[FlowImpact]:
         """Return how the finding affects flows. Findings of one risk list the same kinds, in the same order.
 
-        `newer` is the finding in the newer revision. It decides for both which access a limit counts.
+        `head_finding` is the finding in the newer revision. It decides for both which access a limit counts.
         """
         subject = self.subject_of(finding)
         if subject is None or not self.flows:
@@ -93,7 +93,7 @@ class BlastRadius:
         if Trait.IRREVERSIBLE in finding.traits:
             return self._of_writes(subject)
         needing = self._reach.needing(subject)
-        counted = self._counted_by_limit(newer, subject)
+        counted = self._counted_by_limit(head_finding, subject)
         impacts = [FlowImpact(counted, counted, blocks=exceeds_a_limit(finding))]
         # Reads and writes usually share machines, so a flow that the limit doesn't count may still be slowed down.
         if isinstance(subject, Component) and not behaves(subject, "limits-reads-and-writes-apart"):
@@ -101,7 +101,7 @@ class BlastRadius:
         return impacts
 
     def _counted_by_limit(self, finding: ReportedFinding, subject: Element) -> int:
-        """Return the flows that need the subject, without those whose access the finding's limit doesn't count."""
+        """Return a bit mask of the flows that need the subject with an access that the finding's limit counts."""
         if Trait.WRITE_LIMIT in finding.traits:
             return self._write_reach.needing(subject)
         if Trait.READ_LIMIT in finding.traits and isinstance(subject, Component):
@@ -110,7 +110,8 @@ class BlastRadius:
 
     def _of_outage(self, outage: ReportedOutage) -> list[FlowImpact]:
         """Return the flows that the outage takes down, then those whose queued work it holds up."""
-        stopped = waiting = self._reach.waiting_for(outage.lost)
+        waiting = self._reach.waiting_for(outage.lost)
+        stopped = waiting
         if outage.points:
             # Hits are exact: they also cover read replicas, expiring fallbacks and alternatives that fail together.
             hit = self.units.origins.of(*outage.hit_flows)
@@ -143,10 +144,12 @@ class BlastRadius:
         ]
 
     def _working_with(self, subject: Element) -> int:
+        """Return a bit mask of the flows that make this call or publish, or send work to this element."""
         return self._reach.making(subject) if isinstance(subject, Send) else self._reach.sending_work_to(subject)
 
     @cached_property
     def _with_own_hits(self) -> int:
+        """Return a bit mask of the flows that `SinglePoint.hits` lists individually."""
         from archlint.engine.gate.spread.outages import flows_with_own_hits
 
         return self.units.origins.of(*flows_with_own_hits(self._analyses))

@@ -37,13 +37,14 @@ class NewlyAffected:
         self._after = after
         self._new_name = new_name
 
-    def by(self, finding: ReportedFinding, older: Sequence[ReportedFinding]) -> list[Affected]:
-        """Return the flows and writes that the finding affects but its `older` matches didn't."""
-        older = [old for old in older if self._before.subject_of(old) is not None]
-        return [*self._flows(finding, older), *self._writes(finding, older)] if older else []
+    def by(self, finding: ReportedFinding, base_findings: Sequence[ReportedFinding]) -> list[Affected]:
+        """Return the flows and writes that the finding affects but its `base_findings` matches didn't."""
+        base_findings = [old for old in base_findings if self._before.subject_of(old) is not None]
+        return [*self._flows(finding, base_findings), *self._writes(finding, base_findings)] if base_findings else []
 
-    def _flows(self, finding: ReportedFinding, older: Sequence[ReportedFinding]) -> Iterator[Affected]:
-        old_impacts = [impacts for old in older if (impacts := self._before.impacts_of(old, finding))]
+    def _flows(self, finding: ReportedFinding, base_findings: Sequence[ReportedFinding]) -> Iterator[Affected]:
+        """Yield the flows that the finding harms now but didn't reach before. Sets of flows are bit masks."""
+        old_impacts = [impacts for old in base_findings if (impacts := self._before.impacts_of(old, finding))]
         for kind, impact in enumerate(self._after.impacts_of(finding, finding)):
             spared = self._existing_flows
             for impacts in old_impacts:
@@ -60,13 +61,13 @@ class NewlyAffected:
                 name = flow.name if flow.system.name == finding.system else flow.label
                 yield Affected(name, is_write=False, blocks=blocks)
 
-    def _writes(self, finding: ReportedFinding, older: Sequence[ReportedFinding]) -> list[Affected]:
+    def _writes(self, finding: ReportedFinding, base_findings: Sequence[ReportedFinding]) -> list[Affected]:
         subject = self._after.subject_of(finding)
         if subject is None or {Trait.IRREVERSIBLE, Trait.DUPLICATE_WRITE}.isdisjoint(finding.traits):
             return []
         from archlint.engine.gate.spread.added_writes import added_writes
 
-        old_subjects = list(filter(None, map(self._before.subject_of, older)))
+        old_subjects = list(filter(None, map(self._before.subject_of, base_findings)))
         added = added_writes(self._before.writes, old_subjects, self._after.writes, subject)
         return [Affected(write.name or write.called, is_write=True, blocks=True) for write in added]
 

@@ -56,11 +56,12 @@ class ChangeAcceptances:
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         """Return how a new ignore or waiver with a reason suppresses the finding. None without --allow-new-ignores."""
-        acceptances = self._acceptances_of(finding) if self._request.allow_new_ignores else ()
-        return next(
-            (_redact_reason(acceptance.how, finding) for acceptance in acceptances if _has_reason(acceptance, finding)),
-            None,
-        )
+        if not self._request.allow_new_ignores:
+            return None
+        for acceptance in self._acceptances_of(finding):
+            if _has_reason(acceptance, finding):
+                return _redact_reason(acceptance.how, finding)
+        return None
 
     def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
         """Yield an evidence row if a new ignore or waiver names the finding but does not count."""
@@ -91,13 +92,13 @@ class ChangeAcceptances:
         """Return the file and line above which an ignore accepts the finding, and as few others as possible."""
         if finding.elsewhere and finding.ignorable_at:  # there it also holds in later runs
             return finding.ignorable_at[0]
-        own = finding.file, finding.place.line
+        finding_line = finding.file, finding.place.line
         # An ignore in a module would hold for its old callers too.
-        for file, line in (own, *finding.ignorable_at):
+        for file, line in (finding_line, *finding.ignorable_at):
             is_hcl = file.endswith((".tf", ".tofu", ".hcl"))
             if is_hcl and line in self._comparison.file(file).replaced:
                 return file, line
-        return own
+        return finding_line
 
     def _has_no_own_line(self, finding: ReportedFinding) -> bool:
         """Return whether the finding has moved from another system to a deleted line, or is a broken reference."""
@@ -178,7 +179,7 @@ def added_waivers(old: Version | None, new: Version, today: datetime.date) -> It
 
 
 def _owner_of(file: str, site: Site, sites: Iterable[Site]) -> Site:
-    """Return `site` unless it does not read the file, and another project is nearer to that."""
+    """Return the site that a file belongs to: `site` if that reads it, and otherwise the nearest enclosing project."""
     if file in site.files:
         return site
     around = [other for other in (site, *sites) if is_inside(file, other.project)]

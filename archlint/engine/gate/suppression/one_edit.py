@@ -1,4 +1,4 @@
-"""Makes one decision of an edit that takes a safeguard from several things, such as a probe in a shared template."""
+"""Groups the findings from one edit that removes a safeguard in several places, such as a shared template's probe."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 def join_findings_of_one_edit(comparison: Comparison) -> None:
-    """Give these findings their edit as a cause. They are then shown as one, and one new ignore accepts them."""
+    """Give the safeguards lost through one edit a common cause, so they are shown and suppressed together."""
     findings = comparison.after.report.findings
     lost = [finding for finding in findings if _is_lost_safeguard(finding) and comparison.is_new(finding)]
     counts = Counter(map(_safeguard, lost))

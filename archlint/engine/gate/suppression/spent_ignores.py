@@ -33,7 +33,8 @@ def without_spent_ignores(source: Source, names: Container[str]) -> Source:
     for ignore in spent:
         line = lines[ignore.line - 1]
         code = line.partition(ignore.text)[0].rstrip()
-        lines[ignore.line - 1] = code and code + line[len(line.rstrip("\r\n")) :]
+        line_ending = line[len(line.rstrip("\r\n")) :]
+        lines[ignore.line - 1] = code + line_ending if code else ""
     return Source(source.name, encoded_like(source.content, "".join(lines))) if spent else source
 
 

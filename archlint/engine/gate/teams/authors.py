@@ -43,7 +43,7 @@ class Authors:
         self._joint_edits = cache(lambda system: comparison.find_edits(system, joined.link_with))
 
     def undo_acceptances_of_others(self) -> None:
-        """Show again what the change adds to another system, if only that system's past or its team has accepted it."""
+        """Unsuppress the risks that the change adds to another system, even if that system had or accepted them."""
         report = self._comparison.after.report
         for finding in report.findings:
             if self._newly_stops_an_author(finding) or self._outgrows_a_waiver(finding):
@@ -62,7 +62,7 @@ class Authors:
         return not self._comparison.matching.existed_before(finding) and self._is_bystander(finding.system)
 
     def _outgrows_a_waiver(self, finding: ReportedFinding) -> bool:
-        """Return whether a risk in another system passes the `at` of an author's waiver, by however small a step."""
+        """Return whether a risk in another system now exceeds the `at` of an author's waiver, by any amount."""
         before = self._comparison.matching.old.get(finding.fingerprint)
         if before is None or not has_less_exposure(before, finding) or not self._is_bystander(finding.system):
             return False
@@ -95,7 +95,7 @@ class Authors:
         """Return the newer report with each new finding at its author's line, and without the others' old findings."""
         report = self._comparison.after.report
         placed = filter(None, map(self._place_for_author, report.findings))
-        # What has not moved out of a copy is the other team's alone.
+        # A finding that is still in another team's export doesn't follow from this change.
         findings = [finding for finding in placed if finding.file not in self._copies]
         notes = dict.fromkeys((*report.note_records, *filter(None, map(self._note_on_old_error, report.findings))))
         subsumed = tuple(self._place_hidden(report))
@@ -167,7 +167,7 @@ class Authors:
         return replace(finding, remarks=(*finding.remarks, *remarks))
 
     def _in_edited_system(self, finding: ReportedFinding) -> ReportedFinding:
-        """Return a finding in a system that the change edits: with its edits there, or else at those of another."""
+        """Return a finding on an edited system with the edits behind it, moving it if they are in another system."""
         if finding.harm and finding.address is None:
             if edits := self._proven_edits(finding, [finding.system]):
                 finding = replace(finding, edits=edits)

@@ -26,13 +26,13 @@ def without_broken_manifests(
     A run whose manifests are all broken has nothing else to say, so these stay.
     """
     others = request.others
-    own = [Described(source) for source in sources if not source.is_other]
+    own_manifests = [Described(source) for source in sources if not source.is_other]
     broken = [
         manifest
-        for manifest in own
+        for manifest in own_manifests
         if manifest.file not in others.touched and _is_unread(manifest, compared.after, compared.before)
     ]
-    if not broken or len(broken) == len(own):
+    if not broken or len(broken) == len(own_manifests):
         return None
     files = {manifest.file for manifest in broken}
     unread = (
@@ -48,7 +48,7 @@ def without_broken_manifests(
 
 
 def _is_unread(manifest: Described, *sides: Side) -> bool:
-    """Return whether no side has a system from the manifest, or one in which anything is deployed."""
+    """Return whether every side has the manifest, but none gets a complete system from it."""
     for side in sides:
         draft = side.drafts.get(manifest.file)
         if manifest.name in side.report.scope.codes_of and not (draft and draft.gap):

@@ -88,7 +88,7 @@ def _removal_of_system(removed: RemovedSystem, change: JudgedChange) -> Edit:
 
 
 def broken_by_change(error: ReportedFinding, reference: Reference) -> tuple[ReportedFinding, str]:
-    """Return the error in the words for the author of the removal, and the Fix that is in their hands."""
+    """Return the error reworded for the author of the removal, and the fix that the author can apply."""
     user = f"{error.system}/{error.component}" if error.component else error.system
     theirs = ReportedAlternative(f"Stop using `{reference.text}`.")
     finding = replace(

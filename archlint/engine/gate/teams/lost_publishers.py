@@ -21,7 +21,7 @@ _MAX_NAMED = 4
 
 
 def lost_publishers(comparison: Comparison, joined: JoinedSystems) -> Iterator[ReportedFinding]:
-    """Yield a finding at the edit that ends the last publish to each such topic."""
+    """Yield a finding for each topic that another team consumes and that loses its last publisher."""
     edits = comparison.sides.edits
     # A system that cannot be read now is not among them: it has not stopped publishing.
     authors = [pair for pair in edits.pairs if any(_may_end_a_publish(edit.change.route) for edit in edits.of(pair))]
@@ -35,8 +35,8 @@ def lost_publishers(comparison: Comparison, joined: JoinedSystems) -> Iterator[R
         for old_topic, topic in old_topics.items():
             if not isinstance(topic, Topic) or topic.publishers or topic.system.name in pair.pairing.renamed_others:
                 continue
-            others = (consume for consume in topic.consumers if consume.system.name != pair.name)
-            if consumes := [consume for consume in others if not _has_moved(consume, added)]:
+            external = (consume for consume in topic.consumers if consume.system.name != pair.name)
+            if consumes := [consume for consume in external if not _has_moved(consume, added)]:
                 names = listed(list(dict.fromkeys(map(_with_owner, consumes))), most=_MAX_NAMED)
                 yield from findings_at_link(
                     comparison, pair, publishes[old_topic], UNPUBLISHED, full_name(topic), names

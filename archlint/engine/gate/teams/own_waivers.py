@@ -32,8 +32,8 @@ def find_accepting_waiver(
     is_worse = finding.fingerprint in comparison.matching.old
     for waiver in waivers_of(finding, ways, request.today):
         old = comparison.matching.pair(waiver.system.name).old
-        stated = (waiver.system.document.data or {})["waivers"][waiver.path[-1]]
-        if old is None or stated not in old.data.get("waivers", ()):
+        waiver_data = (waiver.system.document.data or {})["waivers"][waiver.path[-1]]
+        if old is None or waiver_data not in old.data.get("waivers", ()):
             if request.allow_new_ignores:
                 return waiver_as_suppression(waiver, is_new=True)
         elif waiver.spec.at is not None or not is_worse:

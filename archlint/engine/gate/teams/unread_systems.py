@@ -50,16 +50,25 @@ def _alters_a_link(pair: Pair, changes: list[JudgedEdit], unread: Unread) -> boo
 
 
 def _routes_towards(system: System | None, unread: Unread) -> Iterator[Route]:
-    """Yield the routes of the system's fields that decide what reaches the unread one."""
-    for edge in system.dependencies if system else ():
-        if not any(_leads_to(target, edge, unread) for target in (*edge.targets, *filter(None, edge.fallbacks))):
+    """Yield the routes of the fields in `system` that determine its traffic to the unread system."""
+    if not system:
+        return
+    for edge in system.dependencies:
+        providers = (*edge.targets, *filter(None, edge.fallbacks))
+        if not any(_leads_to(provider, edge, unread) for provider in providers):
             continue
         if edge.item is not edge.source:
             yield _route(edge.item)
-        if edge.kind == "consume" or any(stated(edge.item.spec, field) for field in ("pool", "every")):
-            yield from ((*_route(edge.source), field) for field in _INSTANCE_FIELDS)
-        for sender in senders(edge.source) if edge.kind != "consume" else ():
-            yield from _routes_of_sender(sender) if sender.system is system else ()
+        is_consumer = edge.kind == "consume"
+        # Each instance has its own consumers, connection pool and timer, so the instance count matters for those.
+        if is_consumer or stated(edge.item.spec, "pool") or stated(edge.item.spec, "every"):
+            for field in _INSTANCE_FIELDS:
+                yield (*_route(edge.source), field)
+        if is_consumer:
+            continue
+        for sender in senders(edge.source):
+            if sender.system is system:
+                yield from _routes_of_sender(sender)
 
 
 def _leads_to(target: Component, edge: Dependency, unread: Unread) -> bool:
