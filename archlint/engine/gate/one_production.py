@@ -46,14 +46,14 @@ def compare_production(
     settings_of: SettingsOf,
     baselines: Sequence[Baseline],
 ) -> Compared:
-    """Compare one production with the older revision, and return a report in which only new findings count."""
+    """Compare one production with the base revision, and return a report in which only new findings count."""
     revision = request.revision
     assert revision is not None
 
-    def compare_with(older: Revision) -> Comparison:
-        debug(_COMPARING, older.revision, older.commit[:12], len(older.changed))
-        new_side = replace(request, revision=older, before=older.tree), sources
-        return compare(older, older_side_input(older, sources, request), new_side, check_side, settings_of)
+    def compare_with(base: Revision) -> Comparison:
+        debug(_COMPARING, base.revision, base.commit[:12], len(base.changed))
+        head_input = replace(request, revision=base, before=base.tree), sources
+        return compare(base, older_side_input(base, sources, request), head_input, check_side, settings_of)
 
     # 1. Check both revisions, match their findings, and add the findings on the change itself.
     comparison = compare_with(revision)
@@ -93,7 +93,7 @@ def compare_production(
         unanswered = open_questions(comparison, other_parents)
         report = without_doubtful_fixes(report, unanswered)
     # 8. Name the checks that failed on the base, the notes that are old, and the systems that were not read.
-    report = mark_older_notes(_with_older_faults(report, comparison), comparison)
+    report = mark_older_notes(_with_base_faults(report, comparison), comparison)
     needed = _needed_systems(comparison, request.others)
     systems = tuple(comparison.matching.pair(system_of(draft)) for draft in comparison.after.drafts.values())
     if any(draft.layers.declared_links for draft in comparison.after.drafts.values()):
@@ -106,14 +106,14 @@ def compare_production(
 
 
 def compare(
-    revision: Difference, old_side: SideInput, new_side: SideInput, check_side: SideChecker, settings_of: SettingsOf
+    revision: Difference, base_input: SideInput, head_input: SideInput, check_side: SideChecker, settings_of: SettingsOf
 ) -> Comparison:
     """Run step 1 of `compare_production`. A merge repeats it for each parent, and a fixture needs no more."""
-    sides = check_sides(old_side, new_side, check_side)
-    comparison = Comparison(revision, sides, new_side[0], settings_of)
+    sides = check_sides(base_input, head_input, check_side)
+    comparison = Comparison(revision, sides, head_input[0], settings_of)
     # These findings need both reports. A manifest that is reported to hide a risk is not reported for that again.
     hiding_manifests = add_blind_spots(comparison)
-    if any(edit.effect for edit in sides.edits.stated):
+    if any(edit.effect for edit in sides.edits.declared):
         from archlint.engine.gate.deciding.manifest_findings import ManifestFindings
 
         comparison.add_findings(ManifestFindings(comparison).findings(hiding_manifests))
@@ -129,7 +129,7 @@ def compare(
         from archlint.engine.gate.teams.lost_publishers import lost_publishers
 
         comparison.add_findings(list(lost_publishers(comparison, sides.joined)))
-    if _needs_code_review(revision, old_side[1], new_side):
+    if _needs_code_review(revision, base_input[1], head_input):
         from archlint.engine.gate.code.review import review_code
 
         review_code(comparison)
@@ -143,9 +143,9 @@ def compare(
     return comparison
 
 
-def _needs_code_review(revision: Difference, old: Sequence[Source], new_side: SideInput) -> bool:
+def _needs_code_review(revision: Difference, old: Sequence[Source], head_input: SideInput) -> bool:
     """Return whether the change edits a manifest that cites code, or that code."""
-    request, new = new_side
+    request, new = head_input
     if not all(pair.is_first for pair in request.productions):
         return False  # all productions run the same code
     # The base also has manifests outside this run. Those still exist, so they don't count as deleted.
@@ -156,7 +156,7 @@ def _needs_code_review(revision: Difference, old: Sequence[Source], new_side: Si
 
 
 def _needed_systems(comparison: Comparison, others: Others) -> tuple[Unread, ...]:
-    """Return the systems that were not read, and without which the change cannot be judged."""
+    """Return the systems that were not read, but are needed to check the change."""
     linked = [unread for unread in others.unread if not unread.linked_to.isdisjoint(others.touched)]
     if not linked:
         return ()
@@ -192,7 +192,7 @@ def older_side_input(revision: Revision, sources: Sequence[Source], request: Req
     return replace(plain_request, revision=revision, tree=revision.tree, allow_empty=True), sources
 
 
-def _with_older_faults(report: Report, comparison: Comparison) -> Report:
+def _with_base_faults(report: Report, comparison: Comparison) -> Report:
     """Return the report with the faults that only the base has, each prefixed with the revision's name."""
     known = {(fault.kind, fault.name) for fault in report.faults}
     base_faults = (fault for fault in comparison.before.report.faults if (fault.kind, fault.name) not in known)

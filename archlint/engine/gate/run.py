@@ -39,7 +39,7 @@ def check_change(
     baselines: Sequence[Baseline],
     try_fixes: Callable[[Report, Sequence[Source], Request, Report], Report],
 ) -> Report:
-    """Compare the working tree with the older revision, and return a report in which only new findings count."""
+    """Compare the working tree with the base revision, and return a report in which only new findings count."""
     assert request.revision is not None
     unfollowed: list[FileVerdict] = []
     displacing: list[Compared] = []

@@ -38,14 +38,14 @@ _READ_IN_ANY_FOLDER = (*NAMES, PYPROJECT, ".gitignore", ".gitattributes", ".gitm
 def report_of_unrelated_change(request: Request) -> Report | None:
     """Return a passing report if the change touches no input of the run, else None.
 
-    The report has no older findings and no counts, so it is only for output that shows neither.
+    The report has no base findings and no counts, so it is only for output that shows neither.
     """
     revision = request.revision
     if revision is None or not _is_plain_run(request) or not _is_plain_change(revision):
         return None
     places = request.places
     if not all(map(revision.holds, places)):
-        return None  # git ignores a path, so it has no older state
+        return None  # git ignores a path, so it has no base version
     own_manifests = old_manifests(revision, places, request.exclude, (), below_places=True)
     manifests = old_manifests(revision, places, request.exclude, ())
     # A live manifest may read any file, as one that a deployment mounts. Only its cached draft knows which.
@@ -118,7 +118,7 @@ def _changes_any(revision: Revision, files: Iterable[str], folders: Iterable[Pat
 
 
 def _settings_load(request: Request, revision: Revision, configurations: Sequence[Configuration]) -> bool:
-    """Return whether all plug-ins load. Raises UsageError for a wrong selector or rule, as a whole run would.
+    """Return whether all plugins load. Raises UsageError for a wrong selector or rule, as a whole run would.
 
     An upgrade, or new arguments of the hook, can break these without a change of their files.
     """

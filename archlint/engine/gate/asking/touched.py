@@ -28,7 +28,7 @@ def production_edits(pair: Pair, change: JudgedChange) -> list[ChangedField]:
 
 
 def _is_newly_seen(edit: ChangedField, pair: Pair, change: JudgedChange) -> bool:
-    """Return whether a drafted value is of an imported resource, or was hidden or unread in the older revision."""
+    """Return whether a drafted value is of an imported resource, or was hidden or unread in the base revision."""
     new = edit.new
     if new is None or pair.revisions is None or pair.new_draft is None or not new.version.is_drafted(new.path):
         return False
@@ -47,7 +47,7 @@ def touched_elements(edits: Sequence[ChangedField], system: System) -> dict[Elem
     by_path: dict[Path, Element] = {element.path: element for element in elements}
     edited: list[tuple[Element, ChangedField]] = []
     for edit in filter(may_raise_questions, edits):
-        path = owner_of(edit.spot.path).path
+        path = owner_of(edit.location.path).path
         if element := by_path.get(path) or by_path.get(path[:2]):
             edited.append((element, edit))
     # Reversed, so that each element keeps its first edit.

@@ -84,7 +84,7 @@ class TypicalAnswers:
         return any(route[:length] in self._new_routes for length in range(len(route)))
 
     def _reverted(self, document: Document) -> Document:
-        rollbacks = (rollback_of(edit, self._pair) for edit in self._edits if edit.new_spot)
+        rollbacks = (rollback_of(edit, self._pair) for edit in self._edits if edit.new_location)
         return replace(document, data=rewritten(document.data or {}, rollbacks))
 
     def _edit_near(self, path: Path) -> ChangedField:

@@ -31,20 +31,20 @@ def field_precautions(changes: Sequence[ChangedField]) -> Iterator[tuple[Precaut
     """Yield each precaution for these changed values, with the value behind it."""
     by_owner: dict[tuple[_Owner, _Owner], list[ChangedField]] = {}
     for change in changes:
-        old = _owner_at(change.old_spot)
-        new = _owner_at(change.new_spot)
+        old = _owner_at(change.old_location)
+        new = _owner_at(change.new_location)
         if old and new and canonical_technology(old.component) == canonical_technology(new.component):
             by_owner.setdefault((old, new), []).append(change)
     for (old, new), owner_changes in by_owner.items():
         yield from _precautions_of_owner(old, new, owner_changes)
 
 
-def _owner_at(spot: Spot | None) -> _Owner | None:
-    if spot is None or spot.version.system is None:
+def _owner_at(location: Spot | None) -> _Owner | None:
+    if location is None or location.version.system is None:
         return None
-    path = owner_of(spot.path).path
-    consumers = (consume for consume in spot.version.system.consumes if consume.path == path)
-    element = element_at(spot.version, path) or next(consumers, None)
+    path = owner_of(location.path).path
+    consumers = (consume for consume in location.version.system.consumes if consume.path == path)
+    element = element_at(location.version, path) or next(consumers, None)
     component = edited_component(element) if element else None
     return _Owner(element, component) if element and component else None
 
@@ -57,7 +57,7 @@ def _precautions_of_owner(
     for field in risky_fields(target):
         for change in _changes_behind(field, changes, new):
             before, after = _values(field, change, old, new)
-            route = format_route(change.spot.path, change.spot.version.merged)
+            route = format_route(change.location.path, change.location.version.merged)
             if before != UNSET and (precaution := find_precaution(target, field, before, after, route)):
                 yield precaution, change
 
@@ -67,7 +67,7 @@ def _changes_behind(field: str, changes: Sequence[ChangedField], owner: _Owner) 
     direct = []
     settings = []
     for change in changes:
-        name = table_field(change.spot.path[len(owner.element.path) :], owner.component)
+        name = table_field(change.location.path[len(owner.element.path) :], owner.component)
         if overlap(tuple(name.split(".")), tuple(field.split("."))):
             direct.append(change)
         elif name.startswith(SETTINGS):
@@ -78,7 +78,7 @@ def _changes_behind(field: str, changes: Sequence[ChangedField], owner: _Owner) 
 
 def _values(field: str, change: ChangedField, old: _Owner, new: _Owner) -> tuple[str, str]:
     """Return the field's comparable value before and after the change."""
-    is_in_list = any(isinstance(step, int) for step in change.spot.path[len(new.element.path) :])
+    is_in_list = any(isinstance(step, int) for step in change.location.path[len(new.element.path) :])
     if is_in_list and change.old and change.new:
         return comparable(field, change.old.value), comparable(field, change.new.value)
     return current_value(old.element, old.component, field), current_value(new.element, new.component, field)

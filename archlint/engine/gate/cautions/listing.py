@@ -31,7 +31,7 @@ def cautions_of(change: JudgedChange) -> tuple[Caution, ...]:
 
 def _cautions_on_fields(pair: Pair, change: JudgedChange) -> Iterator[Caution]:
     edits = [edit.change for edit in change.sides.edits.of(pair) if not edit.former_owner]
-    candidates = [edit for edit in edits if any(map(may_have_row, owner_of(edit.spot.path).keys[:1]))]
+    candidates = [edit for edit in edits if any(map(may_have_row, owner_of(edit.location.path).keys[:1]))]
     if not candidates:
         return
     from archlint.engine.gate.cautions.fields import field_precautions

@@ -94,7 +94,7 @@ def _findings(
     version = first.field.version
     values = [citing_value(value.field) for value in group]
     rewrites = [rewrite for value in group if value.implied for rewrite in value.implied.rewrites]
-    settings = (f"{'.'.join(owner_of(rewrite.spot.path).keys)}: {as_text(rewrite.data)}" for rewrite in rewrites)
+    settings = (f"{'.'.join(owner_of(rewrite.location.path).keys)}: {as_text(rewrite.data)}" for rewrite in rewrites)
     subject = ChangedCode(
         at=manifests.origin_at(followed.file.path, followed.line),
         edit=implied.edit,

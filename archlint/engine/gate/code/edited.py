@@ -28,7 +28,7 @@ _PLACEHOLDER = "FILE:LINE"
 
 @dataclass(frozen=True, slots=True)
 class EditedValue:
-    """A `field` of the newer revision whose cited code is edited. `origin_line` would confirm it.
+    """A `field` of the head revision whose cited code is edited. `origin_line` would confirm it.
 
     `confirmation` is the new citation with which the author has done so. `is_updated` means that the value changes
     too, or that the code returns to it.
@@ -44,39 +44,39 @@ class EditedValue:
 
 @dataclass(frozen=True, slots=True)
 class NewPlace:
-    """The `span` to cite in place of the older citation `value`, or after it. None is a place to fill in."""
+    """The `span` to cite in place of the base citation `value`, or after it. None is a place to fill in."""
 
     value: CitedValue
     span: CodeSpan | None
     is_added: bool = False
 
 
-def edited_values(all_touched: Sequence[Touched], older: Citing, manifests: CitingManifests) -> Iterator[EditedValue]:
+def edited_values(all_touched: Sequence[Touched], base: Citing, manifests: CitingManifests) -> Iterator[EditedValue]:
     for touched in all_touched:
-        yield from _values_citing(touched, _new_places(touched, all_touched), older, manifests)
+        yield from _values_citing(touched, _new_places(touched, all_touched), base, manifests)
 
 
 def _values_citing(
-    touched: Touched, places: Sequence[NewPlace], older: Citing, manifests: CitingManifests
+    touched: Touched, places: Sequence[NewPlace], base: Citing, manifests: CitingManifests
 ) -> Iterator[EditedValue]:
     """Yield the fields that cited this code, and that the manifest still has. Deleting the origin changes nothing."""
-    for old in fields_citing(touched.value, older.version):
+    for old in fields_citing(touched.value, base.version):
         new = newer_field(old, manifests.comparison.sides.edits.pairing)
         if new is None:
             continue
-        newer = manifests.newer.get(new.version.name)
+        head = manifests.head.get(new.version.name)
         values = manifests.now_citing(new)
-        old_citations = {value.citation for value in older.values_covering(old)}
+        old_citations = {value.citation for value in base.values_covering(old)}
         is_recited = all(value.citation != touched.value.citation for value in values)
         added = (value for value in values if value.citation not in old_citations)
-        confirming = (value for value in added if newer and _confirms(value, newer, touched, is_recited=is_recited))
+        confirming = (value for value in added if head and _confirms(value, head, touched, is_recited=is_recited))
         yield EditedValue(
             touched,
             new,
             implied_by(touched, old, new),
             is_updated=not has_same_value(old, new) or _restores_number(touched, new),
             confirmation=next(confirming, None),
-            origin_line=confirming_line(touched.value, places, new, older, values),
+            origin_line=confirming_line(touched.value, places, new, base, values),
         )
 
 
@@ -88,19 +88,19 @@ def _restores_number(touched: Touched, field: Field) -> bool:
     return any(shows(span, number) for number in declared_numbers(field.path, field.data))
 
 
-def _confirms(value: CitedValue, newer: Citing, touched: Touched, *, is_recited: bool) -> bool:
+def _confirms(value: CitedValue, head: Citing, touched: Touched, *, is_recited: bool) -> bool:
     """Return whether a new citation points at the edited code, or replaces the old citation with another place.
 
     `is_recited` means that the field no longer has the old citation.
     """
-    located = newer.locator.locate(value)
+    located = head.locator.locate(value)
     if not isinstance(located, Followed) or not located.is_same or located.new is None:
         return False
     edited = touched.followed.new
     if edited is not None and located.new.overlaps(edited):
         return True
     # The fingerprint of deleted code also fits a twin elsewhere in the file.
-    written = newer.locator.written(value)
+    written = head.locator.written(value)
     has_history = isinstance(written, Written) and bool(written.commit)
     is_same_code = located.new.signature == touched.followed.old.signature
     is_at_cited_line = value.citation.first - 1 in located.new.lines
@@ -119,7 +119,7 @@ def _new_places(touched: Touched, all_touched: Sequence[Touched]) -> list[NewPla
 
 
 def confirming_line(
-    value: CitedValue, places: Sequence[NewPlace], field: Field, older: Citing, now_cited: Sequence[CitedValue]
+    value: CitedValue, places: Sequence[NewPlace], field: Field, base: Citing, now_cited: Sequence[CitedValue]
 ) -> OriginsLine:
     """Return the `origins` line that points the origin of `value` at its new `places`.
 
@@ -135,7 +135,7 @@ def confirming_line(
     citations: dict[CitedValue, str] = {}
     for place in places:
         cited = current.get(place.value.citation.place, place.value)
-        citation = str(citation_for(place.span, place.value, older.locator)) if place.span else _PLACEHOLDER
+        citation = str(citation_for(place.span, place.value, base.locator)) if place.span else _PLACEHOLDER
         if place.is_added and place.span:
             citation = f"{citations.get(cited, cited.citation)}, {citation}"
         if cited.text == origin.text:

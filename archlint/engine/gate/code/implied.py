@@ -44,7 +44,7 @@ def implied_by(touched: Touched, old: Field, new: Field) -> Implied | None:
     if not implications:
         return None
     # The origin of a whole call or retry policy may cover several values that are edited at once.
-    rewrites = {rewrite.spot: rewrite for implied in reversed(implications) for rewrite in implied.rewrites}
+    rewrites = {rewrite.location: rewrite for implied in reversed(implications) for rewrite in implied.rewrites}
     first = next((implied for implied in implications if implied.may_be_secret), implications[0])
     return replace(first, rewrites=tuple(reversed(rewrites.values())))
 

@@ -46,23 +46,25 @@ class CitingManifests:
         self.comparison = comparison
         self.change = CodeChange(comparison.revision)
         outside = comparison.before.outside_of(comparison.after)
-        older = (version for version in _citing_versions(comparison.before) if version.document.name not in outside)
-        self.older = [Citing(version, self.change.older(version.manifest)) for version in older]
-        newer = _citing_versions(comparison.after)
-        self.newer = {version.name: Citing(version, self.change.newer(version.manifest)) for version in newer}
+        base_versions = (
+            version for version in _citing_versions(comparison.before) if version.document.name not in outside
+        )
+        self.base = [Citing(version, self.change.older(version.manifest)) for version in base_versions]
+        head_versions = _citing_versions(comparison.after)
+        self.head = {version.name: Citing(version, self.change.newer(version.manifest)) for version in head_versions}
 
     @cached_property
     def _old_places(self) -> set[tuple[str, str]]:
-        return {_field_and_place(value) for citing in self.older for value in citing.locator.values}
+        return {_field_and_place(value) for citing in self.base for value in citing.locator.values}
 
     def is_new(self, value: CitedValue) -> bool:
         """Return whether the change cites this place for this field. Adding a fingerprint doesn't count."""
         return _field_and_place(value) not in self._old_places
 
     def now_citing(self, field: Field) -> list[CitedValue]:
-        """Return the citations that cover a field of the newer revision."""
-        newer = self.newer.get(field.version.name)
-        return newer.values_covering(field) if newer else []
+        """Return the citations that cover a field of the head revision."""
+        head = self.head.get(field.version.name)
+        return head.values_covering(field) if head else []
 
     def is_checked(self, subject: type, version: Version) -> bool:
         """Return whether a check of this subject is selected for a manifest."""

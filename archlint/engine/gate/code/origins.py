@@ -29,72 +29,72 @@ _REASONS = {
 
 
 def wrong_new_origins(
-    newer: Citing, manifests: CitingManifests, confirming: Container[CitedValue]
+    head: Citing, manifests: CitingManifests, confirming: Container[CitedValue]
 ) -> Iterator[CodeNote]:
     """Yield a note for each new citation that points at no code, or at code without the declared number."""
-    for value in filter(manifests.is_new, newer.locator.values):
-        fields = fields_citing(value, newer.version)
-        if fields and value not in confirming and (kind := _mistake_in(value, newer)):
-            file = newer.locator.file_of(value)
+    for value in filter(manifests.is_new, head.locator.values):
+        fields = fields_citing(value, head.version)
+        if fields and value not in confirming and (kind := _mistake_in(value, head)):
+            file = head.locator.file_of(value)
             values = tuple(map(citing_value, fields))
             yield CodeNote(
                 kind, manifests.shown_citation(value, file), value.citation.first, values, file.problem or ""
             )
 
 
-def _mistake_in(value: CitedValue, newer: Citing) -> CodeNoteKind | None:
-    written = newer.locator.written(value)
+def _mistake_in(value: CitedValue, head: Citing) -> CodeNoteKind | None:
+    written = head.locator.written(value)
     if not isinstance(written, Lost):
         # `archlint import` writes comments for numbers that it has computed.
-        return "no-number" if not value.comment_line and newer.locator.lacks_number(value, written.span) else None
+        return "no-number" if not value.comment_line and head.locator.lacks_number(value, written.span) else None
     if written is Lost.UNREADABLE:
         return "unreadable"
     return "no-code" if written in (Lost.NO_CODE, Lost.NO_MATCH) else None
 
 
-def dropped_origins(older: Citing, manifests: CitingManifests, reported: Container[CitedValue]) -> Iterator[CodeNote]:
+def dropped_origins(base: Citing, manifests: CitingManifests, reported: Container[CitedValue]) -> Iterator[CodeNote]:
     """Yield a note for each value that stays, and no longer has an origin."""
     pairing = manifests.comparison.sides.edits.pairing
-    values = older.locator.values if older.version.name in pairing.old else ()
+    values = base.locator.values if base.version.name in pairing.old else ()
     for value in (value for value in values if value not in reported):
-        for old in fields_citing(value, older.version):
+        for old in fields_citing(value, base.version):
             new = newer_field(old, pairing)
             if new is None or not has_same_value(old, new) or new.version.is_drafted(new.path):
                 continue
             has_origin = new.origin is not None or any(leaf.origin for _, leaf in new.leaves())
             if not has_origin and not manifests.now_citing(new):
-                file = manifests.shown_citation(value, older.locator.file_of(value))
+                file = manifests.shown_citation(value, base.locator.file_of(value))
                 yield CodeNote("dropped", file, value.citation.first, (citing_value(new),))
 
 
 def report_unfollowed(
-    citations: Sequence[Unfollowed], older: Citing, manifests: CitingManifests
+    citations: Sequence[Unfollowed], base: Citing, manifests: CitingManifests
 ) -> Iterator[CodeNote | FileVerdict]:
     """Yield what to say about the citations whose file changes, unless the change removes or replaces them."""
     lines_by_file: dict[tuple[str, Lost], list[OriginsLine]] = {}
     for lost in citations:
         file = manifests.shown(lost.file.path)
-        for old in fields_citing(lost.value, older.version):
+        for old in fields_citing(lost.value, base.version):
             new = newer_field(old, manifests.comparison.sides.edits.pairing)
             if new is None:
                 continue
-            if citation := _usable_new_citation(old, new, older, manifests):
+            if citation := _usable_new_citation(old, new, base, manifests):
                 yield CodeNote("confirmed", file, citation.first, (citing_value(new),))
             elif lost.why is Lost.UNREADABLE:
                 yield CodeNote("unreadable", file, 1, (citing_value(new),), lost.file.problem or "")
             else:
                 span = cited_span(manifests.change.after(lost.file.path), replace(lost.value.citation, fingerprint=""))
-                line = confirming_line(lost.value, [NewPlace(lost.value, span)], new, older, manifests.now_citing(new))
+                line = confirming_line(lost.value, [NewPlace(lost.value, span)], new, base, manifests.now_citing(new))
                 lines_by_file.setdefault((file, lost.why), []).append(line)
     for (file, why), lines in lines_by_file.items():
         yield FileVerdict(file, "not-judged", _REASONS[why], _how_to_follow(why, lines))
 
 
-def _usable_new_citation(old: Field, new: Field, older: Citing, manifests: CitingManifests) -> CodeCitation | None:
+def _usable_new_citation(old: Field, new: Field, base: Citing, manifests: CitingManifests) -> CodeCitation | None:
     """Return a citation that the change gives the field, and that points at code."""
-    old_citations = {value.citation for value in older.values_covering(old)}
+    old_citations = {value.citation for value in base.values_covering(old)}
     for value in manifests.now_citing(new):
-        locator = manifests.newer[new.version.name].locator
+        locator = manifests.head[new.version.name].locator
         if value.citation not in old_citations and not isinstance(locator.written(value), Lost):
             return value.citation
     return None

@@ -31,20 +31,20 @@ def review_code(comparison: Comparison) -> None:
 
 
 def _results(manifests: CitingManifests) -> Iterator[_Result]:
-    # 1. Follow the citations of the older side, so that deleting an origin hides nothing.
-    affected = {older: list(manifests.change.touched(older.locator)) for older in manifests.older}
+    # 1. Follow the citations of the base revision, so that deleting an origin hides nothing.
+    affected = {base: list(manifests.change.touched(base.locator)) for base in manifests.base}
     edited: list[EditedValue] = []
-    for older, items in affected.items():
-        if manifests.is_checked(ChangedCode, older.version):
-            edited += edited_values([item for item in items if isinstance(item, Touched)], older, manifests)
-            yield from report_unfollowed([item for item in items if isinstance(item, Unfollowed)], older, manifests)
-            yield from dropped_origins(older, manifests, {item.value for item in items})
+    for base, items in affected.items():
+        if manifests.is_checked(ChangedCode, base.version):
+            edited += edited_values([item for item in items if isinstance(item, Touched)], base, manifests)
+            yield from report_unfollowed([item for item in items if isinstance(item, Unfollowed)], base, manifests)
+            yield from dropped_origins(base, manifests, {item.value for item in items})
     # 2. Try what each edit implies, unless the author has confirmed the code.
     yield from report_edits(edited, manifests)
     # 3. Check the new citations, and look for new work that has none.
     confirming = {value.confirmation for value in edited if value.confirmation}
-    for newer in manifests.newer.values():
-        if manifests.is_checked(ChangedCode, newer.version):
-            yield from wrong_new_origins(newer, manifests, confirming)
-        if manifests.is_checked(UncitedPayment, newer.version):
-            yield from report_new_work(newer, manifests, [item for items in affected.values() for item in items])
+    for head in manifests.head.values():
+        if manifests.is_checked(ChangedCode, head.version):
+            yield from wrong_new_origins(head, manifests, confirming)
+        if manifests.is_checked(UncitedPayment, head.version):
+            yield from report_new_work(head, manifests, [item for items in affected.values() for item in items])

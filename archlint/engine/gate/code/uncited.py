@@ -20,12 +20,12 @@ if TYPE_CHECKING:
 
 
 def report_new_work(
-    newer: Citing, manifests: CitingManifests, reported: Sequence[Touched | Unfollowed]
+    head: Citing, manifests: CitingManifests, reported: Sequence[Touched | Unfollowed]
 ) -> Iterator[ReportedFinding | CodeNote]:
     """Yield a finding for each unsafe payment, and a note for other work. `reported` is the cited code that changes."""
     comparison = manifests.comparison
     names = [source.name for source in comparison.after.written if not source.is_other]
-    works = manifests.change.new_work(newer.locator, names, comparison.request.exclude)
+    works = manifests.change.new_work(head.locator, names, comparison.request.exclude)
     if not works:
         return
     spans = list(_newly_cited_spans(manifests))
@@ -38,9 +38,9 @@ def report_new_work(
         work for work in works if work.kind is WorkKind.UNSAFE_PAYMENT and not _is_covered(work, cited, manifests)
     ]
     for work in unsafe:
-        citation = f"{path_from_manifest(work.file.path, newer.locator)}:{work.line + 1}"
+        citation = f"{path_from_manifest(work.file.path, head.locator)}:{work.line + 1}"
         subject = UncitedPayment(manifests.origin_at(work.file.path, work.line + 1), citation)
-        yield from findings_on(comparison, (subject,), newer.version.name, newer.version.document.name, citation)
+        yield from findings_on(comparison, (subject,), head.version.name, head.version.document.name, citation)
     # A payment is a write too, and each line is named once.
     named = {(work.file, work.line) for work in unsafe}
     for work in works:
@@ -51,9 +51,9 @@ def report_new_work(
 
 
 def _newly_cited_spans(manifests: CitingManifests) -> Iterator[CodeSpan]:
-    """Yield the code of each citation that the change adds. An older one says nothing about a retry around its code."""
-    for newer in manifests.newer.values():
-        for located in map(newer.locator.locate, filter(manifests.is_new, newer.locator.values)):
+    """Yield the code of each added citation. An existing citation doesn't cover a new retry around its code."""
+    for head in manifests.head.values():
+        for located in map(head.locator.locate, filter(manifests.is_new, head.locator.values)):
             if isinstance(located, Followed) and located.new is not None:
                 yield located.new
 

@@ -1,4 +1,4 @@
-"""Finds the fields that a citation covers in the older revision, and what they are in the newer."""
+"""Finds the fields that a citation covers in the base revision, and their counterparts in the head."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def fields_citing(value: CitedValue, version: Version) -> list[Field]:
 
 
 def newer_field(old: Field, pairing: Pairing) -> Field | None:
-    """Return what an older field is in the newer revision, across renames and moves. None means that it is gone."""
+    """Return what a base field is in the head revision, across renames and moves. None means that it is gone."""
     system = old.version.name
     part = part_at(system, route_steps(format_route(old.path, old.version.merged)))
     if part is None or part not in pairing.old_parts:  # in a section such as `system`, or in an unchanged manifest

@@ -47,7 +47,7 @@ class Compared:
     before: Side
     after: Side
     systems: tuple[Pair, ...]
-    """The systems that the newer revision drafts."""
+    """The systems that the head revision drafts."""
     needed: tuple[Unread, ...] = ()
     """The systems that were not read, and that the change may harm."""
     unfollowed: tuple[FileVerdict, ...] = ()
@@ -59,8 +59,8 @@ class Compared:
 class JudgedChange:
     """Both checked sides of a change, with the matches, edits, lost parts and repairs between them.
 
-    `matching` compares the newer side with `before_with_new_facts` (see `Sides`), and `matching_as_written` with the
-    older side as it was. `parts` and `edits` take the name of a system, and `file` takes the name of a file.
+    `matching` compares the head revision with `before_with_new_facts` (see `Sides`), and `matching_as_written` with the
+    base revision as it was. `parts` and `edits` take the name of a system, and `file` takes the name of a file.
     """
 
     def __init__(self, revision: Difference, sides: Sides, request: Request, settings_of: SettingsOf) -> None:
@@ -101,7 +101,7 @@ class JudgedChange:
 
     @cached_property
     def newly_unused(self) -> set[tuple[str, str]]:
-        """Return the system and name of each component that nothing uses only in the newer revision."""
+        """Return the system and name of each component that nothing uses only in the head revision."""
         unused = (finding for finding in self.after.report.findings if Trait.UNUSED_COMPONENT in finding.traits)
         return {(finding.system, finding.component) for finding in unused if not self.matching.existed_before(finding)}
 
@@ -127,7 +127,7 @@ class JudgedChange:
         return all(rule.distribution == BUILT_IN for rule in rules)
 
     def edits_that_remove_finding(self, finding: ReportedFinding) -> list[JudgedEdit]:
-        """Return the edits that delete or ease a value, and without which the newer side would have this finding.
+        """Return the edits that delete or ease a value, and without which the head revision would have this finding.
 
         If no single one removes it, or too many would have to be tried, return the nearest.
         """
@@ -143,31 +143,33 @@ class JudgedChange:
 
     def is_advised(self, edit: JudgedEdit) -> bool:
         """Return whether the edit applies the suggested fix of a warning or error that is now gone."""
-        spot = edit.change.old_spot
+        location = edit.change.old_location
         new = edit.change.new
         # A new partition key needs a new table, also if a Fix asked for it.
-        if spot is None or new is None or new.is_mapping or edit.has_effect("replaced"):
+        if location is None or new is None or new.is_mapping or edit.has_effect("replaced"):
             return False
         advised = (value for old in self.matching.gone if old.severity >= WARNING for value in old.advised)
-        return any(_has_same_effect(value, spot, new.data) for value in advised)
+        return any(_has_same_effect(value, location, new.data) for value in advised)
 
     def _weakened_in_manifests(self) -> set[tuple[str, str]]:
-        """Return the system and name of each component or topic whose stated safeguards the change weakens."""
-        edits = (edit for edit in self.sides.edits.stated if edit.has_effect("weakened") and not self.is_advised(edit))
+        """Return the system and name of each component or topic whose declared safeguards the change weakens."""
+        edits = (
+            edit for edit in self.sides.edits.declared if edit.has_effect("weakened") and not self.is_advised(edit)
+        )
         return {(edit.pair.name, edit.component) for edit in edits}
 
 
-def _has_same_effect(advised: AdvisedValue, spot: Spot, data: object) -> bool:
-    """Return whether an advised value gives a field of the older revision what an edit writes at this spot."""
+def _has_same_effect(advised: AdvisedValue, location: Spot, data: object) -> bool:
+    """Return whether an advised value gives a field of the base revision what an edit writes at this location."""
     from archlint.engine.running.advised_values import UnfitValueError, fields_of
 
-    if advised.file != spot.version.document.name:
+    if advised.file != location.version.document.name:
         return False
     try:
-        ((path, advised_data),) = fields_of([advised], spot.version.merged).items()
+        ((path, advised_data),) = fields_of([advised], location.version.merged).items()
     except UnfitValueError:
         return False
-    return not _single_values(path, long_form_at(path, advised_data)).isdisjoint(_single_values(spot.path, data))
+    return not _single_values(path, long_form_at(path, advised_data)).isdisjoint(_single_values(location.path, data))
 
 
 def _single_values(path: FieldPath, data: object) -> set[tuple[FieldPath, str]]:
@@ -180,6 +182,6 @@ def _single_values(path: FieldPath, data: object) -> set[tuple[FieldPath, str]]:
 
 def _distance(edit: JudgedEdit, route: Route) -> tuple[bool, bool]:
     """Return a sort key: first the edits of the route's own part or of a flow that enters there; safeguards last."""
-    entry = value_at(edit.change.spot.version.merged, (*edit.change.spot.path[:2], "entry"))
+    entry = value_at(edit.change.location.version.merged, (*edit.change.location.path[:2], "entry"))
     is_near = edit.change.route[:2] == route[:2] or (entry,) == route[1:2]
     return not is_near, edit.has_effect("weakened")

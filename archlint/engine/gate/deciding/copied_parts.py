@@ -24,7 +24,7 @@ def is_copied_in(
 ) -> bool:
     """Return whether the finding is in a new local copy of a remote base, chart or module.
 
-    `unread` are the parts that only the older revision could not read.
+    `unread` are the parts that only the base revision could not read.
     """
     address = pair.address_of(finding)
     if pair.revisions is None or address is None:
@@ -39,7 +39,7 @@ def is_copied_in(
 
 
 def _was_known_in_part(address: Address, revisions: Revisions) -> bool:
-    """Return whether the older revision knew the address partly: by a patch, chart values or a module call."""
+    """Return whether the base revision knew the address partly: by a patch, chart values or a module call."""
     workload = revisions.before.workload_at(address)
     return revisions.before.hides(address) or (workload is not None and workload.is_partial)
 

@@ -1,4 +1,4 @@
-"""Follows the older ignores and waivers through a change that widens them, moves them, or leaves them unused."""
+"""Follows the existing ignores and waivers through a change that widens them, moves them, or leaves them unused."""
 
 from __future__ import annotations
 
@@ -151,7 +151,7 @@ def _keep_displaced_acceptances(comparison: Comparison) -> None:
 
 
 def _accepted_at_other_component(finding: ReportedFinding, matching: Matching) -> ReportedFinding | None:
-    """Return the accepted older finding on the same failure domain, if it was reported at another component."""
+    """Return the accepted base finding on the same failure domain, if it was reported at another component."""
     old = matching.old.get(finding.fingerprint) if Trait.FAILURE_DOMAIN in finding.traits else None
     return old if old is not None and old.suppressed is not None and old.component != finding.component else None
 
@@ -173,22 +173,24 @@ def _as_accepted_before(finding: ReportedFinding, matching: Matching) -> Reporte
     return replace(finding, suppressed=old.suppressed) if is_same and finding.suppressed.by == "inline" else finding
 
 
-def _with_unused_as_info(report: Report, older: Report, matching: Matching) -> Report:
+def _with_unused_as_info(report: Report, base_report: Report, matching: Matching) -> Report:
     """Return the report with each newly unused ignore or waiver as information, if the change ends its finding."""
     unused = _newly_unused(report.findings, matching)
     if not unused:
         return report
     displaced = filter(None, (_accepted_at_other_component(finding, matching) for finding in report.findings))
-    names = {name for old in (*_no_longer_accepted(older, matching), *displaced) for name in (*old.names, old.key)}
+    names = {
+        name for old in (*_no_longer_accepted(base_report, matching), *displaced) for name in (*old.names, old.key)
+    }
     lowered = {id(finding) for finding in unused if accepted_name(finding) in names}
     findings = (replace(finding, severity=INFO) if id(finding) in lowered else finding for finding in report.findings)
     return replace(report, findings=tuple(findings))
 
 
-def _no_longer_accepted(older: Report, matching: Matching) -> Iterator[ReportedFinding]:
+def _no_longer_accepted(base_report: Report, matching: Matching) -> Iterator[ReportedFinding]:
     """Yield the accepted findings that are gone, or whose subject has another name or manifest now."""
-    accepted = (old for old in older.findings if old.suppressed and old.suppressed.by in ("inline", "waiver"))
-    for old in (*accepted, *older.subsumed):
+    accepted = (old for old in base_report.findings if old.suppressed and old.suppressed.by in ("inline", "waiver"))
+    for old in (*accepted, *base_report.subsumed):
         place = old.system, route_steps(old.path)
         if matching.is_gone(old) or matching.has_moved(old) or matching.pairing.moved(*place) != place:
             yield old

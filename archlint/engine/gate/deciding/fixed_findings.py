@@ -51,12 +51,12 @@ class Repairs:
         if not self.is_cleared(old) or self._matching.has_joined_other_outage(old):
             return False
         if old.code in MANIFEST_ERRORS:
-            # The older files with the newer manifest may have errors that no commit had.
+            # The base files with the head manifest may have errors that no commit had.
             return any(old.fingerprint == real.fingerprint for real in self._sides.before.report.findings)
-        return not (self._is_gone_with_retired_work(old) or self._rests_on_older_guess(old))
+        return not (self._is_gone_with_retired_work(old) or self._rests_on_base_guess(old))
 
-    def _rests_on_older_guess(self, old: ReportedFinding) -> bool:
-        """Return whether the older revision has the finding only by its own guess of where flows start."""
+    def _rests_on_base_guess(self, old: ReportedFinding) -> bool:
+        """Return whether the base revision has the finding only by its own guess of where flows start."""
         side = self._sides.before_with_new_entries
         return side is not None and all(old.fingerprint != other.fingerprint for other in side.report.findings)
 
@@ -73,7 +73,7 @@ class Repairs:
         return not self._may_follow_from_weakening(old)
 
     def _was_checked_again(self, old: ReportedFinding, system: str) -> bool:
-        """Return whether the finding's check could evaluate as much in the newer revision as in the older."""
+        """Return whether the finding's check could evaluate as much in the head as in the base."""
         report = self._sides.after.report
         if system not in report.scope.systems or old.fingerprint in self._gone_with_removed_demands:
             return False
@@ -81,7 +81,7 @@ class Repairs:
             return False
         if old.fingerprint in self.gone_with_deleted_or_eased:
             return False
-        if any((other.system, other.component) == (old.system, old.component) for other in self.no_longer_judged):
+        if any((other.system, other.component) == (old.system, old.component) for other in self.no_longer_checked):
             return False
         # A sum over all components, such as the cost, falls when one component's value is removed.
         if old.path.startswith("system.") and any(name == system for _, name, _ in report.scope.undecided([old.code])):
@@ -137,7 +137,7 @@ class Repairs:
     def gone_with_deleted_or_eased(self) -> dict[str, ReportedFinding]:
         """Return the old findings that are gone only with a deleted or eased value, by fingerprint.
 
-        Each is given as the newer revision has it with the old values.
+        Each is given as the head revision has it with the old values.
         """
         with_old_values = self._sides.after_with_old_values
         if with_old_values is None or not self._matching.gone:
@@ -156,9 +156,9 @@ class Repairs:
         }
 
     @cached_property
-    def no_longer_judged(self) -> list[ReportedFinding]:
+    def no_longer_checked(self) -> list[ReportedFinding]:
         """Return the old findings that are gone only because their check now misses a value."""
-        return list(_no_longer_judged(self._matching, self._sides.after.report, self._edits))
+        return list(_findings_missing_a_value(self._matching, self._sides.after.report, self._edits))
 
 
 def _weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, str]]:
@@ -171,7 +171,9 @@ def _weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, 
     return {(finding.system, finding.component) for finding in weakenings if Trait.LOWERED_LIMIT not in finding.traits}
 
 
-def _no_longer_judged(matching: Matching, report: Report, edits: Callable[[str], Edits]) -> Iterator[ReportedFinding]:
+def _findings_missing_a_value(
+    matching: Matching, report: Report, edits: Callable[[str], Edits]
+) -> Iterator[ReportedFinding]:
     """Yield the old findings that are gone only because the change removes a value that their check needs."""
 
     # A check of many limits nearly always misses some value. That counts only if the change has taken one away.

@@ -99,7 +99,7 @@ def _removed_facts(comparison: Comparison) -> Iterator[tuple[str, str, str, Less
 
 def _hidden_findings(comparison: Comparison, with_old_demands: Side) -> list[ReportedFinding]:
     """Return the warnings and errors that vanish, or become info, without the facts that the change removes."""
-    # An edited manifest has lost its comments, so what these accepted before is known from the older revision.
+    # An edited manifest has lost its comments, so what these accepted before is known from the base revision.
     accepted = {finding.fingerprint for finding in comparison.before.report.findings if finding.suppressed}
     matching = Matching(with_old_demands, comparison.after)
     mild = (finding.fingerprint for finding in comparison.after.report.findings if finding.severity < Severity.WARNING)
@@ -124,7 +124,7 @@ def unquoted_origin(name: str, line: int) -> Origin:
 
 
 def line_origin(comparison: Comparison, name: str, line: int) -> Origin:
-    """Return the start of a line in the newer state of a file."""
+    """Return the start of a line in the head version of a file."""
     file = comparison.file(name)
     start = sum(len(text) + 1 for text in file.new[: line - 1])
     return Origin(_UnparsedFile(name, "\n".join(file.new)), start, start)

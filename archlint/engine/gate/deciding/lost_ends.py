@@ -36,7 +36,7 @@ def name_in(part: Component | Flow, pair: Pair) -> str:
 
 
 def component_now(old: Component, pair: Pair, systems: Mapping[str, System]) -> Component | None:
-    """Return what an older component or topic is among the newer systems, or None if it is removed."""
+    """Return what a base component or topic is among the head systems, or None if it is removed."""
     part = pair.pairing.new_part(Part(old.system.name, COMPONENT, old.name))
     system = systems.get(part.system)
     return system.components.get(part.name) if system else None
@@ -45,7 +45,7 @@ def component_now(old: Component, pair: Pair, systems: Mapping[str, System]) -> 
 def findings_at_link(
     comparison: Comparison, pair: Pair, link: Publish | Consume, effect: str, topic: str, other_ends: str
 ) -> Iterator[ReportedFinding]:
-    """Yield the findings at the edit that ends an older link. `other_ends` names who still uses the topic."""
+    """Yield the findings at the edit that ends a base link. `other_ends` names who still uses the topic."""
     manifest = (pair.new or link.system).document.name
     holder = str(link.path[1])
     subject = EditedField(

@@ -60,7 +60,7 @@ class LostParts:
 
     @cached_property
     def regained(self) -> list[Entry]:
-        """Return the parts that were unread in the older revision only."""
+        """Return the parts that were unread in the base revision only."""
         return _unread_only_in(self._before, self._after)
 
     def follows_from_lost(self, edit: Edit) -> bool:
@@ -104,7 +104,7 @@ class LostParts:
 
     @cached_property
     def _vanished_components(self) -> dict[str, Address]:
-        """Return the addresses of the components that only the old side has, by name."""
+        """Return the addresses of the components that only the base revision has, by name."""
         old = self._pair.old_draft
         new = self._pair.new_draft
         if old is None or new is None:
@@ -115,7 +115,7 @@ class LostParts:
 
     @cached_property
     def _vanished_files(self) -> dict[Address, str]:
-        """Return the old file of each object and resource that only the old side has, by address."""
+        """Return the old file of each object and resource that only the base revision has, by address."""
         changes = self._pair.revisions.changes if self._pair.revisions else ()
         vanished = (change.before for change in changes if change.before and not change.after)
         return {subject.address: subject.origin.file.name for subject in vanished}
@@ -166,7 +166,7 @@ class LostParts:
 
     @cached_property
     def _newly_aside(self) -> list[Entry]:
-        """Return the entries that only the newer inventory sets aside; none if nothing has vanished."""
+        """Return the entries that only the head inventory sets aside; none if nothing has vanished."""
         known = {(entry.path, entry.role, entry.environment) for entry in self._before.entries}
         aside = (entry for entry in self._after.entries if entry.role not in _HARMLESS_ROLES)
         return [entry for entry in aside if (entry.path, entry.role, entry.environment) not in known and self.vanished]

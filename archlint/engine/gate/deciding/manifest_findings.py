@@ -40,7 +40,7 @@ class ManifestFindings:
 
     def on_edited_fields(self) -> Iterator[ReportedFinding]:
         """Yield the findings on edits that weaken a safeguard, cut a limit or replace a key."""
-        risky_edits = [edit for edit in self._edits.stated if edit.has_effect("weakened", "cut", "replaced")]
+        risky_edits = [edit for edit in self._edits.declared if edit.has_effect("weakened", "cut", "replaced")]
         groups = self._comparison.edit_list.grouped(
             edit for edit in risky_edits if not self._comparison.is_advised(edit)
         )
@@ -126,10 +126,10 @@ class ManifestFindings:
 
     def _run_checks_on(self, listed: ListedEdit, edit: JudgedEdit, *arguments: object) -> Iterator[ReportedFinding]:
         """Yield the findings on a subject, each at the field of its edit."""
-        version = edit.change.spot.version
+        version = edit.change.location.version
         document = version.document
         is_in_defaults = listed.other_owners and edit.change.new is None
-        path = ("defaults",) if is_in_defaults else version.written_path(edit.change.spot.path)
+        path = ("defaults",) if is_in_defaults else version.written_path(edit.change.location.path)
         shown_edit = Edit(listed.file, listed.line, listed.field or listed.owner, listed.before or "")
         for finding in findings_on(self._comparison, arguments, edit.pair.name, document.name, listed.path):
             yield replace(

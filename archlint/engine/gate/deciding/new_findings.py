@@ -70,11 +70,11 @@ class Comparison(JudgedChange):
         self.code_notes = tuple(note for note in self.code_notes if (note.kind, note.file, note.line) in noted)
 
     def count_as_new(self, finding: ReportedFinding) -> None:
-        """Let a finding count as new, whatever the older revision has."""
+        """Let a finding count as new, whatever the base revision has."""
         self._reasons[finding.fingerprint] = None
 
     def add_findings(self, findings: Sequence[ReportedFinding]) -> None:
-        """Add findings on what the change hides to the newer report.
+        """Add findings on what the change hides to the head report.
 
         An error among them gives the verdict that unread files cannot give, so it clears the report's gaps.
         """
@@ -84,7 +84,7 @@ class Comparison(JudgedChange):
             self.after.report = replace(self.after.report, gaps=())
 
     def set_findings(self, findings: Iterable[ReportedFinding]) -> None:
-        """Replace the findings of the newer report."""
+        """Replace the findings of the head report."""
         self.after.report = replace(self.after.report, findings=tuple(findings))
 
     def with_former_fingerprints(self, report: Report) -> Report:
@@ -117,9 +117,9 @@ class Comparison(JudgedChange):
         return sorted(distinct_findings(only_in_trial), key=by_urgency)
 
     def new_in(self, trial: Side) -> list[ReportedFinding]:
-        """Return the findings that would be new if the newer revision were this trial."""
+        """Return the findings that would be new if the head revision were this trial."""
         comparison = self.with_other_after(trial)
-        # A trial has lost the comments of its manifests, so the older revision says what these accept.
+        # A trial has lost the comments of its manifests, so the base revision says what these accept.
         in_base = comparison.matching_as_written.old
         return [
             new for new in comparison.new if not (new.fingerprint in in_base and in_base[new.fingerprint].suppressed)
@@ -147,7 +147,7 @@ class Comparison(JudgedChange):
         return self._reasons[finding.fingerprint]
 
     def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
-        """Yield evidence rows with the finding's exposure and severity at the older revision, if they have risen."""
+        """Yield evidence rows with the finding's exposure and severity at the base revision, if they have risen."""
         if before := self.matching.old.get(finding.fingerprint):
             name = self.revision.revision
             yield from Accepted.of(before).rows(finding, f"exposure at {name}", f"severity at {name}")
@@ -170,7 +170,7 @@ class Comparison(JudgedChange):
             revealed=revealed,
             documented=tuple(map(self._as_documented, filter(self.is_documented, revealed))),
             accepted_worse=tuple(filter(self._is_accepted_and_worse, findings)),
-            no_longer_judged=tuple(self._unjudged_findings()),
+            no_longer_judged=tuple(self._unchecked_findings()),
             edits=LazyRows(self.edit_list.all),
             named_edits=tuple(self.edit_list.named()),
             is_same=bool(self.revision.commit) and not self.revision.changed and not report.assumptions,
@@ -187,7 +187,7 @@ class Comparison(JudgedChange):
         old_errors = [error for error in report.source_error_records if error.file in broken]
         errors = tuple(error for error in report.source_error_records if error not in old_errors)
         # Unchecked findings that have edits need no note, because reports show them next to those edits.
-        unexplained = (Note(unjudged.text) for unjudged in since.no_longer_judged if not unjudged.edits)
+        unexplained = (Note(unchecked.text) for unchecked in since.no_longer_judged if not unchecked.edits)
         notes = (*report.note_records, *old_errors, *unexplained)
         return replace(report, findings=findings, since=since, source_error_records=errors, note_records=notes)
 
@@ -218,10 +218,10 @@ class Comparison(JudgedChange):
         edits = self.with_edits(replace(finding, suppressed=None)).edits
         return replace(finding, remarks=(*remarks, *finding.remarks), edits=edits)
 
-    def _unjudged_findings(self) -> Iterator[UnjudgedFinding]:
+    def _unchecked_findings(self) -> Iterator[UnjudgedFinding]:
         """Yield the base warnings and errors that are only gone because a value was removed or relaxed."""
         hidden = self.repairs.gone_with_deleted_or_eased
-        missing_a_value = {old.fingerprint for old in self.repairs.no_longer_judged}
+        missing_a_value = {old.fingerprint for old in self.repairs.no_longer_checked}
         unchecked = missing_a_value.union(hidden)
         gone = [old for old in self.matching.gone if old.fingerprint in unchecked and old.severity >= WARNING]
         for old in distinct_findings(gone):
@@ -264,7 +264,7 @@ class Comparison(JudgedChange):
         return self.documented_risks.explained(finding)
 
     def _is_accepted_and_worse(self, finding: ReportedFinding) -> bool:
-        """Return whether the finding got worse under an older ignore, or in a way that an older waiver doesn't limit.
+        """Return whether the finding got worse, but an existing ignore or waiver still suppresses it.
 
         The change then passes, so the reviewer must be told.
         """

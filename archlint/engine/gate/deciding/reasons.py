@@ -4,8 +4,8 @@ A report has the sentence of the reason, in JSON as `suppressed.reason`. Its row
 
 To add a reason, write such a function and give it a row. Add the same row, in the same place, to the table in
 docs/reference/gate-rules.md. tests/engine/gate/deciding/test_reasons.py compares the two, and takes your case.
-`change.matching.pair(finding.system)` has both versions of the system. Read a fact that excuses a finding in the older
-one, or a change can excuse itself.
+`change.matching.pair(finding.system)` has both versions of the system. Read a fact that excuses a finding from the base
+version, or a change can excuse itself.
 
 Two rules need more than one comparison, and so have no row: a new production inherits the findings of the first
 (productions/merging.py), and a change that harms another team is new despite any reason (teams/authors.py).
@@ -60,7 +60,7 @@ class Reason:
 
 
 def _existed_before(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether the older revision, as it was written, had the finding and it is no worse now."""
+    """Return whether the base revision, as it was written, had the finding and it is no worse now."""
     return change.matching_as_written.existed_before(finding) and not change.matching.newly_affected(finding)
 
 
@@ -85,7 +85,7 @@ def _is_in_first_manifest(finding: ReportedFinding, change: JudgedChange) -> boo
 
 
 def _follows_from_new_facts(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether the older files would have had the finding with the facts that the change adds."""
+    """Return whether the base files would have had the finding with the facts that the change adds."""
     is_adopted = change.matching_as_written.pair(finding.system).old_draft is None
     # A mistake in the manifest itself is new, unless the whole manifest is.
     is_old = change.matching.existed_before(finding) and (bool(finding.harm) or is_adopted)
@@ -116,7 +116,7 @@ def _is_harm_of_new_system(finding: ReportedFinding, change: JudgedChange) -> bo
 
 
 def _follows_from_other_guess(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether the older revision has the finding too, if its flows start where the newer one guesses."""
+    """Return whether the base has the finding too when it is given the entry points guessed for the head."""
     matching = change.matching_with_new_entries
     return matching is not None and matching.existed_before(finding)
 
@@ -195,7 +195,7 @@ def _follows_from_lost_part(finding: ReportedFinding, change: JudgedChange) -> b
 
 
 def _was_unread(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether the finding comes only from values in a part that the older revision could not read."""
+    """Return whether the finding comes only from values in a part that the base revision could not read."""
     parts = change.parts(finding.system)
     if not parts.regained:
         return False
@@ -309,10 +309,10 @@ def _declares_use(field: ChangedField) -> bool:
 
 
 def _is_like_siblings(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether an added component only skips a practice that two or more older ones of its kind skip too."""
+    """Return whether an added component only skips a practice that at least two existing ones of its kind skip too."""
     pair = change.matching.pair(finding.system)
     if Trait.WHOLE_HOST in finding.traits and (before := change.matching.old.get(finding.fingerprint)):
-        # All siblings on a host share one finding. An added component is one field, so this edit is of an older one.
+        # Siblings on a host share one finding. An added component is a single edit, so it can't match this field.
         field = route_steps(finding.path)[2:]
         edits_existing = any(route[2:] == field for route in change.edits(finding.system).fields)
         return (

@@ -54,7 +54,7 @@ class Retirement:
             return False
         if len(route) == 2 or route[2] == "topics":
             return True
-        # A manifest cannot show whether a link is gone, or only no longer stated.
+        # A manifest can't show whether a link was removed or is just no longer declared.
         was_declared = field.old is not None and not field.old.version.is_drafted(field.old.path)
         return (self._is_trigger(route) or (was_declared and _is_work(route))) and not self._gains_edge(route)
 
@@ -89,7 +89,7 @@ class Retirement:
 
     @cached_property
     def _routes_set_in_head(self) -> set[Route]:
-        """Return the routes of the edited fields that the newer revision states."""
+        """Return the routes of the edited fields that have a value in the head revision."""
         return {route for route, field in self._fields.items() if field.new}
 
     @cached_property

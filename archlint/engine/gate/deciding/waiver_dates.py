@@ -39,7 +39,7 @@ class WaiverDates:
         self.expired = [waiver for waiver in head_waivers if waiver.until < report.today.isoformat()]
 
     def is_about_prolonged(self, old: ReportedFinding) -> bool:
-        """Return whether a finding of the older revision is about the end of a waiver that the change prolongs."""
+        """Return whether a finding of the base revision is about the end of a waiver that the change prolongs."""
         return any((old.system, old.path) == (waiver.system, waiver.route) for waiver in self._replaced)
 
     def _predecessor(

@@ -67,11 +67,11 @@ def _links_of(version: Version) -> list[Element]:
 def as_older_values(blanks: Sequence[ChangedField]) -> Iterator[Rewrite]:
     """Yield the rewrites that fill in these blanks in the base revision. A link only gets its target and blanks."""
     for blank in blanks:
-        spot = blank.old_spot
-        if spot is None or NEW_ITEM in spot.path[:-1]:
+        location = blank.old_location
+        if location is None or NEW_ITEM in location.path[:-1]:
             continue
-        is_link = spot.path[-1] == NEW_ITEM
-        yield Rewrite(spot, _link_with(blank.either, blanks) if is_link else blank.either.data)
+        is_link = location.path[-1] == NEW_ITEM
+        yield Rewrite(location, _link_with(blank.either, blanks) if is_link else blank.either.data)
 
 
 def _link_with(link: Field, blanks: Sequence[ChangedField]) -> dict[str, object]:
@@ -85,20 +85,20 @@ def _link_with(link: Field, blanks: Sequence[ChangedField]) -> dict[str, object]
 
 
 def _confirms_link(change: ChangedField, pairing: Pairing) -> bool:
-    """Return whether a manifest adds a link to a component that the older files already showed as a dependency."""
+    """Return whether a manifest adds a link to a component that the base files already showed as a dependency."""
     link = change.new
-    spot = change.old_spot
-    if link is None or spot is None:
+    location = change.old_location
+    if link is None or location is None:
         return False
-    is_added_by_manifest = spot.path[-1] == NEW_ITEM and not link.version.is_drafted(link.path)
+    is_added_by_manifest = location.path[-1] == NEW_ITEM and not link.version.is_drafted(link.path)
     if not is_added_by_manifest:
         return False
-    holder = element_at(spot.version, spot.path[:2])
-    if spot.path[-2] not in EDGE_KEYS or not isinstance(holder, Component) or _names_new_part(change, pairing):
+    holder = element_at(location.version, location.path[:2])
+    if location.path[-2] not in EDGE_KEYS or not isinstance(holder, Component) or _names_new_part(change, pairing):
         return False
     imported: set[str] = set()
     for edge in holder.outgoing:
-        if edge.kind == "depends_on" and spot.version.is_drafted(edge.item.path):
+        if edge.kind == "depends_on" and location.version.is_drafted(edge.item.path):
             imported |= {target.name for target in edge.targets}
     # A dependency on a broker also covers a link to `broker/topic`.
     return all(target in imported or target.partition("/")[0] in imported for target in targets_of_link(link.data))
@@ -134,7 +134,7 @@ def newly_set_fields(changes: Sequence[ChangedField]) -> Iterator[ChangedField]:
 
 
 def _is_newly_set(change: ChangedField) -> bool:
-    if change.new is None or change.old_spot is None or change.old_spot.path[-1] == NEW_ITEM:
+    if change.new is None or change.old_location is None or change.old_location.path[-1] == NEW_ITEM:
         return False
     owner = owner_of(change.new.path)
     is_part = len(owner.path) > 1 and not owner.keys
@@ -151,11 +151,11 @@ def _is_assumed_by_importer(field: Field) -> bool:
 
 
 def _changes_identity(change: ChangedField) -> bool:
-    if change.route[-1] not in _IDENTITY_KEYS or change.old_spot is None or not change.has_other_value:
+    if change.route[-1] not in _IDENTITY_KEYS or change.old_location is None or not change.has_other_value:
         return False
     if change.old is None:
         # A first technology under a new name is a replacement, such as a payment provider for an unknown one.
-        return change.route[-1] == "technology" and change.old_spot.path[:2] != change.spot.path[:2]
+        return change.route[-1] == "technology" and change.old_location.path[:2] != change.location.path[:2]
     if change.route[-1] != "technology" or change.new is None:
         return True
     # An alias or another version is the same technology.
@@ -174,15 +174,15 @@ def _names_new_part(change: ChangedField, pairing: Pairing) -> bool:
 
 def _replaces_a_number(change: ChangedField) -> bool:
     """Return whether a number takes the place of one under another key, as `rate` may replace `share`."""
-    if change.old_spot is None or not change.either.is_number:
+    if change.old_location is None or not change.either.is_number:
         return False
-    old = _fields_beside(change.old_spot)
-    return any(old[key].is_number for key in old.keys() - _fields_beside(change.spot).keys())
+    old = _fields_beside(change.old_location)
+    return any(old[key].is_number for key in old.keys() - _fields_beside(change.location).keys())
 
 
-def _fields_beside(spot: Spot) -> dict[str, Field]:
-    parent = spot.path[:-1]
-    return {} if value_at(spot.version.merged, parent) is ABSENT else field_at(spot.version, parent).inner
+def _fields_beside(location: Spot) -> dict[str, Field]:
+    parent = location.path[:-1]
+    return {} if value_at(location.version.merged, parent) is ABSENT else field_at(location.version, parent).inner
 
 
 def _blanks_in(change: ChangedField) -> Iterator[ChangedField]:
@@ -197,9 +197,9 @@ def _blanks_in(change: ChangedField) -> Iterator[ChangedField]:
 
 
 def _was_set_by_settings(change: ChangedField) -> bool:
-    assert change.old_spot is not None
-    owner = owner_of(change.old_spot.path)
-    element = element_at(change.old_spot.version, owner.path)
+    assert change.old_location is not None
+    owner = owner_of(change.old_location.path)
+    element = element_at(change.old_location.version, owner.path)
     if change.old is not None or element is None or not stated(element.spec, "settings"):
         return False
     return stated(element.spec, ".".join(owner.keys)) is not None

@@ -1,4 +1,4 @@
-"""Looks up the safeguards that a technology brings, so that a manifest does not have to state them."""
+"""Looks up the safeguards that a technology provides, so that a manifest doesn't have to declare them."""
 
 from __future__ import annotations
 

@@ -190,7 +190,7 @@ class Edits:
         return all(map(self._was_unknown, self.suspects(finding)))
 
     def _was_unknown(self, edit: Edit) -> bool:
-        """Return whether the edit only reveals values that the older revision did not know."""
+        """Return whether the edit only reveals values that the base revision did not know."""
         if edit not in self._routes_by_edit:
             return self._unknowns.hid_line(edit.file, edit.line)
         fields = [self.fields[route] for route in self._routes_by_edit[edit]]
@@ -198,17 +198,17 @@ class Edits:
         return bool(set_fields) and all(map(self.was_hidden, set_fields))
 
     def was_hidden(self, field: ChangedField) -> bool:
-        """Return whether a variable or a function hid this field's new value in the older revision."""
+        """Return whether a variable or a function hid this field's new value in the base revision."""
         draft = self._pair.new_draft
         if draft is None or field.new is None or (origin := draft.origin(field.new.path)) is None:
             return False
         if field.old is not None and not field.old.is_known:
             return True
-        return self._unknowns.hid(origin, field.new.text, was_stated=field.old is not None)
+        return self._unknowns.hid(origin, field.new.text, was_set=field.old is not None)
 
     @cached_property
     def _unknowns(self) -> RevealedValues:
-        """Return the look-up of the values that were hidden in the older revision."""
+        """Return the look-up of the values that were hidden in the base revision."""
         from archlint.engine.gate.edits.revealed_values import RevealedValues
 
         assert self._pair.revisions is not None
@@ -248,7 +248,7 @@ class Edits:
     def _joint_causes(self, finding: ReportedFinding) -> list[Edit]:
         """Return the smallest set of edits that must be rolled back together to remove or ease the finding, or [].
 
-        Each of them alone is enough to cause it, so no single rollback shows it: `multi_az` states both the nodes and
+        Each of them alone is enough to cause it, so no single rollback shows it: `multi_az` sets both the nodes and
         the SLA.
         """
         causes = list(self._routes_by_edit)
@@ -349,7 +349,7 @@ class Edits:
 
     @cached_property
     def _open_values(self) -> set[str]:
-        """Return the values that the older revision states outside of secrets."""
+        """Return the values that appear outside of secrets in the base revision."""
         values = {"true", "false", *(texts_in(self._pair.old) if self._pair.old else ())}
         if self._pair.old_draft is not None:
             values |= open_values(self._pair.old_draft.production)

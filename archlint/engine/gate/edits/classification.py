@@ -109,7 +109,7 @@ class ChangeJudge:
 
 
 def _is_split(change: ChangedField) -> bool:
-    if owner_of(change.spot.path).keys not in (("share",), ("rate",)):
+    if owner_of(change.location.path).keys not in (("share",), ("rate",)):
         return False
     from archlint.engine.gate.edits.moved_shares import is_moved_share
 
@@ -118,15 +118,15 @@ def _is_split(change: ChangedField) -> bool:
 
 def parts_near(change: ChangedField) -> list[Route]:
     """Return the route of the edited component, or for an edited link, the routes of its targets."""
-    if not owner_of(change.spot.path).is_link:
+    if not owner_of(change.location.path).is_link:
         return [change.route[:2]]
-    spot = Spot(change.either.version, change.either.path) if change.either.is_whole else change.spot
-    return [target.route[:2] for target in _targets_at(spot)]
+    location = Spot(change.either.version, change.either.path) if change.either.is_whole else change.location
+    return [target.route[:2] for target in _targets_at(location)]
 
 
-def _targets_at(spot: Spot) -> list[Part]:
-    """Return the targets of the link that a spot is in."""
-    references = references_in(value_at(spot.version.merged, owner_of(spot.path).path), spot.version)
+def _targets_at(location: Spot) -> list[Part]:
+    """Return the targets of the link that a location is in."""
+    references = references_in(value_at(location.version.merged, owner_of(location.path).path), location.version)
     return [target for key, target in references if key in ("to", "from")]
 
 
@@ -135,30 +135,30 @@ def _with_other_technology(change: ChangedField) -> Component | None:
 
     An alias or another version is the same technology.
     """
-    if change.old_spot is None or change.new_spot is None:
+    if change.old_location is None or change.new_location is None:
         return None
-    old = _component_behind(change.old_spot)
-    new = _component_behind(change.new_spot)
+    old = _component_behind(change.old_location)
+    new = _component_behind(change.new_location)
     if old is None or new is None or known_technology(new) is None:
         return None
     return new if canonical_technology(old) != canonical_technology(new) else None
 
 
-def _component_behind(spot: Spot) -> Component | None:
-    """Return the component that a spot is in. For a topic or a link to one, that is the broker."""
-    name = str(spot.path[1]) if spot.path[1:] else ""
-    if owner_of(spot.path).is_link:
-        local_targets = (target for target in _targets_at(spot) if target.system == spot.version.name)
+def _component_behind(location: Spot) -> Component | None:
+    """Return the component that a location is in. For a topic or a link to one, that is the broker."""
+    name = str(location.path[1]) if location.path[1:] else ""
+    if owner_of(location.path).is_link:
+        local_targets = (target for target in _targets_at(location) if target.system == location.version.name)
         name = next((target.route[1] for target in local_targets), "")
-    return spot.version.system.components.get(name) if spot.version.system else None
+    return location.version.system.components.get(name) if location.version.system else None
 
 
 def _is_set_by_settings(deleted: ChangedField) -> bool:
     """Return whether a setting still gives a deleted field its old value, as a plan gives a store its standby."""
-    if deleted.old is None or deleted.new_spot is None:
+    if deleted.old is None or deleted.new_location is None:
         return False
-    owner = owner_of(deleted.new_spot.path)
-    element = element_at(deleted.new_spot.version, owner.path)
+    owner = owner_of(deleted.new_location.path)
+    element = element_at(deleted.new_location.version, owner.path)
     leaves = deleted.old.leaves()
     return element is not None and all(
         stated(element.spec, key_route(*owner.keys, *keys)) == leaf.value for keys, leaf in leaves
@@ -167,7 +167,7 @@ def _is_set_by_settings(deleted: ChangedField) -> bool:
 
 def _needs_new_table(change: ChangedField) -> bool:
     """Return whether a store that keeps its name cannot change its partition key. Another name is a new table."""
-    if change.old_spot is not None and change.old_spot.path[1] != change.spot.path[1]:
+    if change.old_location is not None and change.old_location.path[1] != change.location.path[1]:
         return False
     store = element_at(change.either.version, change.either.path[:2])
     return isinstance(store, Component) and bool(does(store, "keeps-its-partition-key"))

@@ -52,7 +52,7 @@ def is_edited(path: str, revision: Revision) -> bool:
 
 
 def _texts_of(path: str, revision: Revision) -> list[str]:
-    """Return the older and the newer text of a file. Raises OSError and UsageError."""
+    """Return a file's text in the base and in the head. Raises OSError and UsageError."""
     return [decode_text(tree.content(path))[0] for tree in (revision.tree, revision.now)]
 
 

@@ -36,17 +36,17 @@ class Sides:
     after: Side
     edits: StatedEdits
     after_with: Callable[[Sequence[Rewrite]], Side | None]
-    """Checks the newer side with any other edits."""
+    """Checks the head revision with any other edits."""
     before_with: Callable[[Sequence[Rewrite]], Side | None]
     """Checks `before_with_new_facts` with further values."""
     before_with_new_facts: Side
     """With a first live manifest, a new `from` and newly measured values. Without any, it is `before`."""
     before_with_new_entries: Side | None = None
-    """With those facts, and with the entries of flows that the newer side guesses."""
+    """With those facts, and with the entries of flows that the head revision guesses."""
     after_with_old_demands: Side | None = None
     """With the loads, objectives and limits that the change removes from a live manifest."""
     after_with_old_values: Side | None = None
-    """With each stated value that the change deletes or eases."""
+    """The head with the base value of each manifest field that the change deletes or eases."""
     joined: JoinedSystems | None = None
     """The systems that references join with the changed ones, if the run has several."""
 
@@ -127,16 +127,16 @@ def check_sides(base_input: SideInput, head_input: SideInput, check_side: SideCh
     )
 
 
-def _joined_systems(old_side: SideInput, new_side: SideInput) -> JoinedSystems | None:
+def _joined_systems(base_input: SideInput, head_input: SideInput) -> JoinedSystems | None:
     """Return the systems around the change, or None if the run has only one, and that has no measured load."""
-    request, sources = new_side
+    request, sources = head_input
     touched = (source for source in sources if source.name in request.others.touched)
     has_origins = any("origins" in decode(source.content)[0] for source in touched)
     if len(sources) < 2 and not has_origins:
         return None
     from archlint.engine.gate.loading.added_loads import JoinedSystems, may_be_measured
 
-    return JoinedSystems(old_side, new_side) if len(sources) > 1 or may_be_measured(sources[0]) else None
+    return JoinedSystems(base_input, head_input) if len(sources) > 1 or may_be_measured(sources[0]) else None
 
 
 def _check_with_added_loads(
@@ -155,17 +155,17 @@ def _check_with_added_loads(
 
 
 def _check_base_with(
-    older: Side, load_base: SideInput, check_side: SideChecker, rewrites: Sequence[Rewrite]
+    base: Side, load_base: SideInput, check_side: SideChecker, rewrites: Sequence[Rewrite]
 ) -> Side | None:
-    """Check the older side with these values, and the load they add to other systems. Return None without values."""
-    sources = rewritten_sources(older.sources, rewrites)
+    """Check the base revision with these values, and the load they add to other systems. Return None without values."""
+    sources = rewritten_sources(base.sources, rewrites)
     if sources is None:
         return None
     request, _ = load_base
     side = _check_with_added_loads(
         (request, sources), _joined_systems(load_base, (request, sources)), check_side, admit_all
     )
-    side.written = older.written
+    side.written = base.written
     return side
 
 

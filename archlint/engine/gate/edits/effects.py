@@ -104,13 +104,13 @@ def may_raise_questions(change: ChangedField) -> bool:
     kind, keys = _owner_and_keys(change)
     field = change.either
     # A value that the deployment files no longer give has its own report.
-    if change.new_spot is None or (change.new is None and (field.is_whole or field.version.is_drafted(field.path))):
+    if change.new_location is None or (change.new is None and (field.is_whole or field.version.is_drafted(field.path))):
         return False
     return not any(row.kind in ("note", "unasked") for row in _rows_for(kind, keys[:1]))
 
 
 def _owner_and_keys(change: ChangedField) -> tuple[str, tuple[str, ...]]:
-    owner = owner_of(change.spot.path)
+    owner = owner_of(change.location.path)
     return owner.kind, owner.keys
 
 

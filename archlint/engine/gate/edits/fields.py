@@ -39,8 +39,8 @@ class ChangedField:
     route: Route
     old: Field | None
     new: Field | None
-    old_spot: Spot | None
-    new_spot: Spot | None
+    old_location: Spot | None
+    new_location: Spot | None
     has_other_value: bool = True
     """False if only the origin of the value has changed."""
 
@@ -52,16 +52,16 @@ class ChangedField:
         return field
 
     @property
-    def spot(self) -> Spot:
-        """Return where the value is in the newer revision, or in the older if its system is gone."""
-        spot = self.new_spot or self.old_spot
-        assert spot is not None
-        return spot
+    def location(self) -> Spot:
+        """Return the value's location in the head, or in the base if its system is gone."""
+        location = self.new_location or self.old_location
+        assert location is not None
+        return location
 
     def inside(self, key: str, old: Field | None, new: Field | None) -> ChangedField:
         """Return the pair of values under a key of this one."""
-        old_spot = _spot_below(self.old_spot, old, key)
-        return ChangedField((*self.route, key), old, new, old_spot, _spot_below(self.new_spot, new, key))
+        old_location = _location_below(self.old_location, old, key)
+        return ChangedField((*self.route, key), old, new, old_location, _location_below(self.new_location, new, key))
 
     def leaves(self) -> Iterator[ChangedField]:
         """Yield a change for each single value of an added or removed mapping. A whole element stays one change."""
@@ -72,12 +72,12 @@ class ChangedField:
         if self.old and self.new:  # one of them is a single value, such as `none`
             old_single = None if old else self.old
             new_single = None if new else self.new
-            yield ChangedField(self.route, old_single, new_single, self.old_spot, self.new_spot)
+            yield ChangedField(self.route, old_single, new_single, self.old_location, self.new_location)
         for key in old | new:
             yield from self.inside(key, old.get(key), new.get(key)).leaves()
 
 
-def _spot_below(outer: Spot | None, field: Field | None, key: str | int) -> Spot | None:
+def _location_below(outer: Spot | None, field: Field | None, key: str | int) -> Spot | None:
     if outer is None:
         return None
     # The single value of `replicas: 3` stands for each key of its long form.
@@ -85,7 +85,7 @@ def _spot_below(outer: Spot | None, field: Field | None, key: str | int) -> Spot
     return Spot(outer.version, field.path if field and has_own_path else (*outer.path, key))
 
 
-def _spot_of_item(items: Spot | None, item: Field | None) -> Spot | None:
+def _location_of_item(items: Spot | None, item: Field | None) -> Spot | None:
     if items is None:
         return None
     return Spot(items.version, item.path if item else (*items.path, NEW_ITEM))
@@ -115,7 +115,7 @@ def single_values(pair: Pair, changes: Iterable[ChangedField]) -> dict[Route, Ch
             leaves += change.leaves()
     if pair.old is None or pair.new is None:
         # In an added or removed system, only parts that move between systems have two values to compare.
-        leaves = [leaf for leaf in leaves if leaf.old_spot and leaf.new_spot]
+        leaves = [leaf for leaf in leaves if leaf.old_location and leaf.new_location]
     whole_elements = {leaf.route for leaf in leaves if leaf.either.is_whole}
     outermost = []
     for leaf in leaves:
@@ -132,13 +132,13 @@ def rollback_of(change: ChangedField, pair: Pair) -> Rewrite:
     """Return the rewrite that restores the base value in the head, with its references updated for renames."""
     old = change.old
     new = change.new
-    spot = change.new_spot
-    assert spot is not None
+    location = change.new_location
+    assert location is not None
     if old is None:
-        return Rewrite(spot, ABSENT)
+        return Rewrite(location, ABSENT)
     data = pair.pairing.translated(old.data, change.route[-1], old.version, pair.name)
     has_other_origin = new is not None and new.origin is not None and _origin_text(new) != _origin_text(old)
-    return Rewrite(spot, data, (_origin_text(old) or "read") if has_other_origin else "")
+    return Rewrite(location, data, (_origin_text(old) or "read") if has_other_origin else "")
 
 
 def line_of_deletion(change: ChangedField, file: Callable[[str], ChangedFile]) -> tuple[str, int] | None:
@@ -153,9 +153,9 @@ def line_of_deletion(change: ChangedField, file: Callable[[str], ChangedFile]) -
     if deleted_at is None:
         return None
     # A hunk may replace many lines, so the line of the field's owner is more exact if that was moved or rewritten.
-    spot = change.new_spot
+    location = change.new_location
     is_manifest_field = not change.old.is_whole and not change.old.version.is_drafted(change.old.path)
-    owner_place = spot.version.line_of(spot.path) if spot and is_manifest_field else None
+    owner_place = location.version.line_of(location.path) if location and is_manifest_field else None
     if owner_place is not None:
         owner_file, owner_line = owner_place
         if owner_file != old_file or owner_line in file(owner_file).replaced:
@@ -184,8 +184,8 @@ class _SystemDiffer:
             sides = (self._old, self._new)
             old, new = (field_at(side, (section,)) if side.merged.get(section, []) != [] else None for side in sides)
             if old or new:
-                spots = Spot(self._old, (section,)), Spot(self._new, (section,))
-                changes = self._compare(ChangedField((section,), old, new, *spots))
+                locations = Spot(self._old, (section,)), Spot(self._new, (section,))
+                changes = self._compare(ChangedField((section,), old, new, *locations))
                 yield from (change for change in changes if change.route != ("system", "name"))
 
     def parts(self) -> Iterator[ChangedField]:
@@ -195,21 +195,23 @@ class _SystemDiffer:
                 continue
             former = pairing.former.get(part)
             if former is None:
-                old_spot = Spot(self._old, path) if self._old else None
-                yield ChangedField(part.route, None, pairing.new_field(part), old_spot, Spot(version, path))
+                old_location = Spot(self._old, path) if self._old else None
+                yield ChangedField(part.route, None, pairing.new_field(part), old_location, Spot(version, path))
             elif not pairing.is_unchanged(former, part):
                 old = pairing.old_field(former)
                 new = pairing.new_field(part)
-                spots = Spot(old.version, old.path), Spot(version, path)
-                yield from self.compare_mappings(ChangedField(part.route, old, new, *spots), old, new)
+                locations = Spot(old.version, old.path), Spot(version, path)
+                yield from self.compare_mappings(ChangedField(part.route, old, new, *locations), old, new)
 
     def removed_parts(self) -> Iterator[ChangedField]:
         pairing = self._pairing
         for part, (version, path) in pairing.old_parts.items():
             if version is self._old and (now := pairing.new_part(part)) not in pairing.new_parts:
-                yield ChangedField(now.route, pairing.old_field(part), None, Spot(version, path), self._spot(now, path))
+                yield ChangedField(
+                    now.route, pairing.old_field(part), None, Spot(version, path), self._location_of_removed(now, path)
+                )
 
-    def _spot(self, removed: Part, old_path: Path) -> Spot | None:
+    def _location_of_removed(self, removed: Part, old_path: Path) -> Spot | None:
         """Return where a removed part would be now."""
         return Spot(self._new, (old_path[0], *removed.route[1:])) if self._new else None
 
@@ -231,7 +233,7 @@ class _SystemDiffer:
         elif old is None or new is None or not self._is_same(key, old, new):
             yield change
         elif _origin_text(old) != _origin_text(new) and new.origin is not None:
-            yield ChangedField(change.route, old, new, change.old_spot, change.new_spot, has_other_value=False)
+            yield ChangedField(change.route, old, new, change.old_location, change.new_location, has_other_value=False)
 
     def compare_mappings(self, change: ChangedField, old: Field | None, new: Field | None) -> Iterator[ChangedField]:
         before, after = (field.inner if field else {} for field in (old, new))
@@ -253,8 +255,11 @@ class _SystemDiffer:
 
     def _compare_items(self, change: ChangedField) -> Iterator[ChangedField]:
         for item in self._pairing.paired_items(change.old, change.new, self._pair.name):
-            spots = _spot_of_item(change.old_spot, item.old), _spot_of_item(change.new_spot, item.new)
-            inner = ChangedField((*change.route, item.step), item.old, item.new, *spots)
+            locations = (
+                _location_of_item(change.old_location, item.old),
+                _location_of_item(change.new_location, item.new),
+            )
+            inner = ChangedField((*change.route, item.step), item.old, item.new, *locations)
             if item.old and item.new:
                 yield from self.compare_mappings(inner, item.old, item.new)
             else:
@@ -295,18 +300,20 @@ def _has_other_settings(change: ChangedField) -> bool:
     """Return whether the settings of the component or topic around a change differ."""
     # A component's path has 2 steps, and a topic's has 4.
     settings = [
-        [value_at(spot.version.merged, (*spot.path[:depth], SETTINGS)) for depth in (2, 4)]
-        for spot in (change.old_spot, change.new_spot)
-        if spot
+        [value_at(location.version.merged, (*location.path[:depth], SETTINGS)) for depth in (2, 4)]
+        for location in (change.old_location, change.new_location)
+        if location
     ]
     return settings[0] != settings[-1]
 
 
 def _only_changes_notation(settings: ChangedField, key: str) -> bool:
     """Return whether an added or removed setting is equivalent to fields that the other revision sets directly."""
-    if settings.route[-1] != SETTINGS or settings.old_spot is None or settings.new_spot is None:
+    if settings.route[-1] != SETTINGS or settings.old_location is None or settings.new_location is None:
         return False
-    old, new = (element_at(spot.version, spot.path[:-1]) for spot in (settings.old_spot, settings.new_spot))
+    old, new = (
+        element_at(location.version, location.path[:-1]) for location in (settings.old_location, settings.new_location)
+    )
     if old is None or new is None:
         return False
     from archlint.analysis.limits.configured_fields import states_equal_fields
@@ -315,7 +322,7 @@ def _only_changes_notation(settings: ChangedField, key: str) -> bool:
 
 
 def texts_in(version: Version) -> set[str]:
-    """Return the text of each single value that a version states."""
+    """Return the text of each single value in a version."""
     texts: set[str] = set()
     pending: list[object] = [version.data]
     for value in pending:

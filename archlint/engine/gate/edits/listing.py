@@ -56,7 +56,7 @@ class EditList:
 
     def named(self) -> list[ListedEdit]:
         """Return the manifest edits that a report must mention even if the change passes."""
-        manifest_edits = _with_inner_edits(self._edits.stated)
+        manifest_edits = _with_inner_edits(self._edits.declared)
         notable = [edit for edit in manifest_edits if edit.effect or self._unchanged_source(edit)]
         listed = [edit for edit, _ in self.grouped(notable)]
         for pair in self._edits.edited_pairs:
@@ -109,21 +109,21 @@ class EditList:
             origin=_new_origin(change),
             unchanged_source=self._unchanged_source(edit),
             links=() if owner.keys else tuple(_links(owner, change.either)),
-            is_stated=edit.is_stated,
+            is_stated=edit.is_declared,
             former_owner=edit.former_owner,
             quoted_owners=(label_of(owner, version, is_quoted=True),),
         )
 
     def line_of(self, change: ChangedField) -> tuple[str, int]:
         """Return the file and line of an edit. A deleted value is placed where its line used to be."""
-        spot = change.new_spot
+        location = change.new_location
         old = change.old.version.line_of(change.old.path) if change.old else None
         new = None
         # The manifest has no line for a value that the deployment files no longer give.
         is_undrafted = change.new is None and change.old is not None and change.old.version.is_drafted(change.old.path)
-        if spot is not None and not is_undrafted:
-            path = change.new.path if change.new else spot.path
-            new = spot.version.line_of(path)
+        if location is not None and not is_undrafted:
+            path = change.new.path if change.new else location.path
+            new = location.version.line_of(path)
         is_written = change.new is not None and new is not None and new[1] in self._file(new[0]).replaced
         if not is_written and (deletion := line_of_deletion(change, self._file)):
             return deletion
@@ -226,7 +226,7 @@ def _with_inner_edits(edits: Iterable[JudgedEdit]) -> Iterator[JudgedEdit]:
     """Yield the edits. Follow each added or removed element with its links and its fields that ease a check."""
     for edit in edits:
         keys = edit.owner.keys
-        if edit.is_stated or not keys or keys[0] not in _ONLY_FOR_CHECKS or (edit.effect and keys[0] == SETTINGS):
+        if edit.is_declared or not keys or keys[0] not in _ONLY_FOR_CHECKS or (edit.effect and keys[0] == SETTINGS):
             yield edit
         if edit.change.either.is_whole and not keys:
             inner = (replace(edit, change=change, effect=None) for change in _links_of(edit.change))
@@ -238,12 +238,12 @@ def _links_of(whole: ChangedField) -> Iterator[ChangedField]:
     """Yield a change for each link and each operation of a thing that comes or goes."""
     for key, field in whole.either.inner.items():
         for member in _members_of(key, field):
-            spot = Spot(member.version, member.path)
+            location = Spot(member.version, member.path)
             route = (*whole.route, key, "")
             if whole.new:
-                yield ChangedField(route, None, member, None, spot)
+                yield ChangedField(route, None, member, None, location)
             else:
-                yield ChangedField(route, member, None, spot, None)
+                yield ChangedField(route, member, None, location, None)
 
 
 def _members_of(key: str, field: Field) -> Iterable[Field]:
@@ -257,12 +257,12 @@ def _members_of(key: str, field: Field) -> Iterable[Field]:
 
 def _excuses_of(added: JudgedEdit) -> Iterator[JudgedEdit]:
     """Yield an edit for each field of a new thing that eases a check, such as `duplicates: harmless`."""
-    if not added.change.new or not added.is_stated:
+    if not added.change.new or not added.is_declared:
         return
     for key, field in added.change.new.inner.items():
         change = ChangedField((*added.change.route, key), None, field, None, Spot(field.version, field.path))
         effect = effect_of(change)
-        if effect is not None and effect.name != "load":  # a new call has no older load
+        if effect is not None and effect.name != "load":  # a new call has no previous load to ease
             yield replace(added, change=change, effect=effect)
 
 
@@ -278,7 +278,7 @@ def _section_key(owner: Owner) -> str:
 
 
 def _default_behind(change: ChangedField) -> tuple[str | int, ...] | None:
-    """Return the path under `defaults` that makes an edit, or None if its owner states it on either side."""
+    """Return the path under `defaults` behind an edit, or None if either revision sets the field directly."""
     paths = [(field.path, field.version.written_path(field.path)) for field in (change.old, change.new) if field]
     return paths[0][1] if all(path != written for path, written in paths) else None
 

@@ -19,8 +19,8 @@ if TYPE_CHECKING:
 
 def is_moved_share(change: ChangedField) -> bool:
     """Return whether other sends of the same component take over all that a lower `share` or `rate` gives up."""
-    old = _send_at(change.old_spot)
-    new = _send_at(change.new_spot)
+    old = _send_at(change.old_location)
+    new = _send_at(change.new_location)
     if old is None or new is None or _kind_of(old) != _kind_of(new):
         return False
     before = _sends_like(old)
@@ -32,11 +32,11 @@ def is_moved_share(change: ChangedField) -> bool:
     return len(after) > len(before) and math.isclose(_total(before), _total(after))
 
 
-def _send_at(spot: Spot | None) -> Send | None:
-    if spot is None or spot.version.system is None:
+def _send_at(location: Spot | None) -> Send | None:
+    if location is None or location.version.system is None:
         return None
-    path = owner_of(spot.path).path
-    return next((send for send in spot.version.system.sends if send.path == path), None)
+    path = owner_of(location.path).path
+    return next((send for send in location.version.system.sends if send.path == path), None)
 
 
 def _sends_like(send: Send) -> list[Send]:

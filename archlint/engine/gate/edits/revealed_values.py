@@ -1,4 +1,4 @@
-"""Finds the values that a variable, a function or an absent ConfigMap hid, and that the newer revision states."""
+"""Finds the values that a variable, a function or an absent ConfigMap hid, and that the head sets explicitly."""
 
 from __future__ import annotations
 
@@ -25,20 +25,20 @@ _WORD = re.compile(r"[\w./%-]+")
 
 
 class RevealedValues:
-    """The values that were unknown in the older revision and are known in the newer."""
+    """The values that were unknown in the base and are known in the head."""
 
     def __init__(self, revisions: Revisions, file: Callable[[str], ChangedFile]) -> None:
         self._revisions = revisions
         self._file = file
 
-    def hid(self, origin: Origin, value: str, *, was_stated: bool) -> bool:
+    def hid(self, origin: Origin, value: str, *, was_set: bool) -> bool:
         """Return whether the value at this place in the head was hidden behind a variable or function in the base."""
         if self._only_edits_numbers(origin):
             return False
         for old, new in self._now_known:
             if _contains_origin(new, origin) and _fills_gap(_text_of(old), _text_of(new), value):
                 return True
-        if was_stated:
+        if was_set:
             return False
         # Production keeps little of some formats, such as Compose. Their lines show the variables.
         file = self._file(origin.file.name)

@@ -113,7 +113,7 @@ class RevertTrials:
         return build_report(Checked(linked.files, linked.workspace, checks, self._request.today), outcomes).findings
 
     def _link_reverted(self, fields: tuple[ChangedField, ...]) -> Linked | None:
-        """Link the newer system with these fields rolled back. Return None if it is invalid or the budget is spent."""
+        """Link the head system with these fields rolled back. Return None if it is invalid or the budget is spent."""
         new = self._pair.new
         if self._pair.old is None or new is None:
             return None

@@ -1,4 +1,4 @@
-"""Gives each changed deployment file a verdict: compared, of another environment, unused, or not judged.
+"""Gives each changed deployment file a verdict: compared, for another environment, unused, or not checked.
 
 This needs only the inventories of both sides, so it works for a cached report without a draft.
 """
@@ -74,13 +74,13 @@ class ChangedFileVerdicts:
     def _verdict(self, path: str) -> FileVerdict | None:
         """Return the verdict on one changed file, or None if it is no deployment file."""
         if touched := self._touched_unread_parts(path):
-            return _not_judged(path, touched)
+            return _unchecked_verdict(path, touched)
         if path in self._read_paths:
             compared = FileVerdict(shown_path(path), "compared")
             return self._environments.verdict(compared, self._file(path)) or compared
         if programs := self._edited_unsupported_programs(path):
             counted = list(filter(self._counts, programs))
-            return self._unused.by_name(path) or (_not_judged(path, counted) if counted else None)
+            return self._unused.by_name(path) or (_unchecked_verdict(path, counted) if counted else None)
         if any(unread.path == path and not self._counts(unread) for unread in self._unread_inputs):
             return None
         return self._verdict_on_skipped_file(path)
@@ -213,10 +213,10 @@ class ChangedFileVerdicts:
                 changed_parts.append(unread)
         if not changed_parts:
             return {}
-        return {suspect: _not_judged(suspect, changed_parts) for suspect in suspects}
+        return {suspect: _unchecked_verdict(suspect, changed_parts) for suspect in suspects}
 
     def _verdicts_for_switched_parts(self) -> Iterator[tuple[str, FileVerdict]]:
-        """Yield "not judged" for each unchanged unread part that another edit adds to or removes from production."""
+        """Yield "not checked" for each unchanged unread part that another edit adds to or removes from production."""
         changed = {ancestor for path in self._revision.changed for ancestor in with_folders(path)}
         for side, other_side, verb in ((self._old, self._new, "no longer"), (self._new, self._old, "now")):
             if not other_side.entries:
@@ -229,7 +229,7 @@ class ChangedFileVerdicts:
                 if self._counts(unread):
                     switched.setdefault(unread.path, []).append(unread)
             for path, parts in switched.items():
-                verdict = _not_judged(path, parts)
+                verdict = _unchecked_verdict(path, parts)
                 reason = f"production {verb} uses it, but {verdict.reason}"
                 yield path, replace(verdict, reason=reason, has_old_state=True)
 
@@ -260,8 +260,8 @@ def _inputs_by_address(side: Side) -> dict[Address, Inputs]:
     return {inputs.address: inputs for inputs in all_inputs if inputs.address.format == TERRAFORM}
 
 
-def _not_judged(path: str, parts: Sequence[UnreadInput]) -> FileVerdict:
-    """Return the verdict "not judged" for a file, with the reason and advice of one of its unread parts."""
+def _unchecked_verdict(path: str, parts: Sequence[UnreadInput]) -> FileVerdict:
+    """Return the verdict "not checked" for a file, with the reason and advice of one of its unread parts."""
     unread = max(parts, key=lambda part: part.is_other_version)
     advice = unread.advice or ("fix the file and run the check again" if unread.is_refused else REVIEW_ADVICE)
     ids = tuple(dict.fromkeys(part.part_id for part in parts))

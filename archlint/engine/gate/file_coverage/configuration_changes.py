@@ -40,7 +40,7 @@ def with_policy_changes(
     assert report.since is not None
     assert request.revision is not None
     manifests = [source.name for source in compared.after.sources if not source.is_other]
-    # A configuration whose plug-in is missing does not load, and then counts as unchanged.
+    # A configuration whose plugin is missing does not load, and then counts as unchanged.
     changed = list(dict.fromkeys((*changed, *edited_configurations(request.revision))))
     if not changed:
         return report
@@ -85,7 +85,7 @@ def _sentences(easings: Sequence[Easing]) -> Iterator[str]:
 
 
 def _easings_of_plugin(plugin: str, report: Report) -> Iterator[Easing]:
-    """Yield the easing for a plug-in that is no longer required, and one for each of its checks."""
+    """Yield the easing for a plugin that is no longer required, and one for each of its checks."""
     yield Easing(f"no longer requires the plugin '{plugin}'")
     for rule in report.rules:
         if rule.distribution == plugin and isinstance(check := rule.definition, Check):

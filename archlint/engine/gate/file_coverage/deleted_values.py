@@ -28,7 +28,7 @@ _KEYS_WITHOUT_VALUE = (HEADING, "name", "Name")
 
 @dataclass(frozen=True, slots=True)
 class _DeletedValue:
-    """A key and its value on a line of the older revision."""
+    """A key and its value on a line of the base revision."""
 
     file: str
     line: int
@@ -101,7 +101,7 @@ def _affects_deployment(key: str, headings: Sequence[str]) -> bool:
 
 
 def _public_values(pairs: Sequence[Pair]) -> set[str]:
-    """Return the values that the older revision deploys outside of secrets, split at commas."""
+    """Return the values that the base revision deploys outside of secrets, split at commas."""
     values = (value for pair in pairs if pair.revisions for value in open_values(pair.revisions.before))
     return {item for value in values for item in value.split(",")}
 

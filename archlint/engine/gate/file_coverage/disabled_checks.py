@@ -28,7 +28,7 @@ class Easing:
     """One way in which later changes are checked less. `action` continues "This change", with {} for the checks.
 
     `check` is None if the action says all. `selector` names the check, or one of its rules. Without `is_listed`,
-    another easing says the same for all checks. `is_adopted` means that a plug-in which the change extends decides so.
+    another easing says the same for all checks. `is_adopted` means that a plugin which the change extends decides so.
     """
 
     action: str
@@ -46,25 +46,27 @@ def find_easings(manifests: Sequence[str], request: Request, settings_of: Settin
     """Yield each way in which the head's configuration and rules are less strict than the base's `settings_of`."""
     assert request.revision is not None
     assert isinstance(settings_of, SettingsFinder)
-    newer_files = request.revision.newer.with_untracked
-    newer = request.configurations.at(newer_files) if request.configurations else None
+    head_files = request.revision.newer.with_untracked
+    head_configurations = request.configurations.at(head_files) if request.configurations else None
     rules: Sequence[str] = request.rules
-    if newer and request.configurations and list(rules) == request.configurations.of_run().paths("rules"):
-        rules = newer.of_run().paths("rules")
-    registry = load_registry(rules=rules, source=newer_files, deferred=True)
-    newer_settings = SettingsFinder(registry, settings_of.command_line.known_to(registry), newer)
+    if head_configurations and request.configurations and list(rules) == request.configurations.of_run().paths("rules"):
+        rules = head_configurations.of_run().paths("rules")
+    registry = load_registry(rules=rules, source=head_files, deferred=True)
+    head_settings = SettingsFinder(registry, settings_of.command_line.known_to(registry), head_configurations)
     for name in manifests:
         before = settings_of(name)
-        easings = list(_easings_of_settings(before, newer_settings(name)))
-        if newer is None or request.configurations is None:
+        easings = list(_easings_of_settings(before, head_settings(name)))
+        if head_configurations is None or request.configurations is None:
             yield from easings
             continue
-        older_run = request.configurations.of_run()
-        easings += _easings_of_run(older_run, newer.of_run(), name, before)
+        base_run = request.configurations.of_run()
+        easings += _easings_of_run(base_run, head_configurations.of_run(), name, before)
         adopted: list[Easing] = []
-        if (policy := _adopted_policy(request.configurations.of_manifest(name), newer.of_manifest(name))) is not None:
-            adopted += _easings_of_settings(before, newer_settings.under(policy, name))
-            adopted += _easings_of_run(older_run, policy, name, before)
+        if (
+            policy := _adopted_policy(request.configurations.of_manifest(name), head_configurations.of_manifest(name))
+        ) is not None:
+            adopted += _easings_of_settings(before, head_settings.under(policy, name))
+            adopted += _easings_of_run(base_run, policy, name, before)
         for easing in easings:
             # The options of a policy are its standard, and need not be lower than the defaults.
             if easing not in adopted or easing.action != _OTHER_OPTIONS:
@@ -72,7 +74,7 @@ def find_easings(manifests: Sequence[str], request: Request, settings_of: Settin
 
 
 def _adopted_policy(before: Configuration, after: Configuration) -> Configuration | None:
-    """Return only the files of the plug-in that a change begins to extend, or None if it extended one before."""
+    """Return only the files of the plugin that a change begins to extend, or None if it extended one before."""
     shipped = tuple(file for file in after.files if file.plugin)
     return Configuration(shipped) if shipped and not any(file.plugin for file in before.files) else None
 

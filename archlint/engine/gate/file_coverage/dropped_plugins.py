@@ -1,4 +1,4 @@
-"""Finds the plug-ins that a change of the configuration no longer requires."""
+"""Finds the plugins that a change of the configuration no longer requires."""
 
 from __future__ import annotations
 
@@ -22,17 +22,17 @@ def edited_configurations(revision: Revision) -> list[str]:
     return [path for path in revision.changed if os.path.basename(path) in (*NAMES, PYPROJECT)]
 
 
-def dropped_plugins(revision: Revision, older: Configurations) -> list[str]:
-    """Return the names of the plug-ins that only the older revision requires or extends."""
-    newer_files = revision.newer.with_untracked
+def dropped_plugins(revision: Revision, base: Configurations) -> list[str]:
+    """Return the names of the plugins that only the base revision requires or extends."""
+    head_files = revision.newer.with_untracked
     edited = edited_configurations(revision)
-    before = _plugins_of([*older.of_run().files, *_read_alone(edited, revision)])
-    after = _plugins_of([*older.at(newer_files).of_run().files, *_read_alone(edited, newer_files)])
+    before = _plugins_of([*base.of_run().files, *_read_alone(edited, revision)])
+    after = _plugins_of([*base.at(head_files).of_run().files, *_read_alone(edited, head_files)])
     return sorted(set(before) - set(after))
 
 
 def _read_alone(paths: Sequence[str], files: Files) -> Iterator[ConfigurationFile]:
-    """Yield each file without what it extends. A whole configuration does not load if its plug-in is missing."""
+    """Yield each file without what it extends. A whole configuration does not load if its plugin is missing."""
     for path in filter(files.is_file, paths):
         with suppress(UsageError):
             yield from filter(None, [read(path, None, files=files)])

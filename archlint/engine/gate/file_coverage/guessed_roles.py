@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 def verdict_on_guess(
     path: str, entry: Entry, inventory: Contents, revision: Revision, request: Request
 ) -> FileVerdict | None:
-    """Return "not judged" if a changed file that `entry` skips may be production after all; else None."""
+    """Return "not checked" if a changed file that `entry` skips may be production after all; else None."""
     if not inventory.is_production or not is_of_production(path, revision, request):
         return None
     is_named_stage = is_stage(entry.environment) or entry.environment in word_set("whole name of a stage")

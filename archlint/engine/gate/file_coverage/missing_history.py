@@ -1,4 +1,4 @@
-"""Handles deployment files whose older state git cannot give. Their findings are neither old nor new."""
+"""Handles deployment files whose base version git cannot give. Their findings are neither old nor new."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ _FILTER_ADVICE = f"move what isn't secret to a file without a filter, or {_AUDIT
 def verdicts_without_old_state(
     revision: Revision, base_sides: Sequence[Side], verdicts: Mapping[str, FileVerdict]
 ) -> Iterator[tuple[str, FileVerdict]]:
-    """Yield the path and "not judged" for each deployment file that has no older state in git.
+    """Yield the path and "not checked" for each deployment file that has no base version in git.
 
     Such a file is filtered, ignored, or in a missing submodule. These verdicts replace the
     `verdicts` from the inventories.
     """
     for path, name in revision.filtered.items():
         if path in verdicts and verdicts[path].status in ("compared", "not-judged"):
-            yield _not_judged(
+            yield _unchecked_verdict(
                 path, f"git stores it through the '{name}' filter, so it can't be compared", _FILTER_ADVICE
             )
     for path in revision.moved_submodules:
@@ -42,7 +42,9 @@ def verdicts_without_old_state(
     if not revision.changed or not all(path.endswith(word_list("ending of a document")) for path in revision.changed):
         for path in _ignored_files(revision, base_sides):
             if not _is_private_input(path):
-                yield _not_judged(path, "git ignores it, so it can't be compared", f"commit it, or {_AUDIT_ADVICE}")
+                yield _unchecked_verdict(
+                    path, "git ignores it, so it can't be compared", f"commit it, or {_AUDIT_ADVICE}"
+                )
 
 
 def notes_on_private_inputs(revision: Revision, base_sides: Iterable[Side]) -> Iterator[str]:
@@ -52,7 +54,7 @@ def notes_on_private_inputs(revision: Revision, base_sides: Iterable[Side]) -> I
 
 
 def _ignored_files(revision: Revision, base_sides: Iterable[Side]) -> list[str]:
-    """Return the files that the older side had to read from today's disk, because git does not have them."""
+    """Return the files that the base revision had to read from today's disk, because git does not have them."""
     drawn = {
         os.path.realpath(path) for side in base_sides for draft in side.drafts.values() for path in draft.drawn_from
     }
@@ -66,19 +68,19 @@ def _is_private_input(path: str) -> bool:
 
 
 def mark_uncompared(report: Report) -> Report:
-    """Return the report in which no finding in a file without an older state counts as old, revealed or fixed."""
+    """Return the report in which no finding in a file without a base version counts as old, revealed or fixed."""
     since = report.since
     assert since is not None
     reasons = {verdict.file: verdict.reason for verdict in since.files if not verdict.has_old_state}
 
-    def mark_not_judged(finding: ReportedFinding) -> ReportedFinding:
+    def mark_unchecked(finding: ReportedFinding) -> ReportedFinding:
         if finding.file not in reasons or finding.suppressed is None or finding.suppressed.by != "new-since":
             return finding
         return replace(finding, suppressed=Suppressed("new-since", f"not checked: {reasons[finding.file]}"))
 
     revealed = tuple(finding for finding in since.revealed if finding.file not in reasons)
     fixed = tuple(finding for finding in since.fixed if finding.file not in reasons)
-    findings = tuple(map(mark_not_judged, report.findings))
+    findings = tuple(map(mark_unchecked, report.findings))
     return replace(report, findings=findings, since=replace(since, revealed=revealed, fixed=fixed))
 
 
@@ -102,8 +104,8 @@ def _may_deploy(path: str, revision: Revision, base_sides: Iterable[Side]) -> bo
     return is_searched or any(inventory.of("unread") for inventory in inventories)
 
 
-def _not_judged(path: str, reason: str, advice: str) -> tuple[str, FileVerdict]:
-    """Return the path, and the verdict "not judged" for a file that has no older state."""
+def _unchecked_verdict(path: str, reason: str, advice: str) -> tuple[str, FileVerdict]:
+    """Return the path, and the verdict "not checked" for a file that has no base version."""
     return path, FileVerdict(
         shown_path(path), "not-judged", reason, advice, has_old_state=False, parts=(part_id(path, "no-base-version"),)
     )

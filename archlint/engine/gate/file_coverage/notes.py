@@ -44,11 +44,11 @@ def gate_notes(
 def changed_policy(since: Revision, sources: Sequence[Source], request: Request) -> list[str]:
     """Return the paths of the configurations and rule files that differ. Their old versions check the change."""
     changed: list[str] = []
-    if (older := request.configurations) is not None:
-        today = older.at(since.newer.with_untracked)
+    if (base := request.configurations) is not None:
+        today = base.at(since.newer.with_untracked)
         manifests = (source.name for source in sources if not source.is_other)
-        pairs = [(today.of_run(), older.of_run())]
-        pairs += ((today.of_manifest(name), older.of_manifest(name)) for name in manifests)
+        pairs = [(today.of_run(), base.of_run())]
+        pairs += ((today.of_manifest(name), base.of_manifest(name)) for name in manifests)
         changed += (path for now, before in pairs for path in _changed_configuration_files(now, before))
     rules = (path for path in request.rules if not _is_installed(path, since, request))
     return list(dict.fromkeys((*changed, *_changed_files(since, rules))))
@@ -59,7 +59,7 @@ def _changed_files(since: Revision, paths: Iterable[str]) -> list[str]:
 
 
 def _is_installed(path: str, since: Revision, request: Request) -> bool:
-    """Return whether a plug-in ships the file, and no commit has it. Its environment may be inside the repository."""
+    """Return whether a plugin ships the file, and no commit has it. Its environment may be inside the repository."""
     files = request.configurations.of_run().files if request.configurations else ()
     folders = tuple(os.path.join(os.path.dirname(file.path), "") for file in files if file.plugin)
     return path.startswith(folders) and not since.is_file(path)
@@ -112,7 +112,7 @@ def _content(path: str, files: Files) -> bytes | None:
 
 
 def mark_older_notes(report: Report, change: JudgedChange) -> Report:
-    """Return the report with `since.older_notes` set to the notes that the older revision had too.
+    """Return the report with `since.older_notes` set to the notes that the base revision had too.
 
     A note counts as the same even if its line, its count, its file or the name of its component has changed.
     """
@@ -144,6 +144,6 @@ def _identity_in_file(note: Note) -> Hashable:
 
 
 def _renamed(note: Note, rename: Callable[[str], str]) -> Note:
-    """Return a note of the older revision with today's component names in its path and subjects."""
+    """Return a note of the base revision with today's component names in its path and subjects."""
     subjects = None if note.subjects is None else tuple(map(rename, note.subjects))
     return replace(note, file=rename(note.file), subjects=subjects)

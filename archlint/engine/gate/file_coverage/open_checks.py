@@ -21,9 +21,9 @@ from archlint.records import replace
 def undecided_files(
     comparisons: Iterable[Compared], verdicts: Mapping[str, FileVerdict], exclude: Sequence[Rules]
 ) -> dict[str, FileVerdict]:
-    """Return "not judged", by path, for each compared file on which a check has no verdict.
+    """Return "not checked", by path, for each compared file on which a check has no verdict.
 
-    If the file that states the value is unchanged, any compared file may have the edit, so all get that verdict.
+    If the file that sets the value is unchanged, any compared file may have the edit, so all get that verdict.
     """
     undecided: dict[str, FileVerdict] = {}
     for comparison in comparisons:
@@ -50,7 +50,7 @@ def _ignores_for(finding: ReportedFinding) -> tuple[NeededIgnore]:
 
 
 def doubts_of(comparison: Compared) -> Iterator[FileVerdict]:
-    """Yield "not judged" for each value on which a check has no verdict, with the file that states it."""
+    """Yield "not checked" for each value on which a check has no verdict, with the file that sets it."""
     yield from _lost_verdicts(comparison.report)
     yield from _unknown_values(comparison.after.report)
     yield from _unevaluated_cuts(comparison.report)
@@ -58,9 +58,9 @@ def doubts_of(comparison: Compared) -> Iterator[FileVerdict]:
 
 
 def _lost_verdicts(report: Report) -> Iterator[FileVerdict]:
-    """Yield "not judged" for each old finding whose check now misses a value."""
-    unjudged = report.since.no_longer_judged if report.since else ()
-    for finding in (entry.finding for entry in unjudged if entry.misses_value):
+    """Yield "not checked" for each old finding whose check now misses a value."""
+    unchecked = report.since.no_longer_judged if report.since else ()
+    for finding in (entry.finding for entry in unchecked if entry.misses_value):
         reason = f"{finding.code} reported a finding before, but a value it needs is now missing"
         advice = "set the value that `archlint check --show-unknown` names"
         part = part_id(os.path.realpath(finding.file), f"{finding.component} {finding.code}")
@@ -68,7 +68,7 @@ def _lost_verdicts(report: Report) -> Iterator[FileVerdict]:
 
 
 def _unknown_values(report: Report) -> Iterator[FileVerdict]:
-    """Yield "not judged" for each value that a check of changes needs and one side does not know."""
+    """Yield "not checked" for each value that a check of changes needs and one side does not know."""
     codes = report.codes_visiting(*CHANGE_SUBJECTS)
     for group in report.not_evaluated:
         if group.code in codes:
@@ -79,7 +79,7 @@ def _unknown_values(report: Report) -> Iterator[FileVerdict]:
 
 
 def _unevaluated_cuts(report: Report) -> Iterator[FileVerdict]:
-    """Yield "not judged" for each weakening whose check gives only information: it cannot tell the effect.
+    """Yield "not checked" for each weakening whose check gives only information: it cannot tell the effect.
 
     A team that raises these findings to warnings gets a verdict. A manifest is no deployment file, and gets none.
     """
@@ -93,7 +93,7 @@ def _unevaluated_cuts(report: Report) -> Iterator[FileVerdict]:
 
 
 def _changes_of_undecided_resources(comparison: Compared) -> Iterator[FileVerdict]:
-    """Yield "not judged" for each risky change that is only information because its resource may not be deployed."""
+    """Yield "not checked" for each risky change that is only information because its resource may not be deployed."""
     report = comparison.report
     codes = report.codes_visiting(*CHANGE_SUBJECTS)
     doubted = [finding for finding in report.unsuppressed if finding.is_doubted and finding.code in codes]

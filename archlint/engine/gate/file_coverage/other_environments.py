@@ -25,7 +25,7 @@ class OtherEnvironments:
         self._newly_read = set(new.inputs) - set(old.inputs) if old.inputs else set()
 
     def verdict(self, compared: FileVerdict, file: ChangedFile) -> FileVerdict | None:
-        """Return "not judged" if a written line newly points production to another environment's path; else None."""
+        """Return "not checked" if a written line newly points production to another environment's path; else None."""
         if not self._is_production or not file.old:
             return None
         old_paths = set(_paths_in(file.old))
@@ -42,7 +42,7 @@ class OtherEnvironments:
         return None
 
     def _is_newly_read(self, name: str) -> bool:
-        """Return whether production reads a file at or below this path only in the newer revision."""
+        """Return whether production reads a file at or below this path only in the head revision."""
         inner = posixpath.normpath(name).replace("../", "").strip("/")
         return any(f"/{inner}/" in f"/{self._revision.from_root(path)}/" for path in self._newly_read)
 

@@ -23,9 +23,9 @@ _ADVICE = "add their folders with `git sparse-checkout add`"
 
 
 def account_for_partial_clone(report: Report, comparison: Compared, revision: Revision) -> Report:
-    """Return the report in which a changed file is "not judged" if the files that use it may be missing.
+    """Return the report in which a changed file is "not checked" if the files that use it may be missing.
 
-    If the older side fails without these files, the change is not to blame and isn't blocked.
+    If the base revision fails without these files, the change is not to blame and isn't blocked.
     """
     assert report.since is not None
     if not any(map(_may_deploy, revision.not_fetched)):

@@ -26,7 +26,7 @@ _REPAIR_ADVICE = "merge a repair that only edits this manifest first, then compa
 
 
 def add_uncompared(report: Report, revision: Revision, request: Request) -> Report:
-    """Return the report with "not judged" for the risky files of a first commit, or for each moved submodule."""
+    """Return the report with "not checked" for the risky files of a first commit, or for each moved submodule."""
     assert report.since is not None
     verdicts = tuple(_moved_submodules(revision, request) if revision.commit else _first_files(report))
     if not verdicts:
@@ -35,10 +35,10 @@ def add_uncompared(report: Report, revision: Revision, request: Request) -> Repo
 
 
 def add_unread_files(report: Report, compared: Compared, manifests: Sequence[Source], request: Request) -> Report:
-    """Return the report with "not judged" for each changed file of production that has no verdict yet."""
+    """Return the report with "not checked" for each changed file of production that has no verdict yet."""
     assert report.since is not None
     known = {verdict.file for verdict in report.since.files}
-    verdicts = (*_unread_verdicts(compared, manifests, request, known), *_without_older_system(compared))
+    verdicts = (*_unread_verdicts(compared, manifests, request, known), *_without_base_system(compared))
     added = tuple(verdict for verdict in verdicts if verdict.file not in known)
     return replace(report, since=replace(report.since, files=(*report.since.files, *added))) if added else report
 
@@ -72,8 +72,8 @@ def _formerly_live(compared: Compared) -> set[str]:
     return {*drafts, *(site.manifest for system, site in sites.items() if system in systems)}
 
 
-def _without_older_system(compared: Compared) -> Iterator[FileVerdict]:
-    """Yield a verdict for each repaired manifest whose older state could not be corrected, and so gave no system."""
+def _without_base_system(compared: Compared) -> Iterator[FileVerdict]:
+    """Yield a verdict for each repaired manifest whose base version could not be corrected, and so gave no system."""
     for name in repaired_without_system(compared.before, compared.after):
         yield FileVerdict(name, "not-judged", "the base version has errors", _REPAIR_ADVICE)
 
@@ -84,7 +84,7 @@ def moved_submodule_verdict(path: str) -> FileVerdict:
 
 
 def _first_files(report: Report) -> Iterator[FileVerdict]:
-    """Yield a verdict for each file whose warnings or errors pass only because there is no older state."""
+    """Yield a verdict for each file whose warnings or errors pass only because there is no base version."""
     passed = (finding for finding in report.findings if finding.suppressed and finding.suppressed.by == "new-since")
     for file in sorted({finding.file for finding in passed if finding.severity >= WARNING}):
         reason = "it has findings but no base version to compare with"

@@ -1,4 +1,4 @@
-"""Names the changed files that the set-up of a run leaves out: deployment files, or with `--from`, manifests.
+"""Names the changed files that the setup of a run leaves out: deployment files, or with `--from`, manifests.
 
 It opens only the changed files, and drafts nothing.
 """

@@ -31,7 +31,7 @@ _PARTS = {"peak": "total", "reads": "reads", "writes": "writes"}
 _LOAD_KEY = re.compile(r"""load["']? *:""")
 """If no manifest matches this, the systems don't need to be linked."""
 _MAX_ROUNDS = 10
-"""Each round passes the added load on over one more component that states its load."""
+"""Each round propagates the added load through one more component with a declared load."""
 _NOISE = 1e-6
 
 _LoadField = tuple[str, str, str]
@@ -71,9 +71,11 @@ class _Propagation:
 class JoinedSystems:
     """The systems that references join with those that a change touches, linked before and after it."""
 
-    def __init__(self, old_side: tuple[Request, Sequence[Source]], new_side: tuple[Request, Sequence[Source]]) -> None:
-        self._old_side = old_side
-        self._request, sources = new_side
+    def __init__(
+        self, base_input: tuple[Request, Sequence[Source]], head_input: tuple[Request, Sequence[Source]]
+    ) -> None:
+        self._base_input = base_input
+        self._request, sources = head_input
         others = self._request.others
         self._files = others.joined | others.touched | {system.stub.name for system in others.removed}
         self._sources = [source for source in sources if source.name in self._files]
@@ -82,12 +84,12 @@ class JoinedSystems:
 
     @cached_property
     def after(self) -> Linked:
-        """Return the systems after the change, with the loads that they state."""
+        """Return the systems after the change, with their loads as declared."""
         return self._link(self._request, self._sources)
 
     @cached_property
     def before(self) -> Linked:
-        request, sources = self._old_side
+        request, sources = self._base_input
         return self._link(request, [source for source in sources if source.name not in self._unjoined])
 
     def _link(self, request: Request, sources: Sequence[Source]) -> Linked:
@@ -96,12 +98,12 @@ class JoinedSystems:
 
     @property
     def added_loads(self) -> list[AddedLoad]:
-        """Return what the change adds to measured loads, and to the stated loads of other systems."""
+        """Return what the change adds to measured loads, and to the declared loads of other systems."""
         return self._propagation.loads if self._propagation else []
 
     @property
     def unfollowed(self) -> tuple[FileVerdict, ...]:
-        """Return "not judged" for each manifest in which the added load was not followed to its end."""
+        """Return "not checked" for each manifest in which the added load was not followed to its end."""
         pending = self._propagation.pending if self._propagation else []
         by_file = {self.after.workspace.systems[load.system].document.name: load for load in pending}
         return tuple(_unfollowed_verdict(file, load) for file, load in by_file.items())
@@ -134,7 +136,7 @@ class JoinedSystems:
 
     def _additions(self, written: Linked, arriving: Mapping[_LoadField, float]) -> Iterator[AddedLoad]:
         """Yield an addition for each declared load that receives more traffic than in the base revision."""
-        for key, component, rate in _stated_loads(written):
+        for key, component, rate in _declared_loads(written):
             system_name, component_name, load_field = key
             old_rate, old_arriving = self._loads_before.get(key, (None, 0.0))
             added = arriving.get(key, 0.0) - old_arriving
@@ -153,13 +155,13 @@ class JoinedSystems:
 
     @cached_property
     def _loads_before(self) -> dict[_LoadField, tuple[float, float]]:
-        """Return each stated load of the older revision, with what its callers sent."""
+        """Return each declared load of the base revision, with what its callers sent."""
         arriving = _arriving(self.before)
-        return {key: (rate, arriving[key]) for key, _, rate in _stated_loads(self.before)}
+        return {key: (rate, arriving[key]) for key, _, rate in _declared_loads(self.before)}
 
 
 def may_be_measured(source: Source) -> bool:
-    """Return whether the text of a manifest may state a measured load."""
+    """Return whether a manifest's text may contain a measured load."""
     text = decode(source.content)[0]
     return "measured" in text and _LOAD_KEY.search(text) is not None
 
@@ -169,7 +171,7 @@ def _unfollowed_verdict(file: str, load: AddedLoad) -> FileVerdict:
     return FileVerdict(file, "not-judged", reason, f"raise `{load.route}` to the load that you expect")
 
 
-def _stated_loads(linked: Linked) -> Iterator[tuple[_LoadField, Component, float]]:
+def _declared_loads(linked: Linked) -> Iterator[tuple[_LoadField, Component, float]]:
     for system in linked.workspace.systems.values():
         for component in system.components.values():
             for field in _PARTS:
@@ -179,9 +181,9 @@ def _stated_loads(linked: Linked) -> Iterator[tuple[_LoadField, Component, float
 
 
 def _arriving(linked: Linked) -> dict[_LoadField, float]:
-    """Return for each stated load the known part of what the callers send."""
+    """Return for each declared load the known part of what the callers send."""
     rates = {}
-    for key, component, _ in _stated_loads(linked):
+    for key, component, _ in _declared_loads(linked):
         _, _, load_field = key
         amount = linked.analyses.load.solution.arriving.get(component)
         rates[key] = amount.part(_PARTS[load_field]).value if amount else 0.0

@@ -1,4 +1,4 @@
-"""Chooses the configuration that checks a change: the older one, unless the change repairs it."""
+"""Chooses the configuration that checks a change: the base version, unless the change repairs it."""
 
 from __future__ import annotations
 
@@ -22,23 +22,23 @@ _KEYS_THAT_NAME_FILES = ("rules", "baseline")
 
 
 class ChangeConfigurations(Configurations):
-    """Finds the configurations of an older revision. A changed one must load too: it will check all later changes.
+    """Finds the configurations of a base revision. A changed one must load too: it will check all later changes.
 
     `rules` are the rule files of the command line, which replace those of the configuration.
     """
 
     def __init__(
-        self, only: str | None, isolated: bool, places: Sequence[str], older: Revision, rules: Sequence[str]
+        self, only: str | None, isolated: bool, places: Sequence[str], base: Revision, rules: Sequence[str]
     ) -> None:
-        super().__init__(only, isolated, places, older)
-        self._newer = older.newer.with_untracked
-        self._today = self.at(self._newer)
-        self._older = older
+        super().__init__(only, isolated, places, base)
+        self._head_files = base.newer.with_untracked
+        self._today = self.at(self._head_files)
+        self._base = base
         self._rules = rules
         self._decided: dict[tuple[int, int], Configuration] = {}
 
     def of_folder(self, folder: str) -> Configuration:
-        """Return the configuration that checks the change in this folder. Raises UsageError if the newer is broken."""
+        """Return the configuration that checks the change in this folder. Raises UsageError if the head's is broken."""
         now = self._today.of_folder(folder)
         try:
             before = super().of_folder(folder)
@@ -52,18 +52,18 @@ class ChangeConfigurations(Configurations):
     def _choose_configuration(
         self, now: Configuration, before: Configuration | None, *, is_of_run: bool
     ) -> Configuration:
-        """Return the older configuration if it loads, else the newer one without the suppressions that it adds."""
-        if before is not None and _contents(before, self._files) == _contents(now, self._newer):
+        """Return the base configuration if it loads, and otherwise the head's without its new suppressions."""
+        if before is not None and _contents(before, self._files) == _contents(now, self._head_files):
             return before
-        self._verify_loads(now, now if is_of_run else self._today.of_run(), self._newer)
+        self._verify_loads(now, now if is_of_run else self._today.of_run(), self._head_files)
         is_other_choice = before is None or _production_choice(before) != _production_choice(now)
         if is_other_choice:
-            _verify_choice(now, self._newer)
+            _verify_choice(now, self._head_files)
         if before is not None:
             with suppress(UsageError):
                 self._verify_loads(before, before if is_of_run else self.of_run(), self._files)
                 if is_other_choice:
-                    _verify_choice(before, self._older.tree)
+                    _verify_choice(before, self._base.tree)
                 return before
         from archlint.engine.configuration.repaired import without_added_suppressions, without_unknown_selectors
 
@@ -76,7 +76,7 @@ class ChangeConfigurations(Configurations):
         return Configuration(tuple(without_unknown_selectors(file, registry) for file in files))
 
     def _verify_loads(self, configuration: Configuration, run_configuration: Configuration, files: Files) -> None:
-        """Raise UsageError if a run with this configuration would fail on its rules, options, plug-ins or baseline."""
+        """Raise UsageError if a run with this configuration would fail on its rules, options, plugins or baseline."""
         registry = self._registry(run_configuration, files)
         verify(configuration, registry)
         verify_required_plugins(run_configuration, registry)
@@ -88,9 +88,9 @@ class ChangeConfigurations(Configurations):
         return load_registry(rules=self._rules or run_configuration.paths("rules"), source=files, deferred=True)
 
     def _without_broken_files(self, file: ConfigurationFile) -> ConfigurationFile:
-        """Return the file without `rules`, `baseline` or `env` if what they name is broken in the older revision.
+        """Return the file without `rules`, `baseline` or `env` if what they name is broken in the base revision.
 
-        These are read from the older revision, and the change may be their repair.
+        These are read from the base revision, and the change may be their repair.
         """
         data = dict(file.data)
         for key in _KEYS_THAT_NAME_FILES:
@@ -100,7 +100,7 @@ class ChangeConfigurations(Configurations):
             except UsageError:
                 del data[key]
         try:
-            _verify_choice(Configuration((file,)), self._older.tree)
+            _verify_choice(Configuration((file,)), self._base.tree)
         except UsageError:
             data.pop("env", None)
         return replace(file, data=data)

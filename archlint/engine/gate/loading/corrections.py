@@ -1,6 +1,6 @@
-"""Makes an older manifest with errors comparable: it gets only those edits of the change that correct its errors.
+"""Makes a base manifest with errors comparable: it gets only those edits of the change that correct its errors.
 
-So a pure repair passes, and each other edit is judged as usual.
+A change that only fixes the errors therefore passes, and any other edit is checked as usual.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ def is_valid_alone(new: Source, catalogue: Catalogue, today: date, text: str) ->
 
 
 def corrected(old: Source, new: Source, error_lines: Set[int], is_valid: Callable[[str], bool]) -> bytes | None:
-    """Return the older manifest with the fewest edits that make it valid, or None if the newer one is invalid too."""
+    """Return the base manifest with the fewest edits that make it valid, or None if the head version is invalid too."""
     old_lines, new_lines = (decode(source.content)[0].replace("\r\n", "\n").splitlines(True) for source in (old, new))
     if not is_valid("".join(new_lines)):
         return None
@@ -85,7 +85,7 @@ def _edited(pieces: Sequence[_DiffPiece]) -> set[int]:
 
 
 def _at_lines(hunks: Sequence[_DiffPiece], lines: Set[int]) -> Iterator[int]:
-    """Yield the index of each edited hunk that has one of these lines of the older text."""
+    """Yield the index of each edited hunk that has one of these lines of the base text."""
     first = 1
     for index, hunk in enumerate(hunks):
         end = first + hunk.old.count("\n")

@@ -20,7 +20,7 @@ BaseChecker = Callable[[Sequence["Source"]], "Side"]
 
 
 def repaired_manifests(before: Side, after: Side) -> dict[str, set[int]]:
-    """Return the manifests whose errors the change ends by editing them, each with the older lines of the errors."""
+    """Return the manifests whose errors the change ends by editing them, each with the base lines of the errors."""
     errors = _error_lines(before)
     if not errors:
         return {}
@@ -39,7 +39,7 @@ def repaired_without_system(before: Side, after: Side) -> list[str]:
 def with_older_errors_corrected(
     before: Side, after: Side, request: Request, check_base: BaseChecker
 ) -> tuple[Request, list[str]] | None:
-    """Return the request with an older revision whose manifests are corrected, and notes; None if none can be."""
+    """Return the request with a base revision whose manifests are corrected, and notes; None if none can be."""
     repaired = repaired_manifests(before, after)
     if not repaired or request.revision is None:
         return None

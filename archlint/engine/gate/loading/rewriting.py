@@ -31,15 +31,15 @@ class Spot:
 
 @dataclass(frozen=True, slots=True)
 class Rewrite:
-    """A value for a spot, or ABSENT to remove what is there. `origin` becomes the origin of the value."""
+    """A value for a location, or ABSENT to remove what is there. `origin` becomes the origin of the value."""
 
-    spot: Spot
+    location: Spot
     data: Any
     origin: str = ""
 
 
 def data_of(source: Source) -> Data:
-    """Return the parsed content of a manifest with its `x-` blocks, which plug-ins read."""
+    """Return the parsed content of a manifest with its `x-` blocks, which plugins read."""
     document = read(source.content, source.name)
     tree = TreeCopy(document.data or {})
     for path, block in document.extensions.items():
@@ -60,7 +60,9 @@ def rewritten_sources(sources: Sequence[Source], rewrites: Sequence[Rewrite]) ->
     """Return the sources with these values written into their manifests, or None if there is nothing to write."""
     changed = {}
     for source in sources:
-        if source_rewrites := [rewrite for rewrite in rewrites if rewrite.spot.version.document.name == source.name]:
+        if source_rewrites := [
+            rewrite for rewrite in rewrites if rewrite.location.version.document.name == source.name
+        ]:
             changed[source.name] = rewritten(data_of(source), source_rewrites)
     return with_data(sources, changed)
 
@@ -72,9 +74,9 @@ def rewritten(data: Data, rewrites: Iterable[Rewrite]) -> Data:
     removals = []
     for rewrite in rewrites:
         if rewrite.data is ABSENT:
-            removals.append(rewrite.spot.version.written_path(rewrite.spot.path))
+            removals.append(rewrite.location.version.written_path(rewrite.location.path))
         else:
-            _write(tree, rewrite, _prepare_parents(tree, rewrite.spot, data, added_items))
+            _write(tree, rewrite, _prepare_parents(tree, rewrite.location, data, added_items))
     # Remove last and in reverse order, so that the other indexes stay valid. Padding sorts them numerically.
     for path in sorted(set(removals), key=lambda path: [str(step).zfill(9) for step in path], reverse=True):
         _remove_and_prune(tree, path)
@@ -93,32 +95,32 @@ def _write(tree: TreeCopy, rewrite: Rewrite, path: Path) -> None:
         tree.put((*path[:depth], "origins", route), rewrite.origin)
 
 
-def _prepare_parents(tree: TreeCopy, spot: Spot, original: Data, added_items: dict[Path, int]) -> Path:
+def _prepare_parents(tree: TreeCopy, location: Spot, original: Data, added_items: dict[Path, int]) -> Path:
     """Prepare the parents of a location so that a value can be written there, and return its path in `tree`.
 
     The location's path refers to the manifest merged with its draft. `tree` is a copy of `original`, which may be the
     live manifest alone, without the imported flows and list items. Such an item is appended, so its index may differ.
     `added_items` records those indexes by the item's merged path, for later rewrites.
     """
-    is_inside_flow = spot.path[0] == "flows" and len(spot.path) > 2
-    flow_path = spot.path[:2]
+    is_inside_flow = location.path[0] == "flows" and len(location.path) > 2
+    flow_path = location.path[:2]
     if is_inside_flow and value_at(tree.data, flow_path) is ABSENT:
         # Only the draft has this flow, so declare it with the same entry.
         entry_path = (*flow_path, "entry")
-        tree.put(entry_path, value_at(spot.version.merged, entry_path))
+        tree.put(entry_path, value_at(location.version.merged, entry_path))
 
     tree_path: Path = ()
-    for depth, step in enumerate(spot.path):
+    for depth, step in enumerate(location.path):
         parent = value_at(tree.data, tree_path)
         if isinstance(step, int):
             if isinstance(parent, dict):  # a single mapping is short for a list of one
                 tree.put(tree_path, [parent])
             elif not isinstance(parent, list):
                 tree.put(tree_path, [])
-            item_path = spot.path[: depth + 1]
+            item_path = location.path[: depth + 1]
             is_only_in_draft = step != NEW_ITEM and value_at(original, item_path) is ABSENT
             if is_only_in_draft:
-                step = _index_of_added_item(tree, tree_path, Spot(spot.version, item_path), added_items)
+                step = _index_of_added_item(tree, tree_path, Spot(location.version, item_path), added_items)
         elif tree_path and parent is not ABSENT:
             # Expand a short form such as `replicas: 3`, so that setting `min` keeps `max`.
             expanded = long_form(tree_path[-1], parent)

@@ -63,7 +63,7 @@ class Side:
             return self._analyses
         others = self.request.others
         near = others.joined | others.touched | self.drafts.keys()
-        # The change may have moved a manifest of the older side.
+        # The change may have moved a manifest of the base revision.
         changed = set(map(shown_path, self.request.revision.changed if self.request.revision else ()))
         sources = (source for source in self.sources if not near or source.name in near or source.name in changed)
         files = [load_document(self.version_of(source).document) for source in sources]
@@ -80,13 +80,13 @@ class Side:
         return versions
 
     def has_systems_of(self, after: Side) -> bool:
-        """Return whether this side has each manifest of the newer side, with the same text and the same draft."""
+        """Return whether this side has each manifest of the head revision, with the same text and the same draft."""
         drafts = {name: draft.document.data for name, draft in self.drafts.items()}
         has_same_drafts = all(drafts.get(name) == draft.document.data for name, draft in after.drafts.items())
         return has_same_drafts and set(after.written) <= set(self.written)
 
     def outside_of(self, after: Side) -> set[str]:
-        """Return the manifests that still exist, and that the newer side has not read. It reads only its own paths."""
+        """Return the manifests that still exist, but lie outside the paths that were read for the head."""
         sites = self.report.scope.sites
         read = {source.name for source in after.sources}
         read |= {site.manifest for system, site in sites.items() if system in after.report.scope.sites}
@@ -150,7 +150,7 @@ class Side:
         return next((draft for draft in self.drafts.values() if system_of(draft) == system), None)
 
     def new_system_names(self, after: Side) -> dict[str, str]:
-        """Return the name that each drafted system of this side has on the newer side."""
+        """Return the name that each drafted system of this side has on the head revision."""
         old = {name: draft.document.data or {} for name, draft in self.drafts.items()}
         new = {name: draft.document.data or {} for name, draft in after.drafts.items()}
         names: dict[str, str] = {}

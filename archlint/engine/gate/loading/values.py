@@ -39,7 +39,7 @@ class Field:
     """A value at a path of a version, with the values inside it.
 
     `data` is the value as it is written. `spec` is the same with its units resolved, and `filled` also has what
-    settings state. Both are None in a manifest that is not valid.
+    settings imply. Both are None in an invalid manifest.
     """
 
     def __init__(self, version: Version, path: Path, data: Any, spec: Any, filled: Any) -> None:
@@ -111,7 +111,7 @@ class Field:
 
     @property
     def is_known(self) -> bool:
-        """Return whether the value is known. A draft states some hidden settings as `unknown`, to avoid defaults."""
+        """Return whether the value is known. A draft marks some hidden settings as `unknown`, to avoid defaults."""
         return bool(self.data != "unknown")
 
     @property

@@ -1,4 +1,4 @@
-"""One system in one revision: what it states, where it states that, and its linked form."""
+"""One system in one revision: its values, their source lines, and its linked form."""
 
 from __future__ import annotations
 
@@ -81,7 +81,7 @@ class Version:
         return supplied_by(self.data, path) or path
 
     def line_of(self, path: Path) -> tuple[str, int] | None:
-        """Return the file and line that state a field, or None if no real file does."""
+        """Return the file and line that set a field, or None if no real file does."""
         if self.draft is not None and (origin := self.draft.origin(path)) is not None:
             return (origin.file.name, origin.place.line) if origin.file.path else None
         if not self.is_written:

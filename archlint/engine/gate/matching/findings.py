@@ -1,4 +1,4 @@
-"""Matches each finding of the newer revision with the same finding of the older one, across moves and renames."""
+"""Matches each finding in the head with the same finding in the base, across moves and renames."""
 
 from __future__ import annotations
 
@@ -178,7 +178,7 @@ class Matching:
         self.old[finding.fingerprint] = as_bad[0] if as_bad else candidates[-1]
 
     def existed_before(self, finding: ReportedFinding) -> bool:
-        """Return whether the older revision has the finding, and it is no worse now."""
+        """Return whether the base revision has the finding, and it is no worse now."""
         before = self.old.get(finding.fingerprint)
         return before is not None and not is_worse_for_gate(finding, before) and not self.has_blocking_new_harm(finding)
 
@@ -193,7 +193,7 @@ class Matching:
         return bool(matches) and is_successor and all(Trait.ASSUMED_HARM in old.traits for old in matches)
 
     def newly_affected(self, finding: ReportedFinding) -> tuple[Affected, ...]:
-        """Return the flows and the harmful writes that a matched finding affects only in the newer side."""
+        """Return the flows and the harmful writes that a matched finding affects only in the head revision."""
         if finding.fingerprint not in self.old or finding.severity < WARNING or self._spreads is None:
             return ()
         return self._spreads.by_fingerprint.get(finding.fingerprint, ())
@@ -225,12 +225,12 @@ class Matching:
         return Spreads(self.pairing, self._matches_of, self.gone)
 
     def _matches_of(self, finding: ReportedFinding) -> Sequence[ReportedFinding]:
-        """Return the older findings of the same risk. After a merge of components there are several."""
+        """Return the base findings of the same risk. After a merge of components there are several."""
         before = self.old.get(finding.fingerprint)
         return self._predecessors.get(finding.fingerprint) or ([before] if before else [])
 
     def is_gone(self, old: ReportedFinding) -> bool:
-        """Return whether an old finding has no match in the newer revision."""
+        """Return whether an old finding has no match in the head revision."""
         return id(old) in self._unmatched
 
     def has_moved(self, old: ReportedFinding) -> bool:
@@ -238,19 +238,19 @@ class Matching:
         return id(old) in self._moved
 
     def has_eased(self, old: ReportedFinding) -> bool:
-        """Return whether the newer revision has the old finding with less exposure."""
+        """Return whether the head revision has the old finding with less exposure."""
         head_findings = self._after.report.with_subsumed
         return any(
             self.old.get(finding.fingerprint) is old and has_less_exposure(finding, old) for finding in head_findings
         )
 
     def old_findings_of(self, system: str, component: str) -> list[ReportedFinding]:
-        """Return the old findings on a component, given the newer names of its system and of itself."""
+        """Return the old findings on a component, given the new names of its system and of itself."""
         return self._old_by_component.get((system, component), [])
 
     @cached_property
     def _old_by_component(self) -> dict[tuple[str, str], list[ReportedFinding]]:
-        """Return the old findings by the newer names of their system and component."""
+        """Return the old findings by the new names of their system and component."""
         groups: dict[tuple[str, str], list[ReportedFinding]] = {}
         for finding in self._before.report.findings:
             pair = self.pair_of(finding)
@@ -258,11 +258,11 @@ class Matching:
         return groups
 
     def pair(self, system: str) -> Pair:
-        """Return both revisions of the system that has this name in the newer one."""
+        """Return both revisions of the system that has this name in the head."""
         return self._pair_between(self.pairing.old_name(system), system)
 
     def pair_of(self, old: ReportedFinding) -> Pair:
-        """Return the system of an older finding, paired with the system that has its subject now."""
+        """Return the system of a base finding, paired with the system that has its subject now."""
         pairing = self.pairing
         system = pairing.moved(old.system, route_steps(old.path))[0] if pairing.has_renames else old.system
         return self._pair_between(old.system, system)

@@ -23,7 +23,7 @@ class PairedItem(NamedTuple):
 
 
 def pair_items(old: Sequence[Field], new: Sequence[Field], renamed: Callable[[str], str]) -> Iterator[PairedItem]:
-    """Yield the items of the newer list, then those that only the older has. `renamed` translates an old reference.
+    """Yield the head's items with their partners, then the removed items. `renamed` translates a base reference.
 
     Items pair if they have a target or a name in common. Of several, those with the most equal values pair first.
     """
@@ -45,7 +45,7 @@ def pair_items(old: Sequence[Field], new: Sequence[Field], renamed: Callable[[st
 
 
 def _partners(old: Sequence[Field], new: Sequence[Field], renamed: Callable[[str], str]) -> dict[int, int]:
-    """Return the index of the older item for each newer item that has one."""
+    """Return the index of the base item for each head item that has one."""
     by_name: dict[str, list[int]] = {}
     for index, item in enumerate(old):
         for name in _names_of(item):
@@ -79,7 +79,7 @@ def _is_link(item: Field) -> bool:
 
 
 def equal_values(old: Field, new: Field) -> float:
-    """Return how many values two items have in common. A key that both state with other values counts a little."""
+    """Return how many values two items share, plus a fraction for their shared keys as a tie-breaker."""
     before = {keys: leaf.value for keys, leaf in old.leaves()}
     after = {keys: leaf.value for keys, leaf in new.leaves()}
     shared = before.keys() & after.keys()

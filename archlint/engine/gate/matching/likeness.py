@@ -132,7 +132,7 @@ class _RevisionParts:
 class Likeness:
     """Adds to `pairs` the new part of each removed one. Where two pairings are possible, it makes neither.
 
-    `new_part` returns the part of the newer revision for an older one, by the `pairs` so far.
+    `new_part` maps a base part to its head part, using the `pairs` found so far.
     """
 
     def __init__(

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Link:
-    """A link of either revision, in the names of the newer. `key` is that of its list, such as `calls`."""
+    """A link in either revision, using the head's names. `key` names its list, such as `calls`."""
 
     holder: Part
     key: str
@@ -53,7 +53,7 @@ class Link:
 
 
 class Links:
-    """The links that manifests state. `old` has all of the older revision, and `new` all of the newer.
+    """The links that manifests declare. `old` has all those in the base, and `new` all those in the head.
 
     A link is `lost` or `gained` if its holder has none to the same target in the other revision.
     """
@@ -76,13 +76,13 @@ class Links:
         for key in EDGE_KEYS:
             for item in self._pairing.paired_items(_inner(old, key), _inner(new, key), holder.system):
                 item_route = (*route, key, item.step)
-                if item.old and _is_stated(item.old):
+                if item.old and _is_declared(item.old):
                     targets = tuple(map(self._pairing.new_part, _targets(item.old)))
                     link = Link(holder, key, targets, item_route, item.old)
                     self.old.append(link)
                     if item.new is None:
                         self.lost.append(link)
-                if item.new and _is_stated(item.new):
+                if item.new and _is_declared(item.new):
                     link = Link(holder, key, tuple(_targets(item.new)), item_route, item.new)
                     self.new.append(link)
                     if item.old is None:
@@ -99,8 +99,8 @@ def _inner(mapping: Field | None, key: str) -> Field | None:
     return mapping.inner.get(key) if mapping else None
 
 
-def _is_stated(link: Field) -> bool:
-    """Return whether a manifest states the link, with a target. An invalid manifest may have none."""
+def _is_declared(link: Field) -> bool:
+    """Return whether a manifest declares the link, with a target. An invalid manifest may have none."""
     return bool(targets_of_link(link.data)) and not link.version.is_drafted(link.path)
 
 

@@ -24,16 +24,16 @@ _ROLES = {"datastores": "data", "caches": "data", "brokers": "messages", "networ
 
 
 class Moves:
-    """The moved links of a change, and the components that take over work. Parts have their newer names."""
+    """The moved links of a change, and the components that take over work. Parts have their new names."""
 
     def __init__(self, pairing: Pairing) -> None:
         self._pairing = pairing
         self.links = Links(pairing)
         self.old_parts = {pairing.new_part(old): old for old in pairing.old_parts}
         self.moved_links: dict[Link, Link] = {}
-        """The newer link that each lost link is now."""
+        """The head link that each lost link is now."""
         self.takers: dict[Part, list[Part]] = {}
-        """The components that get work of each older component."""
+        """The components that get work of each base component."""
         self._rejected: dict[tuple[Link, Link], None] = {}
         self._follow_entries()
         # Start with the strongest evidence, because each step only sees the links that are still unmatched.
@@ -212,8 +212,8 @@ def _nearest(link: Link, others: Sequence[Link]) -> list[Link]:
 
 def _entry_of(flow: Field) -> Part | None:
     entry = flow.inner.get("entry")
-    is_stated = entry is not None and not flow.version.is_drafted(entry.path)
-    return target_of(str(entry.data), COMPONENT, flow.version) if entry and is_stated else None
+    is_declared = entry is not None and not flow.version.is_drafted(entry.path)
+    return target_of(str(entry.data), COMPONENT, flow.version) if entry and is_declared else None
 
 
 def _kind_of_target(link: Link) -> object:

@@ -1,4 +1,4 @@
-"""Says what each system and each named part of the older revision is in the newer: renamed, moved, or as it was."""
+"""Maps each system and named part in the base to its counterpart in the head, following renames and moves."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ class Pairing:
         self.traffic: dict[str, TrafficChange] = {}
         """How the change moves traffic in each system, by its new name."""
         self.standbys: dict[Part, Part] = {}
-        """The older part of each service that remains after a successor has taken over its traffic."""
+        """The base part of each service that remains after a successor has taken over its traffic."""
         self._pair_parts()
         for old_name in self.old:
             self._follow_traffic(old_name)
@@ -62,7 +62,7 @@ class Pairing:
         return next((old for old, new in self.systems.items() if new == system), system)
 
     def _pair_drafts(self, old_name: str, name: str) -> DraftPair | None:
-        """Return the drafts of an older and a newer system, or None unless both have one."""
+        """Return a system's base and head drafts, or None unless both exist."""
         old = self.old.get(old_name)
         new = self.new.get(name)
         if old is None or new is None or old.draft is None or new.draft is None:
@@ -81,7 +81,7 @@ class Pairing:
 
     @cached_property
     def former(self) -> dict[Part, Part]:
-        """Return the older part of each newer part that has one."""
+        """Return the base part of each head part that has one."""
         pairs = ((self.new_part(old), old) for old in self.old_parts)
         return self.standbys | {new: old for new, old in pairs if new in self.new_parts}
 
@@ -111,10 +111,10 @@ class Pairing:
 
     def is_declared(self, new: Part) -> bool:
         """Return whether a part of the head comes from a changed manifest rather than from deployment files."""
-        return new in self.new_parts and _is_stated(new, self.new_parts)
+        return new in self.new_parts and _is_declared(new, self.new_parts)
 
     def renames_in(self, old_system: str) -> Iterator[tuple[Part, Part]]:
-        """Yield each part of an older system that gets another name, with what it becomes."""
+        """Yield each part of a base system that gets another name, with what it becomes."""
         return ((old, new) for old, new in self._renamed.items() if old.system == old_system and old.name != new.name)
 
     def is_replacement(self, old: Part, new: Part) -> bool:
@@ -143,9 +143,9 @@ class Pairing:
         added = [part for part in self.new_parts if part not in taken]
         # Where both sides have deployment files, these have said which of their parts are the same.
         removed = [
-            part for part in removed if self.new_part(part).system not in drafted or _is_stated(part, self.old_parts)
+            part for part in removed if self.new_part(part).system not in drafted or _is_declared(part, self.old_parts)
         ]
-        added = [part for part in added if part.system not in drafted or _is_stated(part, self.new_parts)]
+        added = [part for part in added if part.system not in drafted or _is_declared(part, self.new_parts)]
         if removed and added:
             from archlint.engine.gate.matching.likeness import Likeness
 
@@ -188,7 +188,7 @@ class Pairing:
             self._renamed[Part(old_name, COMPONENT, switch.old_standby.component)] = standby
 
     def new_part(self, old: Part) -> Part:
-        """Return what an older part is in the newer revision. A removed one keeps its name."""
+        """Return what a base part is in the head revision. A removed one keeps its name."""
         if old in self._renamed:
             return self._renamed[old]
         if old.broker is not None:
@@ -210,7 +210,7 @@ class Pairing:
         return new.name if new.system == new_system and not names_own_system else f"{new.system}/{new.name}"
 
     def translated(self, data: Any, key: str | int, version: Version, new_system: str) -> Any:
-        """Return an older value with each reference in it as the system `new_system` must write it now."""
+        """Return a base value with each reference in it as the system `new_system` must write it now."""
         if isinstance(data, dict):
             return {name: self.translated(inner, name, version, new_system) for name, inner in data.items()}
         if isinstance(data, list | tuple):
@@ -220,7 +220,7 @@ class Pairing:
         return data
 
     def moved(self, system: str, route: Route) -> tuple[str, Route]:
-        """Return the system and the route that an older route has in the newer revision."""
+        """Return the system and the route that a base route has in the head revision."""
         old = part_at(system, route)
         if old is None:
             return self.new_name(system), route
@@ -291,7 +291,7 @@ def _located_parts(versions: Mapping[str, Version]) -> Located:
     return {part: (version, path) for version in versions.values() for part, path in parts_of(version).items()}
 
 
-def _is_stated(part: Part, parts: Located) -> bool:
+def _is_declared(part: Part, parts: Located) -> bool:
     version, path = parts[part]
     return not version.is_drafted(path)
 

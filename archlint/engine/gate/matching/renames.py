@@ -1,4 +1,4 @@
-"""Finds the names that old components, topics and alarms have in the newer revision."""
+"""Finds the names that old components, topics and alarms have in the head revision."""
 
 from __future__ import annotations
 

@@ -29,7 +29,7 @@ _CONNECTIONS = ("connections", "max")
 
 @dataclass(frozen=True, slots=True)
 class Risk:
-    """What a finding is about, in the names of the newer revision. `field` is only where the finding is placed.
+    """What a finding is about, in the names of the head revision. `field` is only where the finding is placed.
 
     `is_of_domain` means that `key` names a zone, region or host. The finding is placed at its first component.
     """
@@ -48,7 +48,7 @@ class Risk:
 
 
 def risk_of(finding: ReportedFinding, pair: Pair | None = None) -> Risk:
-    """Return the risk that a finding is about. For an old finding, `pair` translates its names to the newer ones."""
+    """Return the risk that a finding is about. For a base finding, `pair` translates its names to the head's."""
     system = pair.name if pair else finding.system
     route = route_steps(finding.path)
     if pair is not None:

@@ -24,7 +24,7 @@ _Risks = Iterable[tuple["Risk", "ReportedFinding"]]
 def redistributed(
     pairing: Pairing, base_risks: _Risks, head_risks: _Risks
 ) -> Iterator[tuple[ReportedFinding, list[ReportedFinding]]]:
-    """Yield each finding on a split or merged send with its older findings, if no more requests have the risk."""
+    """Yield each finding on a split or merged send with its base findings, if no more requests have the risk."""
     old_groups = _by_risk_and_target(pairing.before, base_risks)
     for key, group in _by_risk_and_target(pairing.after, head_risks).items():
         old_group = old_groups.get(key)

@@ -26,7 +26,7 @@ _Findings = Sequence["ReportedFinding"]
 class Spreads:
     """The flows and writes that existing findings newly affect.
 
-    `matches_of` returns the older findings of a newer one, and `gone` are the older findings without a match.
+    `matches_of` returns the base findings that match a head finding, and `gone` are those without a match.
     """
 
     def __init__(self, pairing: Pairing, matches_of: Callable[[ReportedFinding], _Findings], gone: _Findings) -> None:
@@ -46,7 +46,7 @@ class Spreads:
             return {finding.fingerprint: self._spread_of(finding, self._after) for finding in findings}
 
     def in_trial(self, trial: Analyses, finding: ReportedFinding) -> tuple[Affected, ...]:
-        """Return what the finding would newly affect if the newer side were this trial."""
+        """Return what the finding would newly affect if the head revision were this trial."""
         with remembering():
             return self._spread_of(finding, self._radius_in(trial))
 

@@ -1,4 +1,4 @@
-"""One system in both revisions, and the newer names of its parts."""
+"""One system in both revisions, and the new names of its parts."""
 
 from __future__ import annotations
 
@@ -31,12 +31,12 @@ class Pair:
 
     @cached_property
     def old(self) -> Version | None:
-        """Return the system in the older revision, or None if it is new."""
+        """Return the system in the base revision, or None if it is new."""
         return (self.pairing.old if self._is_changed else self.pairing.before.versions).get(self.old_name)
 
     @cached_property
     def new(self) -> Version | None:
-        """Return the system in the newer revision, or None if it is deleted."""
+        """Return the system in the head revision, or None if it is deleted."""
         return (self.pairing.new if self._is_changed else self.pairing.after.versions).get(self.name)
 
     @cached_property
@@ -61,7 +61,7 @@ class Pair:
         return pair_alarms(self.revisions) if self.revisions else {}
 
     def moved(self, route: Route) -> Route:
-        """Return an old route with the newer names of its components, topics and alarms."""
+        """Return an old route with the new names of its components, topics and alarms."""
         if route[:2] == ALARMS and route[2:]:
             return *ALARMS, self._alarm_renames.get(route[2], route[2]), *route[3:]
         return self.pairing.moved(self.old_name, route)[1]
@@ -110,7 +110,7 @@ class Pair:
         return name not in self.old.kinds
 
     def kind_of(self, component: str) -> Kind | None:
-        """Return the section and technology of a component in the newer revision. A topic counts as its broker."""
+        """Return the section and technology of a component in the head revision. A topic counts as its broker."""
         return self.new.kinds.get(component.partition("/")[0]) if self.new else None
 
 

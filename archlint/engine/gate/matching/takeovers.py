@@ -22,9 +22,9 @@ Place = tuple[str, Route]
 
 @dataclass(frozen=True, slots=True)
 class Takeover:
-    """A component or link that does work of an older one. `route` is that of the newer, in `system`.
+    """A component or link (`new`, at `route` in `system`) that takes over work from one in the base (`old`).
 
-    `is_successor` means that it takes the place of the older. Else it has only a part of the work, or may have it.
+    `is_successor` means that it replaces the old one. Otherwise it takes, or may take, only part of the work.
     With `only_keys`, no other fields are compared.
     """
 
@@ -37,7 +37,7 @@ class Takeover:
 
 
 class Takeovers:
-    """What takes over from what in a change. Parts have their newer names."""
+    """What takes over from what in a change. Parts have their new names."""
 
     def __init__(self, pairing: Pairing) -> None:
         self._pairing = pairing
@@ -45,7 +45,7 @@ class Takeovers:
         self._gained = set(self._moves.links.gained)
 
     def all(self) -> Iterator[Takeover]:
-        """Yield each component and link with the older one whose safeguards it should have."""
+        """Yield each component and link with the predecessor whose safeguards it should have."""
         for old, takers in self._moves.takers.items():
             yield from filter(None, (self._component_takeover(old, taker) for taker in takers))
         for link in self._moves.links.new:
@@ -124,7 +124,7 @@ class Takeovers:
         return Takeover(taker.system, taker.route, *fields, is_successor)
 
     def _predecessors_of(self, link: Link) -> list[Link]:
-        """Return the older links whose work this link does, or may do."""
+        """Return the base links whose work this link does, or may do."""
         if same := [old for old, new in self._moves.moved_links.items() if new == link]:
             return same
         if link in self._gained:
@@ -135,7 +135,7 @@ class Takeovers:
         ]
 
     def _has_work_of(self, link: Link, old: Link) -> bool:
-        """Return whether each end of a link is that of another older link, or takes over from it."""
+        """Return whether each end of a link is that of another base link, or takes over from it."""
         if link.key != old.key or (link.holder, link.targets) == (old.holder, old.targets):
             return False
         has_holder = link.holder in (old.holder, *self._moves.takers.get(old.holder, ()))

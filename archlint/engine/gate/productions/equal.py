@@ -114,7 +114,7 @@ class _ComparedProduction:
     @cached_property
     def _follows_from_objects(self) -> bool:
         """Return whether the results depend only on what the surveys show, and not on the letters of the name."""
-        # A merge has a third revision. A plug-in or a rule of the team may look at any name.
+        # A merge has a third revision. A plugin or a rule of the team may look at any name.
         is_built_in = all(rule.distribution == BUILT_IN for rule in self._comparison.report.rules)
         if self._revision.other_parents() or not is_built_in or any(len(side.drafts) != 1 for side in self._sides):
             return False

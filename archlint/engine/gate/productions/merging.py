@@ -103,7 +103,7 @@ def _new_findings_of(pair: ProductionPair, other: Compared, first: Compared) -> 
             yield finding
 
 
-def _is_inherited(finding: ReportedFinding, older: Report) -> bool:
+def _is_inherited(finding: ReportedFinding, base: Report) -> bool:
     """Return whether the first production already had this finding of a new production, at least as severe.
 
     A new region inherits what the team lives with in the first, except for an error in another file. It does not
@@ -113,7 +113,7 @@ def _is_inherited(finding: ReportedFinding, older: Report) -> bool:
         (old.selector, old.component) == (finding.selector, finding.component)
         and old.severity >= finding.severity
         and (finding.severity < ERROR or old.file == finding.file)
-        for old in older.unsuppressed
+        for old in base.unsuppressed
     )
 
 

@@ -154,7 +154,7 @@ def _may_deploy(path: str, revision: Revision, verdict: FileVerdict | None) -> b
 
 
 def charts_around(path: str, revision: Revision) -> list[str]:
-    """Return the folders of the charts that contain a file in the newer revision."""
+    """Return the folders of the charts that contain a file in the head revision."""
     return [folder for folder in with_folders(path) if revision.now.is_file(os.path.join(folder, "Chart.yaml"))]
 
 

@@ -81,7 +81,7 @@ class BlastRadius:
     def impacts_of(self, finding: ReportedFinding, head_finding: ReportedFinding) -> list[FlowImpact]:
         """Return how the finding affects flows. Findings of one risk list the same kinds, in the same order.
 
-        `head_finding` is the finding in the newer revision. It decides for both which access a limit counts.
+        `head_finding` is the finding in the head revision. It decides for both which access a limit counts.
         """
         subject = self.subject_of(finding)
         if subject is None or not self.flows:

@@ -30,7 +30,7 @@ class Affected:
 
 
 class NewlyAffected:
-    """Finds what findings affect only `after` a change. `new_name` returns the name that an older flow has then."""
+    """Finds what findings affect only `after` a change. `new_name` returns the name that a base flow has then."""
 
     def __init__(self, before: BlastRadius, after: BlastRadius, new_name: Callable[[Flow], FlowName]) -> None:
         self._before = before
@@ -48,7 +48,7 @@ class NewlyAffected:
         for kind, impact in enumerate(self._after.impacts_of(finding, finding)):
             spared = self._existing_flows
             for impacts in old_impacts:
-                # An older finding with other traits may have fewer kinds of impact.
+                # A base finding with other traits may have fewer kinds of impact.
                 old_impact = impacts[min(kind, len(impacts) - 1)]
                 spared &= ~self._renumbered(old_impact.reached)
             # A new flow loses nothing that it had, so even a critical one is only listed.
@@ -81,7 +81,7 @@ class NewlyAffected:
         return self._after.units.origins.of(*critical) & ~self._existing_flows
 
     def _renumbered(self, old_flows: int) -> int:
-        """Return a mask of the older flows with the bits that they have in the newer revision."""
+        """Return a mask of the base flows with the bits that they have in the head revision."""
         flows = 0
         for shift, group in self._flows_by_shift.items():
             moved = old_flows & group
@@ -90,7 +90,7 @@ class NewlyAffected:
 
     @cached_property
     def _flows_by_shift(self) -> dict[int, int]:
-        """Return the older flows, grouped by how far their bits move. Most changes leave one or two groups."""
+        """Return the base flows, grouped by how far their bits move. Most changes leave one or two groups."""
         new_bits = {(flow.system.name, flow.name): self._after.units.origins.of(flow) for flow in self._after.flows}
         groups: dict[int, int] = defaultdict(int)
         for flow in self._before.flows:

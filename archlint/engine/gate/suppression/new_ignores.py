@@ -170,7 +170,7 @@ class ChangeAcceptances:
 
 
 def added_waivers(old: Version | None, new: Version, today: datetime.date) -> Iterator[Data]:
-    """Yield the waivers that only the newer version has, if they are filled in and have not ended."""
+    """Yield the waivers that only the head version has, if they are filled in and have not ended."""
     for waiver in new.data.get("waivers", ()):
         is_new = old is None or waiver not in old.data.get("waivers", ())
         is_filled_in = waiver.get("owner") and waiver.get("reason") != PLACEHOLDER

@@ -87,12 +87,12 @@ class Authors:
         if before is None or not finding.lost or finding.severity < WARNING or not self._others.joined:
             return False
         gained = {place.file for place in finding.related} - {place.file for place in before.related}
-        # A manifest that has only moved has no older file of its name.
+        # A manifest that has only moved has no base file of its name.
         edited = gained & self._others.touched & self._comparison.before.report.sources.keys()
         return bool(edited) and self._is_bystander(finding.system)
 
     def report(self) -> Report:
-        """Return the newer report with each new finding at its author's line, and without the others' old findings."""
+        """Return the head report with each new finding at its author's line, and without the others' old findings."""
         report = self._comparison.after.report
         placed = filter(None, map(self._place_for_author, report.findings))
         # A finding that is still in another team's export doesn't follow from this change.

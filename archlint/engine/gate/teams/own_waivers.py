@@ -26,7 +26,7 @@ def find_accepting_waiver(
 ) -> Suppressed | None:
     """Return how a waiver on one of the ways accepts the finding, or None.
 
-    An older waiver without `at` covers no risk that has become worse.
+    An existing waiver without `at` covers no risk that has become worse.
     """
     request = comparison.request
     is_worse = finding.fingerprint in comparison.matching.old

@@ -1,4 +1,4 @@
-"""Decides whether a change can harm a system that was not read. Only then is the change not judged."""
+"""Decides whether a change can harm a system that was not read. Only then does it count as not checked."""
 
 from __future__ import annotations
 
