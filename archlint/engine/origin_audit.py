@@ -44,6 +44,7 @@ def with_origin_audit(report: Report, manifests: Sequence[Source], tree: Tree) -
 
 
 def _note(audited: Audited, locator: Locator, root: str) -> CodeNote:
+    """Return the note on a stale citation, with the line that would confirm it if its code still exists."""
     value = audited.value
     document = locator.document
     path = format_route(value.paths[0], locator.data)

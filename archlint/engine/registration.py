@@ -134,17 +134,18 @@ def _collect_definitions(
     for module in modules:
         for check in checks_of(module):
             for key in (check.code, check.name):
-                _refuse_clash(entry, key, owners.get(key), definitions.get(key) not in (None, check))
+                _reject_clash(entry, key, owners.get(key), definitions.get(key) not in (None, check))
                 definitions[key] = check
             contents.checks[check.code] = check
         for extension in _extensions_of(module):
             key = extension.name
-            _refuse_clash(entry, key, owners.get(key), definitions.get(key, extension) is not extension)
-            definitions[key] = contents.extensions[key] = extension
+            _reject_clash(entry, key, owners.get(key), definitions.get(key, extension) is not extension)
+            definitions[key] = extension
+            contents.extensions[key] = extension
     return contents
 
 
-def _refuse_clash(entry: EntryPoint, key: str, owner: EntryPoint | None, is_duplicate: bool) -> None:
+def _reject_clash(entry: EntryPoint, key: str, owner: EntryPoint | None, is_duplicate: bool) -> None:
     """Raise PluginError if the key is reserved, belongs to another plug-in, or is used twice in this plug-in."""
     kind = "block" if key.startswith("x-") else "check"
     if key in MANIFEST_ERROR_NAMES:

@@ -154,12 +154,12 @@ def with_files(request: Request, files: FromFiles) -> Request:
 
 def changes_cited_code(revision: Difference, manifests: Sequence[Source], request: Request) -> bool:
     """Return whether a change edits code that these unchanged manifests cite, or adds work to their code."""
-    own = tuple(manifest for manifest in manifests if not manifest.is_other)
-    if not revision.changed or not any(map(may_cite_code, own)):
+    own_manifests = tuple(manifest for manifest in manifests if not manifest.is_other)
+    if not revision.changed or not any(map(may_cite_code, own_manifests)):
         return False
     from archlint.citations.change import edits_or_adds_work
 
-    return edits_or_adds_work(revision, own, request.exclude)
+    return edits_or_adds_work(revision, own_manifests, request.exclude)
 
 
 def settings_finder(request: Request, registry: Registry) -> SettingsFinder:

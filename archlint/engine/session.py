@@ -51,8 +51,9 @@ def run(request: Request, registry: Registry | None = None) -> Report:
     registry = registry if registry is not None else load_registry(rules=request.rules, source=files, deferred=True)
     settings_of = settings_finder(request, registry)  # a wrong selector is named before any manifest is looked for
     notes: list[str] = []
-    if (alone := _check_without_others(request, settings_of, registry)) is not None:
-        sources, report = alone
+    without_others = _check_without_others(request, settings_of, registry)
+    if without_others is not None:
+        sources, report = without_others
     else:
         request, sources = _read_manifests(request, notes.append, registry)
         report = _check_or_compare(sources, request, settings_of, registry)
@@ -114,7 +115,9 @@ def _check_without_others(
     """
     revision = request.revision
     is_what_if = request.is_what_if or request.stdin is not None
-    if revision is None or not (revision.commit and revision.changed) or is_what_if or not _names_others(request, ()):
+    if revision is None or not revision.commit or not revision.changed:
+        return None
+    if is_what_if or not _names_others(request, ()):
         return None
     if any(is_manifest(name) or name in _CONFIGURATIONS for name in map(os.path.basename, revision.changed)):
         return None
@@ -132,12 +135,12 @@ def _check_without_others(
 def _read_manifests(
     request: Request, note: NoteCallback, registry: Registry | None = None
 ) -> tuple[Request, list[Source]]:
-    """Return what `read_with_others` does. An audit that has no other system in sight does not import it."""
+    """Read the run's manifests and any linked systems. A standalone audit avoids importing `teams.reading`."""
     if request.revision is None and not _names_others(request, ()):
         sources = read_sources(request, note)
         if not _names_others(request, sources) and all_stand_alone(sources):
             return request, sources
-        note = ignore_note  # the same search follows
+        note = ignore_note  # the search is repeated below, and would repeat its notes
     from archlint.engine.teams.reading import read_with_others
 
     return read_with_others(request, note, registry=registry)
@@ -159,15 +162,15 @@ def _read_baselines(sources: Sequence[Source], request: Request, registry: Regis
     manifests_by_file: dict[str, set[str]] = {}
     if request.takes_project_baselines and request.configurations is not None:
         for source in sources:
-            if stated := request.configurations.of_manifest(source.name).stated("baseline"):
-                manifests_by_file.setdefault(stated.located(stated.value), set()).add(source.name)
+            if setting := request.configurations.of_manifest(source.name).stated("baseline"):
+                manifests_by_file.setdefault(setting.located(setting.value), set()).add(source.name)
     baselines = [
         replace(read_baseline(file, registry, must_exist=False, files=files), manifests=frozenset(manifests))
         for file, manifests in manifests_by_file.items()
     ]
     if request.baseline is not None:
         is_new = not files.is_file(request.baseline) and os.path.isfile(request.baseline)
-        baselines.append(read_baseline(request.baseline, registry, not is_new, files))
+        baselines.append(read_baseline(request.baseline, registry, must_exist=not is_new, files=files))
     return baselines
 
 
@@ -177,14 +180,14 @@ def _check_or_compare(
     """Return the report of a plain run, or of a comparison with an older revision. Apply baselines, try fixes."""
     if request.others.settings_from:
         settings_of = settings_finder(request, registry)
-    own = [source for source in sources if not source.is_other]
-    baselines = _read_baselines(own, request, registry, request.revision or request.tree)
-    judge_for = partial(_judge_for, settings_of, registry)
+    own_sources = [source for source in sources if not source.is_other]
+    baselines = _read_baselines(own_sources, request, registry, request.revision or request.tree)
+    checker_for = partial(_side_checker_for, settings_of, registry)
     if request.revision is not None:
         from archlint.engine.gate.run import check_change
 
         try_fixes = partial(with_tried_fixes, registry=registry)
-        report = check_change(sources, request, judge_for, settings_of, baselines, try_fixes)
+        report = check_change(sources, request, checker_for, settings_of, baselines, try_fixes)
         if report.summary.error or report.summary.warning:
             from archlint.engine.gate.suppression.suggested_ignores import with_hints
 
@@ -206,10 +209,12 @@ def _audit(
         from archlint.engine.teams.audit import audit_own_systems
 
         joined = load_and_link(sources, request, registry)
-        whole = check_linked(joined, request, settings_of, registry, admit_all)[0]
-        report = _apply_baselines(baselines, audit_own_systems(whole, joined, request, settings_of, registry), request)
+        full_report = check_linked(joined, request, settings_of, registry, admit_all)[0]
+        report = _apply_baselines(
+            baselines, audit_own_systems(full_report, joined, request, settings_of, registry), request
+        )
         report = _with_accepted_risks(report, sources, request, joined)
-        return with_tried_fixes(report, sources, request, whole, registry=registry, linked=joined)
+        return with_tried_fixes(report, sources, request, full_report, registry=registry, linked=joined)
     if request.cache and not request.lists_accepted and any(map(is_live, sources)):
         from archlint.engine.caching.reports import ReportCache
 
@@ -234,7 +239,9 @@ def _with_accepted_risks(report: Report, sources: Sequence[Source], request: Req
     return with_accepted_risks(report, sources, linked)
 
 
-def _judge_for(settings_of: SettingsOf, registry: Registry, sources: Sequence[Source], request: Request) -> SideChecker:
+def _side_checker_for(
+    settings_of: SettingsOf, registry: Registry, sources: Sequence[Source], request: Request
+) -> SideChecker:
     """Return the function that checks one side of a comparison. For live manifests it uses the cache, if allowed."""
     assert request.revision is not None
     # A cached report would also answer the trials of edited code.
@@ -289,7 +296,7 @@ def check_side(
 
 
 def both_sides(request: Request) -> tuple[tuple[Request, Sequence[Source]], tuple[Request, Sequence[Source]]]:
-    """Return the request and the manifests of the old side and of the new side of a run with `new_since`."""
+    """Return the request and manifests for the base, and those for the head, of a run with `new_since`."""
     from archlint.engine.gate.one_production import older_side_input
 
     request = _resolve_revision(request)

@@ -63,7 +63,8 @@ class SystemChecker:
         self._groups: dict[int, tuple[Settings, list[System]]] = {}
         for system in systems:
             settings = settings_of(system.document.name)
-            self._groups.setdefault(id(settings), (settings, []))[1].append(system)
+            _, group = self._groups.setdefault(id(settings), (settings, []))
+            group.append(system)
         self._analyses = analyses
         self._timeout = timeout
         self._distributions = distributions
@@ -98,7 +99,7 @@ class SystemChecker:
             outcomes = self._origins.annotate_findings(
                 outcomes,
                 partial(self._rerun_without_assumed, settings, systems),
-                partial(self._rerun_without_figures, settings, systems),
+                partial(self._rerun_without_values, settings, systems),
             )
         outcomes = _apply_configured_profile(settings, outcomes, self._analyses)
         if self._origins is not None and (guessed := self._origins.guessed):
@@ -153,15 +154,15 @@ class SystemChecker:
         self, settings: Settings, systems: list[System], codes: Collection[str]
     ) -> Outcomes | None:
         """Run the checks on copies of the systems without estimates and defaults; None if there are no such copies."""
-        if self._without_assumed_figures is None:
+        if self._without_assumed_values is None:
             return None
-        return self._run_selected_checks(settings, systems, codes, self._without_assumed_figures)
+        return self._run_selected_checks(settings, systems, codes, self._without_assumed_values)
 
-    def _rerun_without_figures(
-        self, settings: Settings, systems: list[System], codes: Collection[str], figures: Mapping[System, list[Path]]
+    def _rerun_without_values(
+        self, settings: Settings, systems: list[System], codes: Collection[str], paths: Mapping[System, list[Path]]
     ) -> Outcomes | None:
-        """Run the checks on copies of the systems without these figures; None if there are no such copies."""
-        analyses = self._analyses_without(figures) if self._analyses_without else None
+        """Run the checks on copies of the systems without the values at these paths, or return None if that fails."""
+        analyses = self._analyses_without(paths) if self._analyses_without else None
         return None if analyses is None else self._run_selected_checks(settings, systems, codes, analyses)
 
     def _rerun_without_guessed(
@@ -191,7 +192,7 @@ class SystemChecker:
         return Origins(systems)
 
     @cached_property
-    def _without_assumed_figures(self) -> Analyses | None:
+    def _without_assumed_values(self) -> Analyses | None:
         """Return the analyses of the systems without estimates and defaults, or None if they cannot be built."""
         return self._analyses_without(self._origins.assumed) if self._analyses_without and self._origins else None
 
@@ -255,9 +256,11 @@ def _tied_systems(all_raised: Iterable[Raised], checks: Iterable[Check]) -> Iter
     for raised in all_raised:
         finding = raised.finding
         subject_system = raised.subject.system
-        elements = (finding.at, *finding.concerns, *((finding.caused_by.at,) if finding.caused_by else ()))
+        elements = [finding.at, *finding.concerns]
+        if finding.caused_by:
+            elements.append(finding.caused_by.at)
         if raised.subject.component is not None and not system_check_codes.isdisjoint(raised.check.subsumes):
-            elements += tuple(with_callers([raised.subject.component]))
+            elements += with_callers([raised.subject.component])
         yield from ((subject_system, element.system) for element in elements if element.system is not subject_system)
 
 
@@ -269,7 +272,10 @@ def _hide_unselected_rules(outcomes: Outcomes, left_out: Collection[tuple[str, s
     shown = list[Raised]()
     hidden = list[Raised]()
     for raised in outcomes.raised:
-        (hidden if (raised.check.code, raised.finding.rule) in left_out else shown).append(raised)
+        if (raised.check.code, raised.finding.rule) in left_out:
+            hidden.append(raised)
+        else:
+            shown.append(raised)
     return replace(outcomes, raised=shown, subsumed=hidden)
 
 
@@ -307,7 +313,7 @@ def _override_severity(raised: Raised, severities: Mapping[tuple[str, str], Seve
 
 
 def _clears_at_fixed_severity(finding: Finding, severity: Severity) -> tuple[Clear, ...]:
-    """Return for each field the value of `clears` that goes furthest, relabelled with the given severity."""
+    """Return each field's `clears` entry for the lowest severity, relabelled with the given severity."""
     # If the configuration fixes the severity, a value that only lowers the severity has no effect.
     furthest: dict[tuple[object, str], Clear] = {}
     for clear in finding.clears:

@@ -131,7 +131,7 @@ def join_with_files(manifest: Loaded, request: Request) -> tuple[Loaded, Joined 
 
 
 def read_document(source: Source) -> Document:
-    """Parse a manifest. The export of a live one stays a draft: what its files could not say is still not known."""
+    """Parse a manifest. An exported live manifest is marked as a draft, because its unset fields are still unknown."""
     document = replace(read(source.content, source.name), is_other=source.is_other)
     configured = document.extensions.get((DRAFTED,))
     if not isinstance(configured, list) or reads_files(document.data):
@@ -156,21 +156,25 @@ def _load_source(source: Source, request: Request, drafts: Drafts, overrides: Ov
         loaded = load_document(document, overrides)
         return _with_live_answers_tried(loaded, request) if loaded.pasted else loaded
     # A live manifest must be valid alone before any file is read for it.
-    if source is not request.stand_in and (alone := load_document(document)).manifest is None:
-        return _with_live_answers_tried(alone, request) if alone.pasted else alone
+    if source is not request.stand_in:
+        alone = load_document(document)
+        if alone.manifest is None:
+            return _with_live_answers_tried(alone, request) if alone.pasted else alone
     from archlint.engine.live.drafting import draft_for
     from archlint.engine.live.errors import JoinError
 
     try:
-        draft = drafts.of[source.name] = draft_for(document, request)
+        draft = draft_for(document, request)
     except JoinError as error:
-        drafts.unread += [source.name] if error.is_unread else []
+        if error.is_unread:
+            drafts.unread.append(source.name)
         return refused(document, error.problems)
+    drafts.of[source.name] = draft
     return load_document(draft.document, overrides)
 
 
 def _with_live_answers_tried(loaded: Loaded, request: Request) -> Loaded:
-    """Return a manifest with pasted answers. If it is live, their errors take its deployment files into account."""
+    """Validate a live manifest's pasted answers against its deployment files. Return a plain manifest unchanged."""
     rest = loaded.document
     if not reads_files(rest.data):
         return loaded

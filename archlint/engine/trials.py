@@ -141,15 +141,15 @@ def analyses_with_multiplier(multiplier: LoadMultiplier, analyses: Analyses) -> 
     return _link_copy(files, analyses).analyses
 
 
-def analyses_without_figures(analyses: Analyses, figures: Mapping[System, list[Path]]) -> Analyses | None:
-    """Return the analyses of a copy of the systems without these figures; None if a copy is not valid then."""
+def analyses_without_figures(analyses: Analyses, paths: Mapping[System, list[Path]]) -> Analyses | None:
+    """Return the analyses of a copy of the systems without the values at these paths, or None if it is invalid."""
     from archlint.manifest.origins import without_figures
 
     files = []
     for system in analyses.systems.values():
-        if system not in figures:
+        if system not in paths:
             files.append(Loaded(system.document, system.manifest))
-        elif document := without_figures(system.document, figures[system]):
+        elif document := without_figures(system.document, paths[system]):
             files.append(load_document(document))
     reduced = _link_copy(files, analyses).analyses
     return reduced if len(reduced.systems) == len(analyses.systems) else None

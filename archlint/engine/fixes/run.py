@@ -84,14 +84,14 @@ def _try_fixes_of_system(system: System, fixes: Sequence[FixToTry], trials: FixT
 
     Most Fixes add none, and one trial of all shows that. Only a Fix that may be the cause of a risk is tried alone.
     """
-    sharing = [alternative for _, alternative in fixes if not _adds_shards_or_proxies(alternative)]
-    together = None
-    if len(sharing) > 1:
+    combinable = [alternative for _, alternative in fixes if not _adds_shards_or_proxies(alternative)]
+    combined_risks = None
+    if len(combinable) > 1:
         with suppress(UnfitValueError):  # the trial of each Fix alone tells which
-            together = trials.run(system, _ascending_values(sharing))
+            combined_risks = trials.run(system, _ascending_values(combinable))
     for finding, alternative in fixes:
-        is_alone = together is None or _adds_shards_or_proxies(alternative)
-        if not is_alone and not trials.may_cause(system, alternative.values, together or ()):
+        is_alone = combined_risks is None or _adds_shards_or_proxies(alternative)
+        if not is_alone and not trials.may_cause(system, alternative.values, combined_risks or ()):
             continue
         try:
             if fix := _try_alone(finding, alternative, partial(trials.run, system)):
@@ -99,7 +99,7 @@ def _try_fixes_of_system(system: System, fixes: Sequence[FixToTry], trials: FixT
         except UnfitValueError as error:
             # A wrong guess is no fault of the plug-in.
             if not alternative.is_guessed:
-                yield _refused(finding, alternative, str(error))
+                yield _rejected(finding, alternative, str(error))
 
 
 def _try_alone(finding: ReportedFinding, alternative: ReportedAlternative, run: TryValues) -> TriedFix | None:
@@ -118,7 +118,7 @@ def _skipped(finding: ReportedFinding) -> TriedFix:
     return TriedFix(finding.fingerprint, (), is_skipped=True)
 
 
-def _refused(finding: ReportedFinding, tried: ReportedAlternative, reason: str) -> TriedFix:
+def _rejected(finding: ReportedFinding, tried: ReportedAlternative, reason: str) -> TriedFix:
     """Return the finding's Fix without the values that fit no manifest, so that no tool offers to write them."""
     alternatives = (replace(way, values=()) if way == tried else way for way in finding.alternatives)
     return TriedFix(finding.fingerprint, tuple(alternatives), reason)

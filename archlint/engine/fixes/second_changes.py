@@ -26,7 +26,8 @@ def complete_fix(
     """
     alternatives = _for_added_risks(finding.alternatives, tried, added)
     number = finding.alternatives.index(tried)
-    if len(alternatives) < len(finding.alternatives) or len(alternatives[number].values) <= len(tried.values):
+    was_removed = len(alternatives) < len(finding.alternatives)
+    if was_removed or len(alternatives[number].values) <= len(tried.values):
         return alternatives
     named = {risk.fingerprint for risk in added[:MAX_NAMED_CHANGES]}
     further = [risk for risk in run(alternatives[number].values) or () if risk.fingerprint not in named]
@@ -74,9 +75,9 @@ def _second_change(
 ) -> tuple[str, list[ReportedAlternative]]:
     """Return the sentences on what else to change for the most urgent risks, one for each purpose, and their fixes."""
     most_urgent = added[0]
-    if _way_out(most_urgent, applied) is None:
+    if _compatible_alternative(most_urgent, applied) is None:
         return f"This introduces another risk: {most_urgent.summary or most_urgent.name} ({most_urgent.selector}).", []
-    ways = [(risk, way) for risk in added if (way := _way_out(risk, applied))][:MAX_NAMED_CHANGES]
+    ways = [(risk, way) for risk in added if (way := _compatible_alternative(risk, applied))][:MAX_NAMED_CHANGES]
     changes: dict[str, list[str]] = {}
     for risk, way in ways:
         changes.setdefault(_purpose(risk), []).append(f"{_first_clause(way)} ({_reference(risk)})")
@@ -89,7 +90,7 @@ def _purpose(risk: ReportedFinding) -> str:
     return risk.purpose.replace("{summary}", risk.summary or risk.name)
 
 
-def _way_out(risk: ReportedFinding, applied: Sequence[AdvisedValue]) -> ReportedAlternative | None:
+def _compatible_alternative(risk: ReportedFinding, applied: Sequence[AdvisedValue]) -> ReportedAlternative | None:
     """Return the risk's first alternative that reverts none of the applied values."""
     for way in risk.alternatives:
         if not any(_reverts(value, earlier) for value in way.values for earlier in applied):

@@ -52,9 +52,12 @@ def with_tried_fixes(
     if not is_split and components > budget.left and any(risk.alternatives for risk in risks):
         return report.with_notes([Note(TOO_LARGE)])
     # The Fix for a shared budget gives back what other Fixes take, so it needs no trial.
-    fixes = [
-        (risk, way) for risk in risks if Trait.SHARED_BUDGET not in risk.traits and (way := alternative_to_try(risk))
-    ]
+    fixes = []
+    for risk in risks:
+        if Trait.SHARED_BUDGET in risk.traits:
+            continue
+        if alternative := alternative_to_try(risk):
+            fixes.append((risk, alternative))
     if not fixes:
         return report
 
@@ -71,7 +74,7 @@ def with_tried_fixes(
 
 
 def alternative_to_try(finding: ReportedFinding) -> ReportedAlternative | None:
-    """Return the first alternative that sets a figure or zones, or whose values are guessed."""
+    """Return the first alternative that sets a number or zones, or whose values are guessed."""
     for alternative in finding.alternatives:
         for value in alternative.values:
             if alternative.is_guessed or value.value[:1].isdigit() or value.path.endswith(".zones"):

@@ -1,4 +1,4 @@
-"""Says which values of a well-known Helm chart let what it runs survive the loss of a pod."""
+"""Finds the values that make a well-known Helm chart's workload survive the loss of a pod."""
 
 from __future__ import annotations
 
@@ -29,6 +29,7 @@ def redundancy_instruction(mark: Part, slug: str, pods: int, setter: str) -> Ins
     layouts = [layout for layout in chart.layouts if layout.fails_over]
     if not layouts:
         return Instruction(_NO_FAILOVER)
+    # Prefer the current layout, and then the one that needs the fewest changes.
     target = min(layouts, key=lambda layout: (layout != current, len(_switches(chart, layout, values))))
     changes = _switches(chart, target, values) | _counts(target, values, pods)
     changes |= {

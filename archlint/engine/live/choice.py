@@ -17,13 +17,13 @@ def configured_choice(configuration: Configuration) -> Choice:
     """
     env = configuration.stated("env")
     folders = configuration.entries("applications")
-    for name, stated in folders.items():
-        if not stated.file.label and not os.path.isdir(stated.located(stated.value)):
-            raise stated.error(f"the source path `{stated.value}` for '{name}' is not a folder")
-    located = tuple((name, stated.located(stated.value)) for name, stated in folders.items())
+    for name, setting in folders.items():
+        if not setting.file.label and not os.path.isdir(setting.located(setting.value)):
+            raise setting.error(f"the source path `{setting.value}` for '{name}' is not a folder")
+    located = tuple((name, setting.located(setting.value)) for name, setting in folders.items())
     roles = tuple(
-        StatedRole(pattern, stated.value, configured_rules(os.path.realpath(stated.file.folder), [pattern]))
-        for pattern, stated in configuration.entries("roles").items()
+        StatedRole(pattern, setting.value, configured_rules(os.path.realpath(setting.file.folder), [pattern]))
+        for pattern, setting in configuration.entries("roles").items()
     )
     # A name may be that of a folder: `shop/prod-us`.
     names = tuple(dict.fromkeys(map(with_slashes, env.texts))) if env else ()

@@ -16,7 +16,7 @@ from archlint.records import replace
 def with_companions(
     fix: Sequence[ReportedAlternative], number: int, subject: Subject, steps: Sequence[FixStep]
 ) -> Sequence[ReportedAlternative]:
-    """Return the fix with the companions of one alternative, which takes these steps on the subject."""
+    """Return the fix with the further steps that the platform requires before it accepts alternative `number`."""
     if not fix[number].values and not any(step.value for step in steps):
         return fix
     deployed = subject.resource or subject.item

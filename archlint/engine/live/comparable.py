@@ -23,20 +23,20 @@ from archlint.records import replace
 
 
 def import_comparable(
-    request: Request, sources: Sequence[Asked], objective: str | None, choice: Choice, older: Imported | None
+    request: Request, sources: Sequence[Asked], objective: str | None, choice: Choice, base: Imported | None
 ) -> Imported:
-    """Import the deployment files from the request's tree, so that the result is comparable with `older`.
+    """Import the deployment files from the request's tree, so that the result is comparable with `base`.
 
-    `older` is the import of the same sources and options at the older revision, if the run has one.
+    `base` is the import of the same sources and options at the older revision, if the run has one.
     """
 
     def read(sources: Sequence[Asked], choice: Choice) -> Imported:
         """Import these sources, or reuse the older import if none of the files that it read has changed."""
         stdin = request.stdin if request.stand_in else None
         tree = request.tree
-        if older is not None and older.question == (list(sources), choice) and older.reads.holds_for(tree):
-            older.reads.tree = tree  # what is read from now on is for the newer revision
-            return older
+        if base is not None and base.question == (list(sources), choice) and base.reads.holds_for(tree):
+            base.reads.tree = tree  # what is read from now on is for the newer revision
+            return base
         memory = _memory_of_comparison(request) or memory_for(request)
         known_files = [file for imported in request.imports.by_question.values() for file in imported.files]
         return import_sources(
@@ -49,18 +49,18 @@ def import_comparable(
         return read(sources, choice)
     if request.is_older_side:
         values, var_files = (tuple(filter(revision.tree.has, files)) for files in (choice.values, choice.var_files))
-        sources = [
-            Asked(source.source, tuple(filter(None, (_path_at_revision(path, revision) for path in source.paths))))
-            for source in sources
-        ]
+        base_sources = []
+        for source in sources:
+            base_paths = [_path_at_revision(path, revision) for path in source.paths]
+            if existing_paths := tuple(filter(None, base_paths)):
+                base_sources.append(Asked(source.source, existing_paths))
         try:
-            return read(
-                [source for source in sources if source.paths], replace(choice, values=values, var_files=var_files)
-            )
+            return read(base_sources, replace(choice, values=values, var_files=var_files))
         except UsageError:  # the environment is new
             return read([], Choice())
-    imported, notes = read(sources, choice), []
-    before = older and older.inventory
+    imported = read(sources, choice)
+    notes = []
+    before = base and base.inventory
     after = imported.inventory
     if before and after and before.has_deployment and before.is_production != after.is_production:
         environment = PRODUCTION if before.is_production else before.environments[0]
@@ -102,19 +102,18 @@ def _path_at_revision(path: str, revision: Revision) -> str | None:
         raise UsageError("standard input has no git history to compare with; pass file paths, or omit --new-since")
     if revision.holds(path):
         return path
-    # A folder that has moved: most deleted files have the same place in it as the new ones have in this one.
+    # The folder has moved if at least half of its files were deleted at the same relative paths in another folder.
     folder = revision.now.real(path)
     deleted = [changed for changed in revision.changed if not revision.now.has(changed)]
     inner_paths = {
         changed[len(folder) :] for changed in revision.changed if changed.startswith(os.path.join(folder, ""))
     }
-    splits = (
-        (deleted_path, index)
-        for deleted_path in deleted
-        for index, character in enumerate(deleted_path)
-        if character == os.sep
-    )
-    folders = Counter(
-        deleted_path[:index] for deleted_path, index in splits if deleted_path[index:] in inner_paths
-    ).most_common(1)
-    return relative_path(folders[0][0]) if folders and 2 * folders[0][1] >= len(inner_paths) else None
+    matches_by_folder: Counter[str] = Counter()
+    for deleted_path in deleted:
+        for index, character in enumerate(deleted_path):
+            if character == os.sep and deleted_path[index:] in inner_paths:
+                matches_by_folder[deleted_path[:index]] += 1
+    if not matches_by_folder:
+        return None
+    old_folder, matches = matches_by_folder.most_common(1)[0]
+    return relative_path(old_folder) if 2 * matches >= len(inner_paths) else None

@@ -52,11 +52,11 @@ def _deployed_name(name: str, fields: dict[str, Any]) -> str:
     return name if deployed == ELSEWHERE else deployed
 
 
-def take_link_settings(stated: dict[str, Any], finished: Finished, matching: Matching) -> None:
+def take_link_settings(manifest_data: dict[str, Any], finished: Finished, matching: Matching) -> None:
     """Move the settings of declared links from the fitted draft to `link_settings`, and drop the stand-ins."""
     nodes = {node.source: node for _, node in matching.tree.walk()}
     settings = {key: nodes[source] for key, source in finished.declared_links.items() if source in nodes}
-    for path, link in declared_links(stated):
+    for path, link in declared_links(manifest_data):
         if link.key in settings:
             matching.link_settings.setdefault(path, settings[link.key])
     removed: set[Node] = set(settings.values())

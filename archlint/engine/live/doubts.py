@@ -58,7 +58,8 @@ class Doubts:
         for repository in self._repositories:
             for root in filter(repository.holds, self._roots):
                 if doubt := repository.doubt_of(root):
-                    reasons[root] = doubt[1]
+                    _, reason = doubt
+                    reasons[root] = reason
         return reasons if len(reasons) < len(self._roots) else {}
 
     def _reason_for_file(self, file: SourceFile) -> str | None:

@@ -107,8 +107,8 @@ def _import_once(files: FromFiles, request: Request) -> Imported:
     """Import the files from the request's tree, or return the earlier import of the same files and tree."""
     imports = request.imports.by_question
     if (files, request.tree) not in imports:
-        older = _older_import(files, request)
-        imports[files, request.tree] = import_comparable(request, files.asked, files.objective, files.choice, older)
+        base = _base_import(files, request)
+        imports[files, request.tree] = import_comparable(request, files.asked, files.objective, files.choice, base)
         _log_production(imports[files, request.tree], request.tree.label)
     return imports[files, request.tree]
 
@@ -120,17 +120,17 @@ def _log_production(imported: Imported, revision: str) -> None:
     chosen = ", ".join(inventory.environments) or "no environment is named"
     others = ", ".join(inventory.other_environments) or "none"
     debug("production at %s: %s; other environments: %s", revision.strip(": ") or "the working tree", chosen, others)
-    for entry in inventory.entries:  # not their reasons: the error of a template may quote a value
+    for entry in inventory.entries:  # omit their reasons, because a template error may quote a value
         debug("%s: %s (%s)", entry.role, entry.path, entry.form)
 
 
-def _older_import(files: FromFiles, request: Request) -> Imported | None:
+def _base_import(files: FromFiles, request: Request) -> Imported | None:
     """Return the import of the same sources and options at the older revision, or None."""
     if request.revision is None:
         return None
-    for (older_files, tree), imported in request.imports.by_question.items():
+    for (base_files, tree), imported in request.imports.by_question.items():
         # The links in the manifest may differ, because they do not choose other files.
-        with_same_links = replace(older_files, choice=replace(older_files.choice, links=files.choice.links))
+        with_same_links = replace(base_files, choice=replace(base_files.choice, links=files.choice.links))
         if tree == request.revision.tree and with_same_links == files:
             return imported
     return None
@@ -157,10 +157,10 @@ def _draft_without_manifest(stand_in: Document, files: FromFiles, request: Reque
     has_content = any(side.components or side.production.has_plan for side in request.imports.by_question.values())
     if has_content or is_unread or request.allow_empty:
         return _join(stand_in, imported, request, is_written=False)
-    refusal = _no_component_message(files.asked, imported)
+    message = _no_component_message(files.asked, imported)
     if not imported.production.objects:
-        raise UsageError(refusal)
-    return Joined(stand_in, imported, is_written=False, refusal=refusal)
+        raise UsageError(message)
+    return Joined(stand_in, imported, is_written=False, no_components_error=message)
 
 
 def _no_component_message(sources: Sequence[Asked], imported: Imported) -> str:

@@ -57,7 +57,12 @@ class Drafts:
         is_only_system = len(self.of) + len(self.unread) == 1 and len(report.scope.codes_of) <= 1
         gaps = _describe_gaps(missing | empty, is_only_system)
         contents = merge_searches([draft.inventory for draft in self.of.values() if draft.inventory is not None])
-        share = 0.0 if gaps and is_only_system else contents.read_share(report.summary.components) if contents else 1.0
+        if gaps and is_only_system:
+            share = 0.0
+        elif contents:
+            share = contents.read_share(report.summary.components)
+        else:
+            share = 1.0
         return replace(
             report,
             summary=replace(report.summary, read_share=share, no_verdict=gaps[0] if gaps else ""),

@@ -59,7 +59,7 @@ _ONE_HOST = "Compose can't run replicas on multiple hosts, so move to a cluster 
 _BARE_POD = "A bare Pod has no replica count. Move to a `Deployment`, and set {steps}."
 _SET_KEYS = "Set {keys} to {value}."
 _REPLICA_FIELDS = ("replicas", "replicas.min", "replicas.max")
-_FIGURE_UNDER_KEY = re.compile(r"""([A-Za-z_][\w./-]*)[ \t]*[:=][ \t]*["']?(\d+)""")
+_KEY_WITH_NUMBER = re.compile(r"""([A-Za-z_][\w./-]*)[ \t]*[:=][ \t]*["']?(\d+)""")
 _OBJECT_OR_PATCH = re.compile(r"apiVersion|/spec/")
 _TAG = re.compile(r"(?<=image\.)tag$|\bnewTag$")
 _VARIABLE = re.compile(r'^variable "([\w-]+)"', re.MULTILINE)
@@ -172,47 +172,53 @@ class Remedies:
         """Return the finding's Fix with the keys of its deployment file, and with an instruction for that format."""
         if subject.source not in DEPLOYED or subject.path[2:3] == ("no_effect",):  # that has the file's own keys
             return finding.alternatives
-        native = self._source_of(subject.origin.file)
-        source = native or subject.source
-        number, value = advice_for_field(finding.alternatives, finding.path)
+        file_format = self._source_of(subject.origin.file)
+        source = file_format or subject.source
+        index, value = advice_for_field(finding.alternatives, finding.path)
+        # 1. Some fields have a format-specific instruction that replaces the whole fix.
         if replacement := _instruction(ANY, source, subject):
             is_template = subject.field == "deploy.replicas" and ".Values" in subject.origin.file.text
             text = _ONLY_WITHOUT_AUTOSCALER if is_template else replacement.text
-            return [replace(finding.alternatives[number], text=text).with_precautions(subject.precautions(replacement))]
-        setter = _setter(subject, is_native=native is not None)
-        of_installer = _instruction_of_installer(finding, subject, source, setter)
-        keys_source = source if of_installer is None else _INSTALLER
-        fix = [self._with_keys_of_files(way, keys_source, subject, setter) for way in finding.alternatives]
-        fix[number] = _with_steps(fix[number], _steps_for_field(subject.field, subject.keys_in(keys_source)))
-        if of_chart := _chart_instruction(finding, subject, setter, value):
-            fix[0] = fix[0].with_precautions(subject.precautions(of_chart))
-            return with_sentence(fix, 0, of_chart.text)
+            return [replace(finding.alternatives[index], text=text).with_precautions(subject.precautions(replacement))]
+        # 2. Replace manifest fields with the file's keys. `setter` is the variable or chart value behind the field.
+        setter = _setter(subject, is_native=file_format is not None)
+        installer_instruction = _instruction_of_installer(finding, subject, source, setter)
+        keys_source = source if installer_instruction is None else _INSTALLER
+        fix = [
+            self._with_keys_of_files(alternative, keys_source, subject, setter) for alternative in finding.alternatives
+        ]
+        fix[index] = _with_steps(fix[index], _steps_for_field(subject.field, subject.keys_in(keys_source)))
+        # 3. Handle charts, clusters, module calls and single hosts, where setting the usual key isn't the fix.
+        if chart_instruction := _chart_instruction(finding, subject, setter, value):
+            fix[0] = fix[0].with_precautions(subject.precautions(chart_instruction))
+            return with_sentence(fix, 0, chart_instruction.text)
         if source == "kubernetes" and subject.field == "nodes" and subject.has_one_node:
             return with_sentence(fix, 0, _add_nodes_instruction(subject, setter, value))
         if source == "kubernetes" and subject.field == "replication.mode" and subject.value == "none":
             return with_sentence(fix, 0, _use_operator_instruction(subject))
         if sentence := _members_instruction(subject, value):
-            return with_sentence(fix, number, sentence)
-        if of_installer is not None:
-            fix[number] = fix[number].with_precautions(subject.precautions(of_installer.with_value(value)))
-            return _with_instruction(fix, number, _fit_to_files(of_installer.with_value(value), subject))
-        if native is None and not setter and _has_other_keys(source, subject.origin):
+            return with_sentence(fix, index, sentence)
+        if installer_instruction is not None:
+            fix[index] = fix[index].with_precautions(subject.precautions(installer_instruction.with_value(value)))
+            return _with_instruction(fix, index, _fit_to_files(installer_instruction.with_value(value), subject))
+        if file_format is None and not setter and _has_other_keys(source, subject.origin):
             return fix
         is_single_instance = Trait.SINGLE_INSTANCE in finding.traits
         needs_other_host = subject.field not in _REPLICA_FIELDS or is_single_instance
         if source == "compose" and needs_other_host and not subject.has_other_hosts:
             advises_other_host = subject.field == "domains.host" or (is_single_instance and value)
-            return with_sentence(fix, number, _ONE_HOST) if advises_other_host else fix
+            return with_sentence(fix, index, _ONE_HOST) if advises_other_host else fix
+        # 4. Otherwise, add the format's instruction for setting the key.
         instruction = self._choose_instruction(finding, source, subject, setter).with_value(value)
-        fix[number] = fix[number].with_precautions(subject.precautions(instruction))
+        fix[index] = fix[index].with_precautions(subject.precautions(instruction))
         # Elsewhere the setter may be only a part of an expression, so it doesn't take the advised value itself.
         if setter and (source == "kubernetes" or _key_of_count(subject)):
             instruction = instruction.with_field_key(setter)
         covered = instruction.names
         if subject.field == "nodes" and instruction.steps:  # the usual key may conflict with those of the instruction
             covered.add(subject.keys_in(source).key("nodes"))
-        fix = [replace(way, text=_without_repeated_keys(way.text, covered)) for way in fix]
-        return _with_instruction(fix, number, _fit_to_files(instruction, subject, setter))
+        fix = [replace(alternative, text=_without_repeated_keys(alternative.text, covered)) for alternative in fix]
+        return _with_instruction(fix, index, _fit_to_files(instruction, subject, setter))
 
     def _choose_instruction(self, finding: ReportedFinding, source: str, subject: Subject, setter: str) -> Instruction:
         """Return the instruction that says which key to set in this format. It may be empty."""
@@ -283,7 +289,7 @@ class Remedies:
         setter = _setter(replace(subject, origin=origin, is_stated=True), is_native=is_native)
         if setter or not is_native:
             return setter or usual
-        return _key_of_figure(origin, usual)
+        return _key_of_number(origin, usual)
 
     def _count_instruction(self, source: str, subject: Subject, setter: str) -> Instruction:
         """Return the instruction that sets the number of instances. With an autoscaler, it sets the bounds."""
@@ -294,7 +300,7 @@ class Remedies:
         if origin.is_absent and source == "kubernetes":
             key = origin.absent_key
         elif subject.is_stated and (not key or self._source_of(origin.file)):
-            key = _key_of_figure(origin, key) if _key_of_count(subject) else key
+            key = _key_of_number(origin, key) if _key_of_count(subject) else key
         if not key:
             return Instruction()
         steps = [FixStep(key, ADVISED_VALUE, holds_field=True)]
@@ -327,7 +333,10 @@ def _instruction_of_installer(
         return None
     switches = [f"{name}={part.text()}" for name, part in call.values.items()] if call else []
     rows = ((finding.selector, _INSTALLER, module, field) for field in (*switches, subject.field, ANY))
-    return next(filter(None, map(format_fixes().get, rows)), None if setter else Instruction())
+    for row in rows:
+        if instruction := format_fixes().get(row):
+            return instruction
+    return None if setter else Instruction()
 
 
 def _chart_instruction(finding: ReportedFinding, subject: Subject, setter: str, count: str) -> Instruction:
@@ -440,7 +449,7 @@ def _in_unit_of_key(quote: Quote, values: Iterable[AdvisedValue], keys: FormatKe
     """Return the quote with the figure that the Fix gives its field converted to the unit of the file's key."""
     for advised in values:
         if advised.path.endswith((f".{quote.field}", f'["{quote.field}"]')):
-            quote = quote.with_figure(advised.value, keys.in_notation(quote.field, advised.value))
+            quote = quote.with_value_replaced(advised.value, keys.in_notation(quote.field, advised.value))
     return quote
 
 
@@ -454,13 +463,13 @@ def _key_of_count(subject: Subject) -> str:
 
     They differ if the count is a sum, or if the key counts something else, such as the replicas next to a leader.
     """
-    match = _FIGURE_UNDER_KEY.match(subject.origin.file.text, subject.origin.start)
-    return _key_of_figure(subject.origin, "") if match and match[2] == str(subject.value) else ""
+    match = _KEY_WITH_NUMBER.match(subject.origin.file.text, subject.origin.start)
+    return _key_of_number(subject.origin, "") if match and match[2] == str(subject.value) else ""
 
 
-def _key_of_figure(origin: Origin, usual: str) -> str:
+def _key_of_number(origin: Origin, usual: str) -> str:
     """Return the key of `key: 3` or `key = 3` at the place, or else `usual`."""
-    match = _FIGURE_UNDER_KEY.match(origin.file.text, origin.start)
+    match = _KEY_WITH_NUMBER.match(origin.file.text, origin.start)
     # The default of a variable or a parameter is no such key.
     if match is None or match[1].lower() in ("default", "value") or f".{usual}".endswith(f".{match[1]}"):
         return usual
@@ -490,7 +499,7 @@ def _rewrite_field_without_key(subject: Subject, quote: Quote) -> str:
     field = quote.field
     if not _manifest_keys().issuperset(field.split(".")) or subject.field == f"settings.{field}":
         return quote.written_as(quote.text)
-    # With a value, or for the date of a test, it is what a team states and no deployment file.
+    # A field with a value, or the date of a test, belongs in the manifest rather than a deployment file.
     if quote.value or field.endswith("proven"):
         return quote.written_as(f"{quote.text} in the manifest")
     if quote.only_names_the_field:
@@ -524,14 +533,13 @@ def _setter(subject: Subject, *, is_native: bool) -> str:
         return ""
     key = key_path(origin)
     excerpt = excerpt_of(origin).strip("\"'")
-    if subject.field == "settings.image":  # it stands at the tag, and the name is what has to change
+    if subject.field == "settings.image":  # the finding points at the tag, but the image name must change
         key = _TAG.sub(lambda match: "newName" if match[0] == "newTag" else "repository", key)
     if is_native:
-        return (
-            key if key.startswith(_RELEASE_VALUES) or (excerpt in _OPERATOR_COUNT_KEYS and key != _REPLICAS_KEY) else ""
-        )
+        is_operator_count = excerpt in _OPERATOR_COUNT_KEYS and key != _REPLICAS_KEY
+        return key if key.startswith(_RELEASE_VALUES) or is_operator_count else ""
     if subject.source != "terraform":
-        return "" if key.rpartition(".")[2] == "value" else key  # that of a JSON patch
+        return "" if key.rpartition(".")[2] == "value" else key  # a JSON patch's `value` names no setting
     return _key_in_terraform(origin)
 
 

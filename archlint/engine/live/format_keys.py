@@ -47,7 +47,7 @@ class FormatKeys:
         """Return `key: value` in the notation of the file, or just the key if that notation is not known."""
         if fixed_assignment := self.key(f"{field}: {value}"):
             return fixed_assignment
-        notation = self._row(field)[1]
+        _, notation = self._row(field)
         if notation in _NOTATIONS and re.fullmatch(_QUANTITY, value):
             return f"{key}: {_format_in_notation(value, notation)}"
         if _COUNT_OR_SHARE.fullmatch(value) or (value and key == field):
@@ -56,10 +56,10 @@ class FormatKeys:
 
     def in_notation(self, field: str, value: str) -> str:
         """Return a quantity in the unit of the field's key. Any other value stays as it is."""
-        notation = self._row(field)[1]
-        return (
-            _format_in_notation(value, notation) if notation in _NOTATIONS and re.fullmatch(_QUANTITY, value) else value
-        )
+        _, notation = self._row(field)
+        if notation in _NOTATIONS and re.fullmatch(_QUANTITY, value):
+            return _format_in_notation(value, notation)
+        return value
 
     def _row(self, field: str) -> tuple[str, str]:
         """Return the key and the notation for a field from format_keys.tsv, or two empty strings."""
@@ -76,10 +76,10 @@ def has_format_keys(source: str) -> bool:
     return any(source == row_source for row_source, _, _ in _rows())
 
 
-def _format_in_notation(figure: str, notation: str) -> str:
+def _format_in_notation(value: str, notation: str) -> str:
     """Return a quantity in this notation, rounded up to a whole step."""
     size, step, form = _NOTATIONS[notation]
-    return form.format(math.ceil(quantity(figure) / size / step) * step)
+    return form.format(math.ceil(quantity(value) / size / step) * step)
 
 
 @cache

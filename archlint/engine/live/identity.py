@@ -34,7 +34,9 @@ def add_address_fingerprints(
     systems = ("",) if named is None else (system, "")  # a baseline may be older than the manifest
     history: list[list[str]] = []
     alarms = {" ".join((*ALARMS, name)): address for name, address in production.alarms.items()}
-    for names in (_NameReplacer(past, queues) for past in _address_history({**addresses, **alarms}, production.moves)):
+    # Fingerprint all findings once for each combination of addresses, system name and key. The first is current.
+    for past_addresses in _address_history({**addresses, **alarms}, production.moves):
+        names = _NameReplacer(past_addresses, queues)
         routes = [names.in_route(finding.path) for finding in findings]
         # A key such as `memory` may be a word, and older than the component of that name.
         spellings = [names.in_text(finding.key) for finding in findings], [finding.key for finding in findings]
@@ -43,7 +45,8 @@ def add_address_fingerprints(
                 (finding.code, name, route, key) for finding, route, key in zip(findings, routes, keys, strict=True)
             ]
             history.append(fingerprints(rows, ADDRESS_VERSION))
-    digests_by_id = dict(zip(map(id, findings), zip(*history, strict=True), strict=True))
+    digests_per_finding = zip(*history, strict=True)
+    digests_by_id = dict(zip(map(id, findings), digests_per_finding, strict=True))
 
     def with_fingerprints(finding: ReportedFinding) -> ReportedFinding:
         """Return the finding with its fingerprint by addresses, and with its earlier fingerprints and names."""
@@ -94,8 +97,12 @@ class _NameReplacer:
         return _REFERENCE.sub(self._replace_reference, text)
 
     def _replace_reference(self, match: re.Match[str]) -> str:
-        identity = self._identities.get(match[1], match[1])
-        return f"{identity}/{identity}" if match[2] and match[1] in self._queues else identity + (match[2] or "")
+        component = match[1]
+        topic_suffix = match[2] or ""
+        identity = self._identities.get(component, component)
+        if topic_suffix and component in self._queues:  # a queue's only topic has the queue's name
+            return f"{identity}/{identity}"
+        return identity + topic_suffix
 
 
 def _address_history(addresses: Mapping[str, Address], moves: Iterable[Move]) -> Iterator[Mapping[str, Address]]:

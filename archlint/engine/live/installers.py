@@ -23,7 +23,7 @@ def module_called_at(origin: Origin) -> str | None:
     """Return the source of the Terraform module in whose call the place is, or None."""
     text = origin.file.text
     blocks = [block for block in _BLOCK.finditer(text) if block.start() <= origin.start]
-    if not blocks or blocks[-1][1] not in ("module", "terraform"):  # a unit of Terragrunt has the latter
+    if not blocks or blocks[-1][1] not in ("module", "terraform"):  # Terragrunt uses a `terraform` block
         return None
     from archlint.importers.expanders.hcl.sources import registry_address
 

@@ -56,8 +56,8 @@ class Instruction:
         for change in self.described:
             key, _, value = change.partition("=")
             changes[key] = value or UNSPECIFIED
-        found = (find_precaution(target, KEY + key, UNSPECIFIED, new, path) for key, new in changes.items())
-        return list(filter(None, found))
+        precautions = (find_precaution(target, KEY + key, UNSPECIFIED, new, path) for key, new in changes.items())
+        return list(filter(None, precautions))
 
     def with_value(self, value: str) -> Instruction:
         """Return the instruction with the advised value, or an empty one if it needs a value and there is none."""
@@ -98,6 +98,7 @@ def format_fixes() -> dict[tuple[str, ...], Instruction]:
 
 
 def _parse_step(cell: str) -> FixStep:
+    """Parse a step of format_fixes.tsv: `key=value`, with `>=` for a minimum and `{key}` for the finding's field."""
     path, _, value = cell.partition("=")
     step = FixStep.at(path.strip("{}>"))
     return replace(step, value=value, is_minimum=path.endswith(">"), holds_field=path.startswith("{"))

@@ -13,7 +13,7 @@ from archlint.manifest.references import references
 from archlint.manifest.text.tree import ABSENT, value_at
 
 
-def replace_placeholder(placeholder: PlaceholderTopic, stated: dict[str, Any], matching: Matching) -> None:
+def replace_placeholder(placeholder: PlaceholderTopic, manifest_data: dict[str, Any], matching: Matching) -> None:
     """Remove a placeholder topic from the fitted draft if the manifest declares the jobs of its worker.
 
     Declared topics that may hold jobs inherit the placeholder's retry settings, even if it stays.
@@ -22,16 +22,18 @@ def replace_placeholder(placeholder: PlaceholderTopic, stated: dict[str, Any], m
     reference = f"{broker_name}/{placeholder.worker}"
     tree = matching.tree
     worker_name = matching.names[placeholder.worker]
-    section, fields = next((section, fields) for section, name, fields in components_of(stated) if name == worker_name)
+    section, fields = next(
+        (section, fields) for section, name, fields in components_of(manifest_data) if name == worker_name
+    )
     worker = tree.at((section, worker_name))
     drafted_consume = next((node for node in _children(worker, "consumes") if node.plain()["from"] == reference), None)
     declared = fields.get("consumes", ())
     if drafted_consume is None or not declared:
         return
-    referenced = {text for _, _, text in references(stated)} | topics_in(stated)
+    referenced = {text for _, _, text in references(manifest_data)} | topics_in(manifest_data)
     on_library = [consume for consume in declared if consume["from"].startswith(f"{broker_name}/")]
     job_topics = on_library or [
-        consume for consume in declared if _may_hold_jobs(consume["from"], placeholder, stated, tree)
+        consume for consume in declared if _may_hold_jobs(consume["from"], placeholder, manifest_data, tree)
     ]
     for index, consume in enumerate(declared):
         if consume in job_topics:
@@ -46,7 +48,7 @@ def replace_placeholder(placeholder: PlaceholderTopic, stated: dict[str, Any], m
     topics = broker.value["topics"].value
     topic = topics.pop(placeholder.worker)
     for consume in on_library:
-        _inherit_delivery(consume, topic, topics, stated)
+        _inherit_delivery(consume, topic, topics, manifest_data)
     removed = {drafted_consume}
     if not topics:
         is_declared = broker_name in matching.names.values() or broker_name in referenced
@@ -58,10 +60,10 @@ def _children(node: Node, key: str) -> list[Node]:
     return node.value[key].value if key in node.value else []
 
 
-def _may_hold_jobs(reference: str, placeholder: PlaceholderTopic, stated: dict[str, Any], tree: Node) -> bool:
+def _may_hold_jobs(reference: str, placeholder: PlaceholderTopic, manifest_data: dict[str, Any], tree: Node) -> bool:
     """Return whether a topic's broker may be the queue of the worker's job library, as Kafka can't for Sidekiq."""
     path = ("brokers", reference.partition("/")[0])
-    sides = [side for side in (value_at(tree.plain(), path), value_at(stated, path)) if side is not ABSENT]
+    sides = [side for side in (value_at(tree.plain(), path), value_at(manifest_data, path)) if side is not ABSENT]
     if not sides:
         return False
     fields = {key: value for side in sides for key, value in side.items()}
@@ -79,10 +81,12 @@ def _inherited_retries(consume: dict[str, Any], drafted: Node) -> Node:
     return Node({key: node for key, node in drafted.value.items() if key not in consume}, drafted.source)
 
 
-def _inherit_delivery(consume: dict[str, Any], drafted: Node, topics: dict[str, Node], stated: dict[str, Any]) -> None:
+def _inherit_delivery(
+    consume: dict[str, Any], drafted: Node, topics: dict[str, Node], manifest_data: dict[str, Any]
+) -> None:
     """Draft the library's delivery guarantee for a declared topic, unless its job is attempted only once."""
     broker, _, name = consume["from"].partition("/")
-    declared = value_at(stated, ("brokers", broker, "topics", name))
+    declared = value_at(manifest_data, ("brokers", broker, "topics", name))
     if declared is ABSENT or consume.get("max_deliveries") == 1:
         return
     inherited = {key: node for key, node in drafted.value.items() if key not in declared}

@@ -37,7 +37,7 @@ class Quote:
         is_glossed = not self.value and self.after.startswith(" (the ") and ")" in self.after
         return replace(self, after=self.after.partition(")")[2]) if is_glossed else self
 
-    def with_figure(self, old: str, new: str) -> Quote:
+    def with_value_replaced(self, old: str, new: str) -> Quote:
         """Return the quote with the first `old` after it replaced, if that is a whole word."""
         words = self.after.split(" ")
         for index, word in enumerate(words):
@@ -49,11 +49,12 @@ class Quote:
 
 def rewrite_quotes(text: str, rewrite: Callable[[Quote], str]) -> str:
     """Return the text with each quoted field rewritten. `rewrite` returns the new text from `before` to `after`."""
-    done, *rest = text.split("`")
+    rewritten, *rest = text.split("`")
     if len(rest) % 2:  # a backtick is not closed
         return text
+    # The pieces alternate between quoted code and the plain text after it.
     for code, after in zip(rest[::2], rest[1::2], strict=True):
         field, _, value = code.partition(": ")
         is_field = field.replace(".", "").replace("_", "").isalnum()
-        done = rewrite(Quote(done, field, value, after)) if is_field else f"{done}`{code}`{after}"
-    return done
+        rewritten = rewrite(Quote(rewritten, field, value, after)) if is_field else f"{rewritten}`{code}`{after}"
+    return rewritten

@@ -20,6 +20,7 @@ from archlint.system.build import COMPONENT_SECTIONS
 
 
 def site_of(draft: Joined) -> Site:
+    """Return the project and production environment that a draft was read for, with its read and unread files."""
     assert draft.imported.question is not None
     sources, choice = draft.imported.question
     contents = draft.imported.inventory or Contents()
@@ -104,8 +105,8 @@ def _is_default(draft: Joined, choice: Choice, contents: Contents) -> bool:
     if choice.production:
         return False
     from_field = (draft.manifest.data or {}).get(FROM)
-    stated = from_field.get("env") if isinstance(from_field, dict) else None
-    default = stated or choice.configured_environment
+    manifest_environment = from_field.get("env") if isinstance(from_field, dict) else None
+    default = manifest_environment or choice.configured_environment
     if choice.environment == default:
         return True
     if default is None and choice.environment in Wanted().spellings:

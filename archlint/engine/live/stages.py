@@ -47,14 +47,14 @@ class LiveSystem:
         subjects = SubjectFinder(system, self._now, self._settings.checks)
         distributions = self._registry.distributions
         outcomes = Outcomes()
-        outcomes.add(run_file_checks(subjects.things(), self._settings, self._request, distributions))
-        if self._older_draft is not None:
+        outcomes.add(run_file_checks(subjects.deployed(), self._settings, self._request, distributions))
+        if self._base_draft is not None:
             committed = dict(self._request.drafts_before).get(self._draft.manifest.name)
-            before = Deployed(self._older_draft, committed if isinstance(committed, Joined) else None)
+            before = Deployed(self._base_draft, committed if isinstance(committed, Joined) else None)
             # Each finding on a change is new, so under `strict` one unknown value would stop every commit.
             settings = replace(self._settings, profile="standard")
             change_outcomes = run_file_checks(subjects.changes(before), settings, self._request, distributions)
-            change_outcomes.clear_in.clear()  # most things are unchanged, and must not raise the share that was judged
+            change_outcomes.clear_in.clear()  # most subjects are unchanged, and must not inflate the checked share
             outcomes.add(change_outcomes)
         return outcomes
 
@@ -67,8 +67,8 @@ class LiveSystem:
     def place(self, report: Report, file_outcomes: Outcomes) -> Report:
         """Return the report with each finding moved to the file that states its value, plus those of `check_files`."""
         draft = self._draft
-        if draft.refusal and not file_outcomes.raised:
-            raise UsageError(draft.refusal)
+        if draft.no_components_error and not file_outcomes.raised:
+            raise UsageError(draft.no_components_error)
         relocation = Relocation(draft, self._registry, self._settings_of)
         names = LazyRows(self._known_names)
         file_findings = _report_file_findings(file_outcomes.raised, relocation, names)
@@ -86,18 +86,19 @@ class LiveSystem:
         """
         draft = self._draft
         system = systems.get(draft.system_name)
-        seen = ignores[draft.system_name] = []
+        seen: list[Element] = []
+        ignores[draft.system_name] = seen
         comments = FileIgnores(draft, self._request, self._registry, self._settings_of, admits, system, seen)
         return comments.apply(report)
 
     def _known_names(self) -> Iterator[str]:
         """Yield the names in the draft and the deployment files, in a comparison also the older ones."""
-        for draft in filter(None, (self._draft, self._older_draft)):
+        for draft in filter(None, (self._draft, self._base_draft)):
             yield from declared_names(draft.document.data)
             yield from deployed_names(draft.production)
 
     @cached_property
-    def _older_draft(self) -> Joined | None:
+    def _base_draft(self) -> Joined | None:
         """Return the draft of the older revision, or None if there is no such revision or it cannot be joined."""
         request = self._request
         if request.before is None:

@@ -22,7 +22,7 @@ class SubjectFinder:
         self._now = now
         self._kinds = {check.subject for check in checks}
 
-    def things(self) -> FileSubjects:
+    def deployed(self) -> FileSubjects:
         """Return the production and its workloads, objects and resources as subjects, by kind."""
         production = self._now.production
         members_by_kind: dict[str, Iterable[Workload | Object | Resource]] = {

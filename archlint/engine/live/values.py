@@ -44,13 +44,14 @@ class DraftValues:
 
     def is_same(self, written: Path, source: Path) -> bool:
         """Return whether the manifest's value at `written` means the same as the draft's value at `source`."""
-        manifest_value = _validated_value_at(self._manifests[0], written)
-        drafted = _validated_value_at(self._manifests[1], source)
+        manifest, draft = self._manifests
+        manifest_value = _validated_value_at(manifest, written)
+        drafted = _validated_value_at(draft, source)
         if manifest_value is None or drafted is None:
             return False
-        return equal(manifest_value, drafted, str(written[-1])) or (
-            written[-1] == "technology" and self._are_compatible(manifest_value, drafted)
-        )
+        if equal(manifest_value, drafted, str(written[-1])):
+            return True
+        return written[-1] == "technology" and self._are_compatible(manifest_value, drafted)
 
     def says_more(self, written: Path, source: Path) -> bool:
         """Return whether the manifest states a technology more exactly than the draft: by version or by variant."""
@@ -88,9 +89,12 @@ class DraftValues:
     def _are_compatible(self, written: str, drafted: str) -> bool:
         """Return whether one technology is a variant of the other, as a managed PostgreSQL is, and versions agree."""
         is_related = self._is_variant(written, drafted) or self._is_variant(drafted, written)
-        return is_related and equal(
-            written, written.partition("@")[0] + "".join(drafted.partition("@")[1:]), "technology"
-        )
+        if not is_related:
+            return False
+        # Use the same name on both sides, so that only the versions are compared.
+        name, _, _ = written.partition("@")
+        _, separator, drafted_version = drafted.partition("@")
+        return equal(written, name + separator + drafted_version, "technology")
 
     def _is_variant(self, variant: str, base: str) -> bool:
         """Return whether `variant` is the technology `base`, or is derived from it."""
@@ -113,5 +117,8 @@ def _validated_value_at(manifest: Manifest | None, path: Path) -> Any:
     """Return the value at `path` in a validated manifest, in its canonical form, or None if it is not stated."""
     value: Any = manifest
     for step in path:
-        value = value_at(value, (step,)) if isinstance(value, list | dict) else value and stated(value, str(step))
+        if isinstance(value, list | dict):
+            value = value_at(value, (step,))
+        elif value:
+            value = stated(value, str(step))
     return None if value is ABSENT else value

@@ -1,4 +1,4 @@
-"""Decides what is never asked: a field that stated figures answer or rule out, and a field that a team cannot know."""
+"""Decides which fields are never asked for: those that other values settle, and those that a team can't know."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ from archlint.system.elements import (
 )
 
 _NODE_FIELDS = ("nodes", "replicas", "zones", "failover", "replication_factor")
-_OF_MACHINES = (
+_MACHINE_FIELDS = (
     "replication.factor",
     "replication.mode",
     "on_partition",
@@ -69,8 +69,8 @@ _OF_MACHINES = (
     "failover.scope",
     "domains",
 )
-_OF_SEVERAL_NODES = ("failover", "voters", "on_partition", "replication.", "min_insync_replicas")
-_OF_ONE_INSTANCE = ("capacity.per_replica", "capacity.concurrency", "queue", "memory.working_set", "autoscaling")
+_MULTI_NODE_FIELDS = ("failover", "voters", "on_partition", "replication.", "min_insync_replicas")
+_PER_INSTANCE_FIELDS = ("capacity.per_replica", "capacity.concurrency", "queue", "memory.working_set", "autoscaling")
 _NOT_OF_BUCKETS = ("capacity.", "load.", "replication.", "connections.", "consistency", "growth")
 _NOT_OF_CONTROLLERS = ("capacity.", "load.", "connections.", "disk.", "size", "growth")
 _NOT_OF_CONSUMERS = ("queue", "latency.", "rate_limit")
@@ -84,10 +84,10 @@ _UPPER_BOUNDS = {
 
 def is_worth_asking(element: Element, field: str, load: Load) -> bool:
     """Return whether to ask for a field: no other field answers it, and the team can know the answer."""
-    # A check may name a field whose stated number is not enough for it.
+    # A check may report a field as missing although it is set, if a plain number isn't enough for the check.
     if field.isidentifier() and isinstance(getattr(element.spec, field, None), int):
         return False
-    if field.startswith(_OF_SEVERAL_NODES) and _is_lone_node(element):
+    if field.startswith(_MULTI_NODE_FIELDS) and _is_lone_node(element):
         return False
     follows_from_others = _FOLLOWS_FROM_OTHERS.get(field)
     if follows_from_others is not None and follows_from_others(element):
@@ -104,21 +104,21 @@ def is_out_of_reach(element: Element, field: str, threshold: float) -> bool:
     return any(isinstance(bound, int | float) and bound <= threshold for bound in bounds)
 
 
-def _states_any(element: Element, *fields: str) -> bool:
+def _sets_any(element: Element, *fields: str) -> bool:
     """Return whether the element states one of the fields with a value other than `none`."""
     return any(stated(element.spec, field) not in (None, NONE) for field in fields)
 
 
-def _states_its_speed(consume: Element) -> bool:
+def _has_known_speed(consume: Element) -> bool:
     """Return whether a consume states how fast a message is handled, or its service does and has no other work."""
     if not isinstance(consume, Consume):
         return False
-    if _states_any(consume, "per_instance", "processing.mean", "processing.p50"):
+    if _sets_any(consume, "per_instance", "processing.mean", "processing.p50"):
         return True
     service = consume.consumer
     if not is_consumer_only(service):
         return False
-    return usual_time(service) is not None or _states_any(service, "capacity.per_replica")
+    return usual_time(service) is not None or _sets_any(service, "capacity.per_replica")
 
 
 def _has_known_rate(service: Element) -> bool:
@@ -130,7 +130,7 @@ def _has_known_time(service: Element) -> bool:
     """Return whether a service's time per request is stated, or follows from its capacity and concurrency."""
     if isinstance(service, Component) and usual_time(service) is not None:
         return True
-    return _states_any(service, "capacity.per_replica") and _states_any(service, "capacity.concurrency")
+    return _sets_any(service, "capacity.per_replica") and _sets_any(service, "capacity.concurrency")
 
 
 def _has_several_nodes(store: Element) -> bool:
@@ -138,14 +138,14 @@ def _has_several_nodes(store: Element) -> bool:
     zones = stated(store.spec, "zones")
     if zones not in (None, NONE) and len(zones) > 1:
         return True
-    return _states_any(store, "replication.mode") or _is_above_one(stated(store.spec, "replication.factor"))
+    return _sets_any(store, "replication.mode") or _is_above_one(stated(store.spec, "replication.factor"))
 
 
 def _is_lone_node(element: Element) -> bool:
     """Return whether a component, or a topic's broker, has one node and declares no failover or replication."""
     if not isinstance(element, Component) or stated(element.host.spec, "nodes") != 1:
         return False
-    return not _states_any(element.host, "failover", "replication", "replica_of")
+    return not _sets_any(element.host, "failover", "replication", "replica_of")
 
 
 def _has_one_busy_key(element: Element) -> bool:
@@ -153,7 +153,7 @@ def _has_one_busy_key(element: Element) -> bool:
     return bool(stated(element.spec, "partition_key.hottest") == 1)
 
 
-def _has_known_copies(topic: Element) -> bool:
+def _has_known_replication_factor(topic: Element) -> bool:
     """Return whether a topic's replication factor follows from its broker or from `min_insync_replicas`."""
     if not isinstance(topic, Topic):
         return False
@@ -176,11 +176,11 @@ def _has_known_spread(element: Element) -> bool:
     # Another part of a key that rises may spread its writes, or not.
     has_open_part = len(key.parts) > 1 and (hot is None or hot.is_least or bool(hot.assumes))
     is_only_rising = key.rises and not has_open_part
-    return key.values == 1 or is_only_rising or _states_any(element, "partition_key.zipf") or _has_unique_key(element)
+    return key.values == 1 or is_only_rising or _sets_any(element, "partition_key.zipf") or _has_unique_key(element)
 
 
 def _cannot_rise_into_one_unit(element: Element) -> bool:
-    """Return whether neither the first part of a key in order, nor a period in its name, may get all writes."""
+    """Return whether an increasing key can't send all writes to one partition, by key range or by time period."""
     if not isinstance(element, Component):
         return True
     key = key_of(element)
@@ -196,7 +196,7 @@ def _has_known_largest_value(store: Element) -> bool:
 
 
 def _has_known_item_size(store: Element) -> bool:
-    """Return whether the size of a store's items follows from its records, or its writes are asked for theirs."""
+    """Return whether the item size needs no question: it is known, or the writes' `payload` is asked for instead."""
     if not isinstance(store, Datastore):
         return False
     payloads = [call.spec.payload for call in calls_to(store) if call.writes]
@@ -226,25 +226,25 @@ def _key_of_all_publishers(topic: Element) -> str | None:
 
 def _is_only_accessed_by(access: str, store: Element) -> bool:
     """Return whether a store states no load, and all its calls have this access."""
-    if not isinstance(store, Datastore) or _states_any(store, "load") or is_cached(store):
+    if not isinstance(store, Datastore) or _sets_any(store, "load") or is_cached(store):
         return False
     return {call.access for call in calls_to(store)} == {access}
 
 
-def _is_stated_harmless(call: Element) -> bool:
+def _is_declared_harmless(call: Element) -> bool:
     """Return whether the manifest states that a duplicate of the call does no harm."""
     return isinstance(call, Call) and harm_of_call(call) is Harm.HARMLESS
 
 
 def _may_be_guarded(call: Element) -> bool:
-    """Return whether a resent request ends before the call if a guard is confirmed, which is then the question."""
+    """Return whether an earlier call may stop a resent request before this one. The question is then about `guard`."""
     if not isinstance(call, Call) or resend_of(call) is not None or call.caller.consumes:
         return False
     return suggested_guard(call) is not None and not isinstance(call.caller, Job) and call.trigger == "request"
 
 
 def _guards_nothing(call: Element) -> bool:
-    """Return whether no later write or publish of the caller would be behind this call as a guard."""
+    """Return whether this call can't act as a duplicate guard for any later write or publish of its caller."""
     if not isinstance(call, Call) or not is_guard(call):
         return True
     sends: list[Call | Publish] = [*effects_of(call.caller), *call.caller.publishes]
@@ -255,12 +255,12 @@ def _has_known_size(topic: Element) -> bool:
     """Return whether the topic has publishers and all of them state the size of their messages."""
     if not isinstance(topic, Topic) or not topic.publishers:
         return False
-    return all(_states_any(publish, "size") for publish in topic.publishers)
+    return all(_sets_any(publish, "size") for publish in topic.publishers)
 
 
 def _has_sized_topic(publish: Element) -> bool:
     topic = publish.topic if isinstance(publish, Publish) else None
-    return topic is not None and _states_any(topic, "message_size")
+    return topic is not None and _sets_any(topic, "message_size")
 
 
 def _has_no_queue_for_dead_letters(consume: Element) -> bool:
@@ -271,7 +271,7 @@ def _has_no_queue_for_dead_letters(consume: Element) -> bool:
 
 
 def _has_no_failover(store: Element) -> bool:
-    return not _states_any(store, "failover")
+    return not _sets_any(store, "failover")
 
 
 def _is_scheduled(component: Element) -> bool:
@@ -279,16 +279,18 @@ def _is_scheduled(component: Element) -> bool:
 
 
 def _is_before_no_service(network: Element) -> bool:
-    """Return whether the element is a network that passes only connections to stores, and so sees no requests."""
+    """Return whether the element is a network with no service behind it, so that it sees no requests."""
     return isinstance(network, Network) and not any(isinstance(target, Service) for target in asked_through(network))
 
 
 def _is_kept_apart(component: Element) -> bool:
     """Return whether the instances cannot share a machine, or there is only one."""
-    count = least_instances(component) if isinstance(component, Component) else None
-    if not isinstance(component, Component) or not isinstance(count, Known) or count.value < 2:
+    if not isinstance(component, Component):
         return True
-    if _states_any(component, "scheduling.anti_affinity", "scheduling.spread"):
+    count = least_instances(component)
+    if not isinstance(count, Known) or count.value < 2:
+        return True
+    if _sets_any(component, "scheduling.anti_affinity", "scheduling.spread"):
         return True
     # A scheduler may ignore the zones of its cluster. Elsewhere, two zones are two machines.
     return not is_scheduled(component) and len(zones(component)) > 1
@@ -313,30 +315,33 @@ def _cannot_run_timers(service: Element) -> bool:
 
 def _waits_before_retries(call: Element) -> bool:
     """Return whether the call states a base or a maximum delay for its retries."""
-    return _states_any(call, "retries.base", "retries.max")
+    return _sets_any(call, "retries.base", "retries.max")
 
 
 def _has_connections_by_plan(store: Element) -> bool:
-    """Return whether the catalogue has the connections of the store's plan, or asks for the plan instead."""
-    technology = known_technology(store) if isinstance(store, Component) else None
-    if not isinstance(store, Component) or technology is None or not technology.plans.names:
+    """Return whether the datastore's plan determines its connection limit, so that only the plan is worth asking."""
+    if not isinstance(store, Component):
+        return False
+    technology = known_technology(store)
+    if technology is None or not technology.plans.names:
         return False
     setting = Setting(mode_of(store), None, tier_of(store))
-    by_plan = [limit for limit in technology.limits if limit.measure == "connections" and limit.condition.tier]
-    return any(limit.condition.holds(setting) is not False for limit in by_plan)
+    plan_limits = [limit for limit in technology.limits if limit.measure == "connections" and limit.condition.tier]
+    # An undecided condition counts too, because the plan may be unknown.
+    return any(limit.condition.holds(setting) is not False for limit in plan_limits)
 
 
 _FOLLOWS_FROM_OTHERS: Mapping[str, Callable[[Element], bool]] = {
     **dict.fromkeys(LOAD_FIELDS, gets_load_from_flows),
-    "per_instance": _states_its_speed,
-    "processing.mean": _states_its_speed,
+    "per_instance": _has_known_speed,
+    "processing.mean": _has_known_speed,
     "capacity.per_replica": _has_known_rate,
     "capacity.service_time": _has_known_time,
     "capacity.writes": partial(_is_only_accessed_by, "read"),
     "capacity.reads": partial(_is_only_accessed_by, "write"),
     "connections.max": _has_connections_by_plan,
     "nodes": _has_several_nodes,
-    "replication_factor": _has_known_copies,
+    "replication_factor": _has_known_replication_factor,
     "partition_key.hottest": _has_known_spread,
     "partition_key.cardinality": lambda element: _has_unique_key(element) or _has_one_busy_key(element),
     "partition_key.grows": _cannot_rise_into_one_unit,
@@ -344,13 +349,13 @@ _FOLLOWS_FROM_OTHERS: Mapping[str, Callable[[Element], bool]] = {
     "entry_size": _has_known_item_size,
     "message_size": _has_known_size,
     "retries.backoff": _waits_before_retries,
-    "idempotency": lambda call: _is_stated_harmless(call) or _may_be_guarded(call),
+    "idempotency": lambda call: _is_declared_harmless(call) or _may_be_guarded(call),
     "guard": _guards_nothing,
-    "idempotency.ttl": lambda call: not _states_any(call, "idempotency.key"),
-    "dedupe.ttl": lambda consume: not _states_any(consume, "dedupe.by"),
+    "idempotency.ttl": lambda call: not _sets_any(call, "idempotency.key"),
+    "dedupe.ttl": lambda consume: not _sets_any(consume, "dedupe.by"),
     "instances": lambda consume: isinstance(consume, Consume) and behaves(consume.consumer, "runs-requests-apart"),
     "dead_letter": _has_no_queue_for_dead_letters,
-    "redrive": lambda consume: not _states_any(consume, "dead_letter"),
+    "redrive": lambda consume: not _sets_any(consume, "dead_letter"),
     "size": _has_sized_topic,
     "failover.automatic": _has_no_failover,
     "failover.time": _has_no_failover,
@@ -387,9 +392,13 @@ def _team_knows(element: Element, field: str) -> bool:
         return False
     if field.startswith("capacity.") and isinstance(element, Datastore) and spreads_itself(element):
         return False  # its quotas are known
-    if field.startswith(_OF_ONE_INSTANCE) and isinstance(element, Component) and _has_no_own_instances(element, field):
+    if (
+        field.startswith(_PER_INSTANCE_FIELDS)
+        and isinstance(element, Component)
+        and _has_no_own_instances(element, field)
+    ):
         return False
-    if field not in (*_NODE_FIELDS, *_OF_MACHINES) or not isinstance(element, Component):
+    if field not in (*_NODE_FIELDS, *_MACHINE_FIELDS) or not isinstance(element, Component):
         return True
     if _is_part_of_another(element.host):
         return False
@@ -403,11 +412,15 @@ def _team_knows(element: Element, field: str) -> bool:
 
 
 def _is_part_of_another(component: Component) -> bool:
-    """Return whether the component has no instances of its own: a queue in a table or a process, or worker threads."""
-    hosts = (host for edge in component.outgoing if edge.kind == "runs_on" for host in edge.targets)
+    """Return whether the component runs inside another one, and so has no instances of its own."""
+    hosts = [host for edge in component.outgoing if edge.kind == "runs_on" for host in edge.targets]
     if isinstance(component, Broker):
+        # A queue in a database table, or in an application's process.
         return any(isinstance(host, Datastore) or _is_an_application(host) for host in hosts)
-    return isinstance(component, Service) and bool(component.consumes) and any(map(_is_an_application, hosts))
+    if isinstance(component, Service) and component.consumes:
+        # Worker threads in an application's process.
+        return any(map(_is_an_application, hosts))
+    return False
 
 
 def _is_an_application(host: Component) -> bool:
@@ -426,16 +439,18 @@ def _is_rented_nat_gateway(element: Element) -> bool:
 
 def _team_chose_a_key(element: Element) -> bool:
     """Return whether a key of the team may decide the partition. Indexes and buckets need none."""
-    if isinstance(element, Datastore) and not _states_any(element, "partition_key"):
+    if isinstance(element, Datastore) and not _sets_any(element, "partition_key"):
         is_index = stated(element.spec, "model") == "search" or behaves(element, "asks-all-shards")
         return not is_index and not keeps_objects(element)
-    if isinstance(element, Topic) and not _states_any(element, "partition_key", "key", "partitions"):
+    if isinstance(element, Topic) and not _sets_any(element, "partition_key", "key", "partitions"):
         # Only a log has partitions by nature. A queue has keys only to keep an order.
-        return is_spread_by_key(element) and (known_technology(element.broker) is None or _has_lanes(element))
+        return is_spread_by_key(element) and (
+            known_technology(element.broker) is None or _is_ordered_or_partitioned(element)
+        )
     return is_spread_by_key(element)
 
 
-def _has_lanes(topic: Topic) -> bool:
+def _is_ordered_or_partitioned(topic: Topic) -> bool:
     return keeps_order(topic) or behaves(topic, "is-read-by-partition")
 
 
@@ -446,7 +461,7 @@ def _takes_dead_letters(element: Element) -> bool:
 
 def _is_one_partition(store: Element) -> bool:
     """Return whether one node has all the data, and the manifest names no key that could spread it."""
-    if not isinstance(store, Datastore | Cache) or _states_any(store, "partition_key", "shards"):
+    if not isinstance(store, Datastore | Cache) or _sets_any(store, "partition_key", "shards"):
         return False
     return behaves(store, "has-one-leader") and not is_sharded(store) and not partitions_of(store)
 

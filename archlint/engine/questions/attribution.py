@@ -16,7 +16,8 @@ if TYPE_CHECKING:
 def answers_behind(raised: Raised, paths: Sequence[Path]) -> list[Path]:
     """Return the paths whose answer leads to the finding: the finding's field, else a field of the nearest element."""
     finding = raised.finding
-    if paths[0][0] == "flows" and isinstance(finding.at, Call):
+    is_about_flows = paths[0][0] == "flows"
+    if is_about_flows and isinstance(finding.at, Call):
         return _paths_of_flows_to(finding.at, paths)
     finding_field = concrete_path(finding.at, finding.field)
     if finding_field in paths:
@@ -24,7 +25,8 @@ def answers_behind(raised: Raised, paths: Sequence[Path]) -> list[Path]:
     for elements in _nearest_first(raised):
         if nearest := [path for element in elements for path in paths if path[: len(element.path)] == element.path]:
             return nearest if len(elements) > 1 else nearest[:1]
-    return [paths[0]] if paths[0][0] == "flows" else []  # the requests of a flow reach far
+    # A flow's answer can cause findings on distant components.
+    return [paths[0]] if is_about_flows else []
 
 
 def all_answers_behind(raised: Raised, paths: Sequence[Path]) -> list[Path]:
@@ -47,7 +49,7 @@ def _paths_of_flows_to(call: Call, paths: Sequence[Path]) -> list[Path]:
 
 
 def _nearest_first(raised: Raised) -> Iterator[Sequence[Element]]:
-    """Yield the elements that the finding names, then their neighbours. Those of one group add up to the finding."""
+    """Yield groups of elements, from those in the finding to their neighbours. A group causes the finding jointly."""
     finding = raised.finding
     named = _named_elements(raised)
     yield [finding.at]

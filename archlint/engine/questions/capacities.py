@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 def needed_capacity(system: System, path: Path, analyses: Analyses) -> Stake | None:
-    """Return a sentence on the least capacity at the path that serves the peak; None if no stated figure gives it."""
+    """Return the minimum value of a `capacity` field that serves the peak, or None if that can't be computed."""
     component = system.components.get(str(path[1])) if path[2:3] == ("capacity",) else None
     if component is None:
         return None
@@ -40,7 +40,7 @@ def _needed_by_store(store: Component, access: str, analyses: Analyses) -> Stake
 
 
 def _needed_by_instance(service: Service, path: Path, analyses: Analyses) -> Stake | None:
-    """Return a sentence on the rate, or the requests at once, that each instance gets at peak and at full scale."""
+    """Return the rate or concurrency that each instance needs at peak, when the service is fully scaled out."""
     rate = analyses.load.at_least(service)
     instances = most_runs(service)
     if not instances or rate < instances:
@@ -52,11 +52,11 @@ def _needed_by_instance(service: Service, path: Path, analyses: Analyses) -> Sta
     if path[-1] == "per_replica":
         return Stake(f"Below {_rate_text(rate / instances)}, {harm}, because {load}.", least=rate / instances)
     seconds = usual_time(service) or 0.0
-    at_once = math.ceil(rate * seconds / instances)
-    if at_once <= 1:
+    concurrency = math.ceil(rate * seconds / instances)
+    if concurrency <= 1:
         return None
     time = f"{show(seconds, 's')} per {work}"
-    return Stake(f"Below {show(at_once)}, {harm}, because {load} at {time}.", least=at_once)
+    return Stake(f"Below {show(concurrency)}, {harm}, because {load} at {time}.", least=concurrency)
 
 
 def _rate_text(rate: float) -> str:

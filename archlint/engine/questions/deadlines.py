@@ -25,7 +25,7 @@ _MAX_FLOWS = 100
 
 
 def questions_on_deadlines(system: System, analyses: Analyses, codes: Sequence[str]) -> Iterator[Question]:
-    """Yield a question for each flow that starts work without a deadline. A single worker raises it."""
+    """Yield a question for each flow that queues work without a deadline. It ranks higher with a single consumer."""
     words = field_questions()["flows.*.slo.completion"]
     for flow in islice(system.flows.values(), _MAX_FLOWS):
         if flow.entry is None or is_best_effort(flow):

@@ -44,9 +44,9 @@ _ASCENDING = (
 """Fields of one element whose values normally ascend. A topic has the `nodes` of its broker."""
 
 
-def unit_of(figure: str) -> str:
-    """Return the canonical unit of a figure as a manifest has it: "s" for 5m, "" for a count."""
-    return next((unit for ending, unit in _UNITS_BY_ENDING.items() if figure.endswith(ending)), "")
+def unit_of(value: str) -> str:
+    """Return the canonical unit of a manifest value: "s" for 5m, "" for a count."""
+    return next((unit for ending, unit in _UNITS_BY_ENDING.items() if value.endswith(ending)), "")
 
 
 def example_at(system: System, path: Path, example: str) -> str:

@@ -40,9 +40,9 @@ class Stake:
     def threshold_in(self, unit: str) -> str:
         """Return the unsafe answers as the start of a sentence, such as "Below 120/s"."""
         threshold = self.least or self.most or 0.0
-        # The answer is for one second, so a slow rate is not shown for a minute.
-        figure = f"{show(threshold)}/s" if unit == "/s" else show(threshold, unit)
-        return f"{'Below' if self.least else 'Above'} {figure}"
+        # The answer is per second, so don't let `show` convert a slow rate to per minute.
+        value = f"{show(threshold)}/s" if unit == "/s" else show(threshold, unit)
+        return f"{'Below' if self.least else 'Above'} {value}"
 
     def _safe_example(self, example: str) -> str:
         if self.least and quantity(example) < self.least * _MARGIN:

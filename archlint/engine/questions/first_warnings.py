@@ -37,7 +37,7 @@ def first_warnings(
     stakes: Mapping[Path, Stake],
     findings_with: Callable[[Iterable[CandidateAnswer]], Iterable[Raised]],
 ) -> dict[Path, Stake]:
-    """Return the stakes at whose places a warning begins before their threshold, each with that value."""
+    """Return a stake with a stricter threshold for each path at which a warning begins before the current one."""
     sooner: dict[Path, Stake] = {}
     moved = stakes
     for _ in range(_MOST_TRIALS):
@@ -48,10 +48,12 @@ def first_warnings(
 
 
 def _safe_answers(candidate: CandidateAnswer, stakes: Mapping[Path, Stake]) -> dict[Path, CandidateAnswer]:
-    """Return an answer just on the safe side for each stake with a threshold. Counts have no such side."""
+    """Return an answer just on the safe side of each stake's threshold, or nothing if the field is a plain count."""
     unit = unit_of(candidate.value)
+    if not unit:
+        return {}
     answers = {}
-    for path, stake in stakes.items() if unit else ():
+    for path, stake in stakes.items():
         if stake.least:
             answers[path] = replace(candidate, paths=(path,), value=at_least(stake.least * _STEP, unit).text)
         elif stake.most:
@@ -68,7 +70,10 @@ def _sooner_stakes(
         for path in answers_behind(raised, list(answers)):
             if start := _start_of(raised, path, quantity(answers[path].value), stakes[path]):
                 starts.setdefault(path, []).append((start, raised))
-    return {path: _moved(stakes[path], found, unit_of(answers[path].value)) for path, found in starts.items()}
+    return {
+        path: _with_strictest_threshold(stakes[path], path_starts, unit_of(answers[path].value))
+        for path, path_starts in starts.items()
+    }
 
 
 def _start_of(raised: Raised, path: Path, answer: float, stake: Stake) -> float | None:
@@ -77,16 +82,16 @@ def _start_of(raised: Raised, path: Path, answer: float, stake: Stake) -> float 
     for clear in finding.clears:
         if concrete_path(clear.at or finding.at, clear.field) == path and not isinstance(clear.value, str):
             return clear.value
-    # At the element of the field, what the finding compares is in proportion to the answer.
-    is_own = path[: len(finding.at.path)] == finding.at.path
+    # If the finding is on the answer's own element, its exposure scales with the answer.
+    is_on_same_element = path[: len(finding.at.path)] == finding.at.path
     excess = (finding.exposure or 0) / (NEAR if raised.check.limit_kind == "near" else 1)
-    if not is_own or excess <= 1:
+    if not is_on_same_element or excess <= 1:
         return None
     return answer * excess if stake.least else answer / excess
 
 
-def _moved(stake: Stake, starts: list[tuple[float, Raised]], unit: str) -> Stake:
-    """Return the stake with the start that an answer reaches first."""
+def _with_strictest_threshold(stake: Stake, starts: list[tuple[float, Raised]], unit: str) -> Stake:
+    """Return the stake with the strictest of the values at which these findings start as its threshold."""
     first_reached = max if stake.least else min
     start, raised = first_reached(starts, key=lambda pair: (pair[0], pair[1].check.code))
     moved = replace(stake, least=start) if stake.least else replace(stake, most=start)

@@ -55,15 +55,15 @@ _MAX_CANDIDATES = 100
 _LIST_FIELDS = ("ceilings", "counters")
 """Lists for which a check names a field of the items, but not the item."""
 _WHERE_TO_FIND_CALLS = "addresses in the configuration, or traces"
-_UNJUDGED = "A flow may have a dependency that hasn't been checked."
+_UNCHECKED_DEPENDENCY = "A flow may have a dependency that hasn't been checked."
 _OVERLOADED = "The topic may receive more messages than its partitions or consumers can handle."
-_UNTIL_STATED = "Until the call is declared, archlint can't tell that a flow depends on it."
+_UNTIL_DECLARED = "Until the call is declared, archlint can't tell that a flow depends on it."
 _CALLER = FieldQuestion(
     kind="caller",
     text="which service calls {name}?",
     found=_WHERE_TO_FIND_CALLS,
     example="",
-    stake=_UNJUDGED,
+    stake=_UNCHECKED_DEPENDENCY,
     harm=3,
     when=2,
     who="code",
@@ -74,7 +74,7 @@ _CALLEES = FieldQuestion(
     text="what does {name} call?",
     found=_WHERE_TO_FIND_CALLS,
     example="",
-    stake=_UNJUDGED,
+    stake=_UNCHECKED_DEPENDENCY,
     harm=5,
     when=4,
     who="code",
@@ -214,11 +214,16 @@ class GapFinder:
             )
 
     def typical_risks(self) -> list[CandidateAnswer]:
-        """Return the typical answers on the three risks. One that fits any system needs a sign of its risk."""
+        """Return the typical answers for the core risks. A generic one is only tried where its risk is indicated."""
         with remembering():
             candidates = self._candidates(only_typical_risks=True)
-        single = (found for found in candidates if found.partner is None)  # two bad answers at once aren't typical
-        return [replace(found, paths=found.specific) if found.raised_by == "any" else found for found in single]
+        unpaired = (
+            candidate for candidate in candidates if candidate.partner is None
+        )  # two bad answers at once aren't typical
+        return [
+            replace(candidate, paths=candidate.specific) if candidate.raised_by == "any" else candidate
+            for candidate in unpaired
+        ]
 
     def _missed_fields(self) -> list[Missed]:
         with remembering():
@@ -253,7 +258,7 @@ class GapFinder:
             words = replace(_CALLER, example=f"[{callee.name}]")
             question = question_at(self._system, callee.path, words, 1, self._codes_of_unused, len(self._unused))
             line = AnswerLine("services.CALLER.calls", words.example, words.explanation)
-            question = replace(question, answer_lines=(line,), at_stake=_UNTIL_STATED)
+            question = replace(question, answer_lines=(line,), at_stake=_UNTIL_DECLARED)
             yield Missed(words.kind, question, _weight(words, 1))
 
     def _add_missed(self, by_route: dict[str, _MissedField], code: str, name: str, elements: Sequence[Element]) -> None:
@@ -266,8 +271,8 @@ class GapFinder:
             if route not in field_questions():
                 continue
             # A check that misses the field of a neighbour may name it at an element that states it.
-            unstated = (element for element in islice(same_kind, _MAX_CANDIDATES) if not _states(element, name))
-            candidates = [element for element in unstated if is_worth_asking(element, name, self._analyses.load)]
+            without_field = (element for element in islice(same_kind, _MAX_CANDIDATES) if not _is_set(element, name))
+            candidates = [element for element in without_field if is_worth_asking(element, name, self._analyses.load)]
             if not candidates:
                 continue
             element = max(candidates, key=self._importance)
@@ -298,7 +303,7 @@ class GapFinder:
         if not any(code in self._codes for code in answer.codes):
             return None
         if answer.topic == "overload" and not self._has_load:
-            return None  # no capacity is too small for no load
+            return None  # nothing can be overloaded without a load
         places = list(islice(self._open_places(answer), self._most_places))
         if not places:
             return None
@@ -352,11 +357,11 @@ class GapFinder:
                 continue
             if not is_typical_at(element, answer):
                 continue
-            for path in self._unstated_paths(element, answer.field):
+            for path in self._unset_paths(element, answer.field):
                 if route_pattern(path) in field_questions():
                     yield element, path
 
-    def _unstated_paths(self, element: Element, field: str) -> Iterable[Path]:
+    def _unset_paths(self, element: Element, field: str) -> Iterable[Path]:
         """Return the paths at which the element does not state the field. An empty mapping states nothing."""
         # The name of a setting may have dots.
         steps = field.split(".", 1) if field.startswith("settings.") else field.split(".")
@@ -378,11 +383,16 @@ class GapFinder:
         elements = _elements(self._system, answer.subject)
         if answer.is_always_tried:
             return elements
-        missed = [pair for code in answer.codes for pair in self._missed_by_check.get(code, ())]
-        if any(name.endswith(f".{answer.field}") for name, _ in missed):
-            return elements  # a derived figure does not say whose field it needs
-        unjudged = {element for name, subjects in missed if name == answer.field for element in subjects}
-        return (element for element in elements if element in unjudged) if unjudged else ()
+        unchecked: set[Element] = set()
+        for code in answer.codes:
+            for missing_field, subjects in self._missed_by_check.get(code, ()):
+                if missing_field.endswith(f".{answer.field}"):
+                    return elements  # a derived value doesn't say which element lacks the field
+                if missing_field == answer.field:
+                    unchecked.update(subjects)
+        if not unchecked:
+            return ()
+        return (element for element in elements if element in unchecked)
 
     @cached_property
     def _missed_by_check(self) -> Mapping[str, list[tuple[str, Sequence[Element]]]]:
@@ -402,12 +412,14 @@ class GapFinder:
         """Return the question what an entry calls, if it calls nothing while other components are unused."""
         entries = (flow.entry for flow in self._flows if isinstance(flow.entry, Service))
         isolated = (entry for entry in entries if not entry.outgoing and entry.system is self._system)
-        isolated_entry = next((entry for entry in isolated if not _states(entry, "calls")), None)
+        isolated_entry = next((entry for entry in isolated if not _is_set(entry, "calls")), None)
         if isolated_entry is None or (callee := self._callee()) is None:
             return None
         words = replace(_CALLEES, example=f"[{callee.name}]")
-        question = question_at(self._system, (*isolated_entry.path, "calls"), words, 2, self._codes_of_unused)
-        return replace(question, at_stake=_UNTIL_STATED)
+        question = question_at(
+            self._system, (*isolated_entry.path, "calls"), words, reach=2, codes=self._codes_of_unused
+        )
+        return replace(question, at_stake=_UNTIL_DECLARED)
 
     def _question_on_topics(self) -> Question | None:
         """Return the question whether the busiest service that needs a broker uses a topic that has no known use."""
@@ -418,13 +430,17 @@ class GapFinder:
         links = missing.role.links
         verb = "consume from" if links == "consumes" else "publish to"
         text = f"does {{name}} {verb} '{topic.name}'?"
-        found = "code: producers and consumers"
+        where_to_find = "code: producers and consumers"
         kind = f"{links} {topic.name}"
-        words = FieldQuestion(kind, text, found, f"[{topic.name}]", _OVERLOADED, 3, 4, "code", _IF_USED)
+        words = FieldQuestion(
+            kind, text, where_to_find, f"[{topic.name}]", _OVERLOADED, harm=3, when=4, who="code", explanation=_IF_USED
+        )
         if self._has_manifest:
             words = replace(words, explanation=_IF_USED_BY_ANY.format(missing.answer_for_nobody))
         path = (*service.path, links)
-        question = question_at(self._system, path, words, 2, self._codes_of_topics, len(self._likely_users))
+        question = question_at(
+            self._system, path, words, reach=2, codes=self._codes_of_topics, count=len(self._likely_users)
+        )
         return replace(question, at_stake="If so, archlint can check its load against the topic's limits.")
 
     @cached_property
@@ -489,14 +505,14 @@ class GapFinder:
         if not flows or self._has_load:
             return None
         path = (*max(flows, key=self._reach).path, "peak")
-        question = question_at(self._system, path, field_questions()[route_pattern(path)], 2, count=len(flows))
+        question = question_at(self._system, path, field_questions()[route_pattern(path)], reach=2, count=len(flows))
         return replace(question, at_stake="Without a peak load, archlint can't check capacity or limits.")
 
     def _question_on_objective(self) -> Question | None:
         """Return the question for an availability objective, or None if a flow already has an objective."""
         system = self._system
-        promises = self._analyses.promises
-        if any(flow.entry is not None and promises.objective(flow) is not None for flow in system.flows.values()):
+        slo_scope = self._analyses.promises
+        if any(flow.entry is not None and slo_scope.objective(flow) is not None for flow in system.flows.values()):
             return None
         flow = next(iter(self._flows), None)
         path: Path = ("flows",) if flow is None else (*flow.path, "slo", "availability")
@@ -504,11 +520,11 @@ class GapFinder:
         count = max(1, len(system.flows))
         if flow is None:
             example = f"{{entry: {self._likely_entry()}, slo: 99.9%}}"
-            question = question_at(system, path, replace(words, example=f"{{main: {example}}}"), 2, count=count)
+            question = question_at(system, path, replace(words, example=f"{{main: {example}}}"), reach=2, count=count)
             # A pasted `flows: ...` would be valid as it is, so `--fix` couldn't flag its example values.
             question = replace(question, answer_lines=(AnswerLine("flows.main", example),))
         else:
-            question = question_at(system, path, words, 2, count=count)
+            question = question_at(system, path, words, reach=2, count=count)
         if present(system.spec.slo) is not None:
             at_stake = "Until a flow sets `entry`, archlint can't tell which components users depend on."
         else:
@@ -554,10 +570,14 @@ def _unexplained_users(topic: Topic) -> Iterator[Service]:
         return
     for edge in (*topic.incoming, *topic.broker.incoming):
         service = edge.source
-        if edge.kind == "depends_on" and isinstance(service, Service) and service.system is topic.system:
-            used = [*(publish.topic for publish in service.publishes), *(consume.topic for consume in service.consumes)]
-            if service.is_imported and not any(other is not None and other.broker is topic.broker for other in used):
-                yield service
+        if edge.kind != "depends_on" or not isinstance(service, Service):
+            continue
+        if service.system is not topic.system or not service.is_imported:
+            continue
+        used_topics = [publish.topic for publish in service.publishes] + [consume.topic for consume in service.consumes]
+        uses_broker = any(used is not None and used.broker is topic.broker for used in used_topics)
+        if not uses_broker:
+            yield service
 
 
 def _elements(system: System, subject: str) -> Iterable[Element]:
@@ -574,12 +594,14 @@ def _runs(element: Element, technologies: Sequence[str]) -> bool:
 
 
 def _open_paths(path: Path, spec: object, name: str) -> Iterator[Path]:
-    """Yield each path at which the field is not stated, and not inside a `none`. `*` means each item of a list."""
+    """Yield each path at which the field is unset, and not inside a `none`. `*` means each item of a list."""
     items, star, rest = name.partition(".*.")
     value = stated(spec, items)
     if not star and value is None:
         yield (*path, *name.split("."))
-    for index, item in enumerate(value if star and value not in (None, NONE) else ()):
+    if not star or value in (None, NONE):
+        return
+    for index, item in enumerate(value):
         yield from _open_paths((*path, *items.split("."), index), item, rest)
 
 
@@ -589,7 +611,7 @@ def _keeps_data(element: Element) -> bool:
     return any(isinstance(store, Datastore) and not fills_again(store) for store in stores)
 
 
-def _states(element: Element, name: str) -> bool:
+def _is_set(element: Element, name: str) -> bool:
     """Return whether the manifest has a value for a field that a check missed."""
     value = stated_at(element.system.document, _path_of_field(element, name))
     if name == "technology":
@@ -605,7 +627,9 @@ def _path_of_field(element: Element, name: str) -> Path:
     first, _, rest = name.partition(".")
     if first in _LIST_FIELDS and rest.isidentifier():
         items = enumerate(getattr(element.spec, first, None) or ())
-        return (*element.path, first, next((index for index, item in items if stated(item, rest) is None), 0), rest)
+        # The check doesn't name the list item, so take the first one without the field.
+        item_index = next((index for index, item in items if stated(item, rest) is None), 0)
+        return (*element.path, first, item_index, rest)
     if first.partition("[")[0] not in SECTIONS:
         return concrete_path(element, name)
     try:

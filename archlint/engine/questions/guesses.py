@@ -1,4 +1,4 @@
-"""Asks for a guessed call or figure without which a risk is only information."""
+"""Asks about a guessed call or value that, if confirmed, would turn an info finding into a risk."""
 
 from __future__ import annotations
 

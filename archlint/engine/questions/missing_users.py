@@ -90,9 +90,11 @@ class MissingUser:
         entry = role.entry.format(name=self.component.name)
         line = AnswerLine(f"services.SERVICE.{role.links}", f"[{entry}]", f"Replace SERVICE with the {role.name}.")
         stake = f"archlint can't check a {role.name} until it is declared under `{role.links}`."
-        words = FieldQuestion(role.name, role.question, "code or access policies", role.example, stake, 3, 4, "code")
+        words = FieldQuestion(
+            role.name, role.question, "code or access policies", role.example, stake, harm=3, when=4, who="code"
+        )
         path = (*self.component.path, *role.field.split("."))
-        question = question_at(self.component.system, path, words, 2, codes)
+        question = question_at(self.component.system, path, words, reach=2, codes=codes)
         otherwise = self.answer_for_nobody
         return replace(question, answer_lines=(line,), in_short=otherwise, at_stake=f"{stake} {otherwise}")
 

@@ -58,17 +58,24 @@ def _fed_by_flows(system: System) -> set[Element]:
 
 
 def publishes_without_share(elements: Iterable[Element], load: Load) -> list[Publish]:
-    """Return the publishes that leave it open how much of a flow's load reaches these components."""
+    """Return the upstream publishes that set no frequency, which leaves the load on these components unknown."""
     components = [element for element in elements if isinstance(element, Component) and gets_load_from_flows(element)]
-    services = (sender for sender in postorder(components, direct_senders) if isinstance(sender, Service))
-    topics = (consume.topic for service in services for consume in service.consumes if consume.topic)
-    publishes = dict.fromkeys(publish for topic in topics for publish in topic.publishers)
-    return [
-        publish for publish in publishes if publish.system is components[0].system and load.states_no_frequency(publish)
-    ]
+    if not components:
+        return []
+    upstream: list[Publish] = []
+    for sender in postorder(components, direct_senders):
+        if not isinstance(sender, Service):
+            continue
+        for consume in sender.consumes:
+            if consume.topic:
+                upstream += consume.topic.publishers
+    system = components[0].system
+    in_system = [publish for publish in dict.fromkeys(upstream) if publish.system is system]
+    return [publish for publish in in_system if load.states_no_frequency(publish)]
 
 
 def _calls_without_access(system: System, analyses: Analyses, codes: Sequence[str]) -> Iterator[OpenLoad]:
+    """Yield a question for each datastore or cache that is saturated if its calls without `access` are writes."""
     for store in (*system.datastores.values(), *system.caches.values()):
         if not analyses.load.without_access(store):
             continue

@@ -31,7 +31,7 @@ def questions_on_plans(system: System, analyses: Analyses, checks: Sequence[Chec
     worst: dict[Component, Breach] = {}
     for breach in sorted(breaches, key=lambda breach: (-breach.exposure, -breach.measured.value)):
         holder = breach.subject.plan_holder
-        if tier_in(holder, breach.subject.technology) is None:  # else it states a plan that the catalogue does not have
+        if tier_in(holder, breach.subject.technology) is None:  # otherwise its plan is set, but not in the catalogue
             worst.setdefault(holder, breach)
     questions = (_question(component, breach, checks) for component, breach in worst.items())
     return [question for question in questions if question.codes]
@@ -54,13 +54,13 @@ def _question(component: Component, breach: Breach, checks: Sequence[Check]) -> 
     example = _usual_plan(breach)
     text = f"which {technology.name} {plans.key.replace('_', ' ')} does {{name}} use?"
     kind = f"plan {technology.slug}"
-    found = "provider console or invoice"
-    words = FieldQuestion(kind, text, found, example, stake, 3, 4, "provider")
+    where_to_find = "provider console or invoice"
+    words = FieldQuestion(kind, text, where_to_find, example, stake, harm=3, when=4, who="provider")
     path = (*component.path, "settings", plans.key)
     codes = [check.code for check in checks if check.limit_kind == _KIND_OF_LEVEL[breach.level]]
     # Only the checks of partitions compare these limits in a surge.
     codes = codes or [check.code for check in checks if Trait.PARTITION_LOAD in check.traits]
-    return replace(question_at(component.system, path, words, 2, codes), at_stake=stake, in_short=stake)
+    return replace(question_at(component.system, path, words, reach=2, codes=codes), at_stake=stake, in_short=stake)
 
 
 def _usual_plan(breach: Breach) -> str:
@@ -78,6 +78,6 @@ def _stake(breach: Breach) -> str:
     unit = _SYMBOLS.get(limit.bounds.dimension, "") if limit.bounds else ""
     allowed = "lower (and unpublished)" if limit.is_set_by_account else show(breach.bound.usable, unit)
     needed = show(breach.measured.value, unit)
-    what = limit.id.replace("_", " ")
+    limit_name = limit.id.replace("_", " ")
     name = breach.subject.component.label
-    return f"'{name}' needs {needed}, but the {what} limit on the {limit.condition.tier} plan is {allowed}."
+    return f"'{name}' needs {needed}, but the {limit_name} limit on the {limit.condition.tier} plan is {allowed}."

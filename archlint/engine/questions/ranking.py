@@ -73,14 +73,16 @@ class Questions(LazyRows[Question]):
         yield [question for question in self._basic_questions if not question.is_general]
         candidates = list(filter(_is_for_screen, self._affordable))
         risks = [candidate for candidate in candidates if _topic(candidate.answer) in RISKS]
-        others = [candidate for candidate in candidates if _topic(candidate.answer) not in RISKS]
-        usual = list(filterfalse(_late_stage, risks))
+        other_topics = [candidate for candidate in candidates if _topic(candidate.answer) not in RISKS]
+        typical = list(filterfalse(_late_stage, risks))
         occasional = list(filter(_late_stage, risks))
-        yield self._giving_findings(filterfalse(_is_routine, usual))
+        yield self._giving_findings(filterfalse(_is_routine, typical))
         yield self._plans + self._giving_warnings(filterfalse(_is_routine, occasional))
-        yield self._giving_warnings(candidate for candidate in others if candidate.raised_by == "most")
-        yield self._giving_findings(filter(_is_routine, usual)) + self._giving_warnings(filter(_is_routine, occasional))
-        yield _raised_by_system(self._ranked([*usual, *others]))
+        yield self._giving_warnings(candidate for candidate in other_topics if candidate.raised_by == "most")
+        yield self._giving_findings(filter(_is_routine, typical)) + self._giving_warnings(
+            filter(_is_routine, occasional)
+        )
+        yield _raised_by_system(self._ranked([*typical, *other_topics]))
 
     def _giving_findings(self, candidates: Iterable[CandidateAnswer]) -> list[Question]:
         """Try the candidates, and return the screen's questions for those that give any finding."""
@@ -89,7 +91,7 @@ class Questions(LazyRows[Question]):
     def _giving_warnings(self, candidates: Iterable[CandidateAnswer]) -> list[Question]:
         """Try the candidates, and return the screen's questions for those that give a warning or an error."""
         confirmed = self._trials().confirmed(list(candidates))
-        return _rank_confirmed(found for found in confirmed if found.severity > INFO)
+        return _rank_confirmed(result for result in confirmed if result.severity > INFO)
 
     @cached_property
     def has_untried_answers(self) -> bool:
@@ -97,7 +99,7 @@ class Questions(LazyRows[Question]):
         return any(_is_for_screen(candidate) and candidate not in self._affordable for candidate in self._candidates)
 
     def _is_left_to_scheduler(self, question: Question) -> bool:
-        """Return whether it asks a draft for zones without a reason: a scheduler or a provider chooses them."""
+        """Return whether this is a general question on a draft's zones, which a scheduler or provider chooses."""
         return question.is_general and question.path.endswith(".zones") and question.system in self._drafted
 
     @cached_property
@@ -105,11 +107,11 @@ class Questions(LazyRows[Question]):
         return {name for name, gaps in zip(self._systems, self._gaps, strict=True) if gaps.is_drafted}
 
     def _all(self) -> tuple[Question, ...]:
-        """Return all questions. Those of the screen have their turn, so that a cached report shows the same."""
-        of_screen = {_field_of(question): question for questions in self.rounds() for question in questions}
+        """Return all questions. Those shown on screen record their `turn`, so that a cached report shows the same."""
+        on_screen = {_field_of(question): question for questions in self.rounds() for question in questions}
         return tuple(
             replace(
-                of_screen.get(_field_of(question), question),
+                on_screen.get(_field_of(question), question),
                 codes=question.codes,
                 is_general=question.is_general,
                 is_of_partial_list=self.has_untried_answers,
@@ -136,6 +138,7 @@ class Questions(LazyRows[Question]):
     def _basic_questions(self) -> list[Question]:
         """Return the questions that all else depends on: a guess, an objective, links, a load, a plan."""
         objectives = [system.objective for system in self._gaps if system.objective is not None]
+        # Only ask for an SLO if no system has one.
         if len(objectives) < len(self._gaps):
             objectives = []
         calls = [system.calls for system in self._gaps if system.calls is not None]
@@ -193,11 +196,16 @@ def _field_of(question: Question) -> tuple[str, str]:
 
 
 def _raised_by_system(questions: Sequence[Question]) -> list[Question]:
-    """Return the questions that this system raises, and the same ones wherever else they have a threshold."""
-    raised = [question for question in questions if not question.is_general]
-    kinds = {question.kind for question in raised}
-    general = (question for question in questions if question.is_general)
-    return raised + [question for question in general if question.in_short and question.kind in kinds]
+    """Return the questions specific to this system, then the general ones of the same kinds that have a threshold."""
+    specific = []
+    general_with_threshold = []
+    for question in questions:
+        if not question.is_general:
+            specific.append(question)
+        elif question.in_short:
+            general_with_threshold.append(question)
+    specific_kinds = {question.kind for question in specific}
+    return specific + [question for question in general_with_threshold if question.kind in specific_kinds]
 
 
 def _waits_for_zones(question: Question, shown: Container[tuple[str, str]]) -> bool:
@@ -236,13 +244,13 @@ def _late_stage(candidate: CandidateAnswer) -> Stage | None:
 
 
 def _may_be_raised(candidate: CandidateAnswer) -> bool:
-    """Return whether the candidate is about one of the three risks, and not only as any system would be."""
+    """Return whether the candidate is about a core risk that this system points to, or that most systems have."""
     answer = ordinary_answers()[candidate.answer]
     return answer.topic in RISKS and (bool(candidate.specific) or answer.raised_by == "most")
 
 
 def _order_for_trials(candidates: Iterable[CandidateAnswer]) -> list[CandidateAnswer]:
-    """Return the best candidate of each answer, then those of other systems. The three risks lead, and take turns."""
+    """Return each answer's best candidate, then those of other systems. The core risks come first, interleaved."""
     best: dict[int, CandidateAnswer] = {}
     of_other_systems: list[CandidateAnswer] = []
     for candidate in sorted(candidates, key=_by_answer_and_importance):
@@ -251,15 +259,16 @@ def _order_for_trials(candidates: Iterable[CandidateAnswer]) -> list[CandidateAn
             of_other_systems.append(candidate)
     turns = Counter[str]()
     risks: list[tuple[int, CandidateAnswer]] = []
-    others: list[CandidateAnswer] = []
+    remaining: list[CandidateAnswer] = []
     for candidate in best.values():
         topic = _topic(candidate.answer)
         if topic in RISKS and not _late_stage(candidate):
             risks.append((turns[topic], candidate))
             turns[topic] += 1
         else:
-            others.append(candidate)
-    return [*(candidate for _, candidate in sorted(risks, key=lambda pair: pair[0])), *others, *of_other_systems]
+            remaining.append(candidate)
+    risks.sort(key=lambda turn_and_candidate: turn_and_candidate[0])
+    return [candidate for _, candidate in risks] + remaining + of_other_systems
 
 
 def _by_answer_and_importance(candidate: CandidateAnswer) -> tuple[int, ...]:
@@ -269,10 +278,11 @@ def _by_answer_and_importance(candidate: CandidateAnswer) -> tuple[int, ...]:
 
 def _rank_confirmed(confirmed: Iterable[Confirmed]) -> list[Question]:
     """Return the questions by their stage. Within a stage the topics take turns, the worst finding first."""
+    # A row is a sort key (stage, turn within the topic, whether it is generic, negated severity) and its question.
     ranked: list[tuple[Stage, int, bool, int, Question]] = []
     counts_by_topic = Counter[str]()
     subjects: set[Hashable] = set()
-    worth_asking = (found for found in confirmed if found.severity > INFO or not _late_stage(found.candidate))
+    worth_asking = (result for result in confirmed if result.severity > INFO or not _late_stage(result.candidate))
     for group in _group_for_joint_questions(sorted(worth_asking, key=_urgency)):
         worst = group[0]
         topic = worst.answer.topic
@@ -318,7 +328,7 @@ def _urgency(confirmed: Confirmed) -> tuple[int, ...]:
     if confirmed.is_specific and confirmed.answer.topic in RISKS:
         return is_mild, False, order  # the table has the likeliest causes first
     # A duplicate that has reached a provider, such as a charge or a mail, cannot be taken back.
-    is_final = confirmed.leaves and confirmed.answer.topic == "duplicates"
+    is_final = confirmed.reaches_provider and confirmed.answer.topic == "duplicates"
     return is_mild, True, -confirmed.severity, not is_final, order
 
 

@@ -30,13 +30,17 @@ class QuestionScope:
 
 
 def _left_out(system: System, not_production: Container[str]) -> set[Component]:
-    """Return the doubtful components that no other one needs; none if the system has nothing else."""
+    """Return the components that get no questions, because they may not run in production.
+
+    One that a production component depends on still gets them. So does everything, if all components are doubtful.
+    """
     components = [component for component in system.components.values() if not isinstance(component, Client)]
     doubtful = {part for part in components if part.host.name in not_production or _is_only_a_title(part)}
     if not doubtful or len(doubtful) == len(components):
         return set()
-    others = [component for component in components if component not in doubtful]
-    return doubtful.difference(postorder(others, _dependencies))
+    in_production = [component for component in components if component not in doubtful]
+    needed = postorder(in_production, _dependencies)
+    return doubtful.difference(needed)
 
 
 def _dependencies(component: Component) -> list[Component]:

@@ -96,8 +96,10 @@ def _first_sends(flow: Flow) -> list[Call | Publish]:
 def direct_senders(component: Component) -> list[Component]:
     """Return the components that call this one, or publish what it consumes."""
     senders: list[Component] = [call.caller for call in component.incoming_calls]
-    for consume in component.consumes if isinstance(component, Service) else ():
-        senders += [publish.publisher for publish in consume.topic.publishers] if consume.topic else []
+    if isinstance(component, Service):
+        for consume in component.consumes:
+            if consume.topic:
+                senders += [publish.publisher for publish in consume.topic.publishers]
     return senders
 
 

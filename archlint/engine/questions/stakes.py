@@ -50,8 +50,8 @@ def stake_of(answer: OrdinaryAnswer, finding: Finding, path: Path, analyses: Ana
     if answer.risky_side and is_about_a_row(system, path):
         template, effect = _ONE_ROW, "writes may queue up for the row lock"
     sentence = template.format_map(words)
-    if finding.unstated == "idempotency" != answer.field:
-        # Else a true answer alone would give a warning for a write that is safe.
+    if finding.unstated == "idempotency" and answer.field != "idempotency":
+        # Otherwise, answering only this question would raise a warning on a safe write.
         sentence += " For a write that is safe to repeat, also set `idempotency`."
     if answer.risky_side == "below":
         return Stake(sentence, least=threshold, effect=effect)
@@ -67,7 +67,7 @@ def threshold_of(answer: OrdinaryAnswer, finding: Finding) -> float | None:
             return clear.value
     if not finding.exposure or finding.exposure <= 1 or answer.risky_side == "below":
         return None
-    # What the finding compares grows in proportion to such an answer.
+    # The exposure is proportional to such an answer, and the finding begins at an exposure of 1.
     return quantity(answer.value) / finding.exposure
 
 

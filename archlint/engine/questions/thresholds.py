@@ -26,10 +26,10 @@ def condition_of(ceiling: OpenCeiling) -> str:
     key = "one index key" if ceiling.field.startswith("indexes") else "one key"
     if ceiling.missing == "key" and threshold < 1:
         share = at_most(threshold, "fraction").text
-        figures = f"{load} in total, limit {limit} per {ceiling.part}"
+        details = f"{load} in total, limit {limit} per {ceiling.part}"
         if exceeds(ceiling.limit, threshold * ceiling.load):
-            figures += ", which other keys share"
-        return f"{key} gets over {share} of the {ceiling.what} ({figures})"
+            details += ", which other keys share"
+        return f"{key} gets over {share} of the {ceiling.what} ({details})"
     if ceiling.missing in ("key", "key alone"):
         return f"{key} exceeds {limit} in {ceiling.what}"
     if ceiling.missing == "largest":
@@ -106,9 +106,9 @@ def _key_sentence(ceiling: OpenCeiling) -> Stake:
     limit = show(ceiling.limit, ceiling.unit)
     if ceiling.missing == "key alone":
         return Stake(f"A single key is limited to {limit} of {ceiling.what}, no matter how many partitions there are.")
-    figures = f"{ceiling.what}: {load} in total, limit {limit} per {ceiling.part}"
+    details = f"{ceiling.what}: {load} in total, limit {limit} per {ceiling.part}"
     share = at_most(ceiling.threshold, "fraction")  # rounded like the value that clears the finding
-    sentence = f"Above {share.text}, one {ceiling.part} is saturated ({figures})."
+    sentence = f"Above {share.text}, one {ceiling.part} is saturated ({details})."
     return Stake(sentence, most=share.value, effect=f"you risk a hot {ceiling.part}")
 
 
@@ -120,7 +120,7 @@ def _has_consumer_of_unknown_pace(topic: Component) -> bool:
 def _pace_sentence(ceiling: OpenCeiling, consume: Consume) -> Stake:
     """Return a sentence on the rate per consumer below which messages pile up."""
     consumers = ceiling.limit
-    if ceiling.missing == "time":  # its limit counts the slots of all consumers
+    if ceiling.missing == "time":  # its limit is the total concurrency of all consumers
         consumers /= slots_of_consumer(consume) or 1
     pace = ceiling.load / consumers
     shared = f"{show(consumers)} consumers share {show(ceiling.load)} messages/s"

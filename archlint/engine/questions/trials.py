@@ -56,9 +56,10 @@ class Place:
 class Confirmed:
     """A question whose ordinary answer gives a new finding.
 
-    `places` are all places at which the answer gives an equally bad finding, the question's place first. `leaves` means
-    that the harm is at a provider. `is_specific` means that something stated in this system points to the risk, or
-    gives the question its threshold. `elsewhere` are the questions for all further places, and for a paired field.
+    `places` are all places at which the answer gives an equally bad finding, the question's place first.
+    `reaches_provider` means that the harm is at a provider. `is_specific` means that a declared fact points to the
+    risk, or gives the question its threshold. `elsewhere` are the questions for all further places, and for a paired
+    field.
     """
 
     question: Question
@@ -66,7 +67,7 @@ class Confirmed:
     severity: Severity
     is_specific: bool
     places: tuple[Place, ...]
-    leaves: bool
+    reaches_provider: bool
     elsewhere: tuple[Question, ...] = ()
 
     @property
@@ -112,13 +113,13 @@ class AnswerTrials:
         With `reverted`, which takes the change back, the risks that the answer gives without it don't count.
         """
         analyses, outcomes = self._run_checks(candidate)
-        serious = (cause for cause in self._causes(candidate, outcomes) if _is_serious_risk(cause[0]))
+        serious = ((raised, path) for raised, path in self._causes(candidate, outcomes) if _is_serious_risk(raised))
         causes = [cause for cause in serious if self._is_likely(candidate, cause, analyses)]
         if causes and reverted:
-            older = self._link(reverted(_with_answers(self._document_of(candidate.file), [candidate])))
-            before = run_named_checks(older, self._checks(candidate), self._settings_of)
+            base = self._link(reverted(_with_answers(self._document_of(candidate.file), [candidate])))
+            before = run_named_checks(base, self._checks(candidate), self._settings_of)
             at_risk = {route_of(old.finding.at) for old in (*before.raised, *before.subsumed) if _is_serious_risk(old)}
-            causes = [cause for cause in causes if route_of(cause[0].finding.at) not in at_risk]
+            causes = [(raised, path) for raised, path in causes if route_of(raised.finding.at) not in at_risk]
         self._sooner[candidate] = self._first_warnings(candidate, causes, analyses)
         questions: dict[Path, Question] = {}
         for raised, path in causes:
@@ -155,8 +156,8 @@ class AnswerTrials:
     def _first_warnings(
         self, candidate: CandidateAnswer, causes: Sequence[tuple[Raised, Path]], analyses: Analyses
     ) -> Mapping[Path, Stake]:
-        """Return the stakes at whose places a warning begins before the threshold of the ordinary answer."""
-        stakes = {cause[1]: self._stake(candidate, cause, analyses) for cause in reversed(causes)}
+        """Return stakes with stricter thresholds for the paths at which another check warns sooner."""
+        stakes = {path: self._stake(candidate, (raised, path), analyses) for raised, path in reversed(causes)}
         return first_warnings(candidate, stakes, partial(self._findings_with, candidate))
 
     def _findings_with(self, candidate: CandidateAnswer, answers: Iterable[CandidateAnswer]) -> Iterator[Raised]:
@@ -180,17 +181,17 @@ class AnswerTrials:
             severity = min(severity, WARNING)  # two bad answers at once are less likely than one
         stake = self._stake(candidate, (raised, path), analyses)
         question = self._question(candidate, raised.finding.at.system, path, raised.reach, stake)
-        equally_bad = [cause for cause in causes if cause[0].severity >= min(severity, WARNING)]
+        equally_bad = [(other, other_path) for other, other_path in causes if other.severity >= min(severity, WARNING)]
         places = _places(equally_bad if answer.group else [(raised, path)])
         has_threshold = stake.least is not None or stake.most is not None
         is_specific = likely is not None and (has_threshold or path in candidate.specific)
-        leaves = _calls_provider(raised.finding.at)
+        reaches_provider = _calls_provider(raised.finding.at)
         # Asking one component at a time would take a round for each.
         asks_everywhere = (
             answer.topic in RISKS or answer.raised_by == "most" or (is_specific and answer.raised_by == "any")
         )
         elsewhere = tuple(self._questions_elsewhere(candidate, causes, path, analyses)) if asks_everywhere else ()
-        return Confirmed(question, candidate, severity, is_specific, places, leaves, elsewhere)
+        return Confirmed(question, candidate, severity, is_specific, places, reaches_provider, elsewhere)
 
     def _questions_elsewhere(
         self, candidate: CandidateAnswer, causes: Sequence[tuple[Raised, Path]], first: Path, analyses: Analyses
@@ -199,16 +200,20 @@ class AnswerTrials:
         asked = {first}
         answer = ordinary_answers()[candidate.answer]
         # Once the others are answered, a usual question on the three risks is also asked for an `info` finding.
-        least = INFO if answer.topic in RISKS and candidate.raised_by not in ("some", "few") else WARNING
-        for raised, path in (cause for cause in causes if cause[0].severity >= least):
+        min_severity = INFO if answer.topic in RISKS and candidate.raised_by not in ("some", "few") else WARNING
+        for raised, path in causes:
+            if raised.severity < min_severity:
+                continue
             system = raised.finding.at.system
             if path not in asked:
                 asked.add(path)
                 stake = self._stake(candidate, (raised, path), analyses)
                 yield self._question(candidate, system, path, raised.reach, stake)
             partner = candidate.partner
-            for paired in answers_behind(raised, partner.paths) if partner else ():
-                if partner and paired not in asked:
+            if not partner:
+                continue
+            for paired in answers_behind(raised, partner.paths):
+                if paired not in asked:
                     asked.add(paired)
                     # No threshold holds for this answer alone.
                     stake = stake_of(ordinary_answers()[partner.answer], raised.finding, paired, analyses)
@@ -243,7 +248,7 @@ class AnswerTrials:
         return confirmed
 
     def _confirm_by_named_period(self, candidate: CandidateAnswer, system: System) -> Confirmed | None:
-        """Return the question whether a key with a finding rises, if its name has a period that may bound it."""
+        """Return a question on `partition_key.grows` for a key that has a finding and a time period in its name."""
         if ordinary_answers()[candidate.answer].field != "partition_key.grows":
             return None
         for path in candidate.paths:
@@ -255,7 +260,7 @@ class AnswerTrials:
     def _confirmed_on_key(self, candidate: CandidateAnswer, system: System, path: Path, stake: Stake) -> Confirmed:
         question = self._question(candidate, system, path, candidate.reach, stake)
         place = Place(question.path, label_at(system, path), path[:-2])
-        return Confirmed(question, candidate, WARNING, is_specific=True, places=(place,), leaves=False)
+        return Confirmed(question, candidate, WARNING, is_specific=True, places=(place,), reaches_provider=False)
 
     def _has_finding_on_key(self, system: System, path: Path) -> bool:
         """Return whether the run already has a finding on the partition key that the path leads into."""
@@ -308,7 +313,7 @@ class AnswerTrials:
         severities: dict[tuple[str, str, str], Severity] = {}
         for finding in self._findings:
             key = finding.code, finding.system, finding.path
-            # What is mild because a figure is assumed stays so, whatever is answered.
+            # A finding that is mild because of an assumed value stays mild whatever the answer, so it can't be new.
             severity = WARNING if finding.assumes and finding.origins else finding.severity
             severities[key] = max(severities.get(key, INFO), severity)
         return severities
@@ -320,7 +325,7 @@ def _with_answers(document: Document, candidates: Iterable[CandidateAnswer]) -> 
     for candidate in candidates:
         value = (read(f"value: {candidate.value}".encode(), "answer").data or {})["value"]
         for path in candidate.paths:
-            # A key that is stated by its name alone keeps that name.
+            # Expand the short form `partition_key: NAME`, so that adding a field keeps the name.
             if path[-2] == "partition_key" and isinstance(name := stated_at(document, path[:-1]), str):
                 tree.put((*path[:-1], "name"), name)
             tree.put(path, value)

@@ -50,11 +50,14 @@ def is_typical_at(element: Element, answer: OrdinaryAnswer) -> bool:
         # A retry of any other write is a warning without this answer.
         return any(is_notice(call, element) for call in element.incoming_calls)
     if answer.field == "zones" and answer.topic == "duplicates":
+        # A lock that is scoped to one zone doesn't exclude holders in other zones.
         locks = (lock.spec for lock in element.system.locks.values())
         return any(lock.scope == "zone" and element.name in (lock.holders or ()) for lock in locks)
     if answer.field == "shards" and answer.raised_by == "own" and not answer.is_paired:
         return any(stated(element.spec, field) for field in _AMOUNTS_OF_DATA)
-    return not isinstance(element, Call) or _is_typical_of_call(element, answer)
+    if isinstance(element, Call):
+        return _is_typical_of_call(element, answer)
+    return True
 
 
 def _is_typical_of_call(call: Call, answer: OrdinaryAnswer) -> bool:
@@ -78,6 +81,7 @@ def _is_decided_by_retries(call: Call) -> bool:
 
 
 def _is_unlikely_share(system: System, path: Path, threshold: float) -> bool:
+    """Return whether the hottest key is unlikely to get more than the `threshold` share of the load."""
     name = key_name_at(system, path)
     if name is None:
         return threshold > _MOST_OF_THE_LOAD
@@ -99,18 +103,24 @@ def _stays_small(system: System, path: Path, analyses: Analyses) -> bool:
 
 
 def _ends_soon(consume: Consume, threshold: float, analyses: Analyses) -> bool:
-    """Return whether the work on a message is its calls, and these all time out well before the threshold."""
+    """Return whether handling a message only waits for calls, whose total time stays well below the threshold."""
     calls = [call for call in consume.consumer.calls if call.follows_request]
     # Files are worked on between the calls, as when a video is encoded.
     if not calls or any(keeps_objects(target) for call in calls for target in call.targets):
         return False
     waits = [time_waited(call, analyses.retries) for call in calls]
-    known = [wait.value for wait in waits if isinstance(wait, Known)]
-    return len(known) == len(waits) and _MARGIN * sum(known) < threshold
+    known_seconds = [wait.value for wait in waits if isinstance(wait, Known)]
+    if len(known_seconds) < len(waits):
+        return False
+    return _MARGIN * sum(known_seconds) < threshold
 
 
 def needs_no_objective(system: System) -> bool:
-    """Return whether no request needs anything that the team runs, and nothing is stated to have one instance."""
+    """Return whether an availability SLO is unlikely to matter for this system.
+
+    That is so if nothing is declared with a single instance, and the system either takes no requests or serves them
+    entirely from components that their provider keeps redundant.
+    """
     components = system.components.values()
     if any(component.is_imported for component in components):
         return False  # it may take requests that no file shows
@@ -119,7 +129,9 @@ def needs_no_objective(system: System) -> bool:
     if system.flows:
         entries = [flow.entry for flow in system.flows.values()]
         return all(entry is not None and spreads_itself(entry) and not entry.outgoing for entry in entries)
-    return bool(system.services or system.jobs) and all(map(_takes_no_requests, system.services.values()))
+    if not system.services and not system.jobs:
+        return False
+    return all(map(_takes_no_requests, system.services.values()))
 
 
 def _takes_no_requests(service: Service) -> bool:

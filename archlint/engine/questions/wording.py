@@ -34,16 +34,18 @@ _NAMED_SECTIONS = frozenset(name for name, section in SECTIONS.items() if sectio
 def route_pattern(path: Path) -> str:
     """Return the route of a field with `*` for names and indexes. A service's operation counts as the service."""
     parts: list[str] = []
-    names = _NAMED_SECTIONS
-    skip = False
+    keys_before_names = _NAMED_SECTIONS
+    is_operation_name = False
     for step in path:
-        if skip or (isinstance(step, int) and parts[-1] == "health_check"):  # one probe or several have the same fields
-            skip = False
-        elif isinstance(step, int) or (parts and parts[-1] in names):
+        if is_operation_name or (
+            isinstance(step, int) and parts[-1] == "health_check"
+        ):  # one probe or several have the same fields
+            is_operation_name = False
+        elif isinstance(step, int) or (parts and parts[-1] in keys_before_names):
             parts.append("*")
-            names = frozenset(("topics",))
+            keys_before_names = frozenset(("topics",))
         elif step == "operations" and len(parts) == 2:
-            skip = True
+            is_operation_name = True
         else:
             parts.append(step)
     return ".".join(parts)
@@ -69,7 +71,7 @@ def question_at(
         priority=priority(words.harm, words.when, reach),
         kind=words.kind,
         who=words.who,
-        found_in=_where_to_look(words, system, path),
+        found_in=_where_to_find_answer(words, system, path),
         matters_at=words.at_stake(work),
         answer_lines=(answer_line(system, path, words),),
     )
@@ -86,7 +88,7 @@ def target_in_words(system: System, path: Path) -> str:
     return f"'{target}'" if target else "its target"
 
 
-def _where_to_look(words: FieldQuestion, system: System, path: Path) -> str:
+def _where_to_find_answer(words: FieldQuestion, system: System, path: Path) -> str:
     """Return the usual place of the answer, unless it needs a tool that the component does not have."""
     component = system.components.get(str(path[1])) if words.found_needs else None
     if component is None:

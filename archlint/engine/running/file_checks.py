@@ -87,13 +87,17 @@ class FileSubjects:
             raise NotApplicable
         twins: Counter[str] = Counter()
         finding: object
-        for finding in check.function(*(*subject.arguments, options)[: _parameter_count(check.function)]):
+        # A check may leave out the trailing parameters that it doesn't need.
+        arguments = (*subject.arguments, options)[: _parameter_count(check.function)]
+        for finding in check.function(*arguments):
             if not isinstance(finding, FileFinding) or not isinstance(finding.at, Origin):
                 raise CheckError("a file check must yield a FileFinding whose `at` is the `origin` of a value")
             if today < finding.valid_from:
                 continue
-            if isinstance(change := subject.arguments[0], Change) and change.after is None and not is_built_in(check):
-                finding = replace(finding, is_removed=True)  # built-in checks say it: some point at what remains
+            visited = subject.arguments[0]
+            # Built-in checks set `is_removed` themselves, because some point at what remains.
+            if isinstance(visited, Change) and visited.after is None and not is_built_in(check):
+                finding = replace(finding, is_removed=True)
             key = finding.key or finding.rule
             if finding.about is not None and self.subject_at is not None:
                 place = FilePlace(self.subject_at(finding.about), finding, 1)

@@ -1,4 +1,4 @@
-"""Words a finding that exists only if a call is made as often as its manifest can be read."""
+"""Explains a finding that only exists under the higher of two possible readings of a call's rate."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _RISE = Rise(6, INFO, WARNING)
 
 
 def explain_with_both_call_rates(raised: Raised, calls: Sequence[Call], least: KnownLoad, most: KnownLoad) -> Raised:
-    """Return the finding with both rates of the first call, and with the line that decides as its last fix."""
+    """Return the finding with both possible rates of the first call, and a fix that declares the lower one."""
     finding = raised.finding
     call = calls[0]
     sends = f"'{call.caller.label}' calls {name_targets(call)}"

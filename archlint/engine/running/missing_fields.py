@@ -92,7 +92,7 @@ def _locate_need(subject: Element, need_text: str) -> list[Field]:
     if need.is_missing_in(subject):
         return [(subject, need.field)]
     if need_text == need.field and has_field(subject, need_text):
-        return []  # it is stated, but its value does not decide
+        return []  # the field is set, but its value isn't enough for a verdict
     if "*" not in need_text and re.split(r"[.\[]", need_text)[0] in SECTIONS:
         return _locate_absolute_route(subject.system, need_text)
     for neighbours in _neighbours(subject):

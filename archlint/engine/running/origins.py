@@ -1,7 +1,7 @@
-"""Finds which findings rest on an estimate or a default, and where the figures of a finding come from.
+"""Finds which findings rest on an estimate or a default, and where the values of a finding come from.
 
-Checks do not have to name their inputs for this. The checks that fired run again without the assumed figures. A finding
-that is then gone, or milder, rests on these figures. If neither run shows on which of them, the checks run without one
+Checks do not have to name their inputs for this. The checks that fired run again without the assumed values. A finding
+that is then gone, or milder, rests on these values. If neither run shows on which of them, the checks run without one
 field at a time.
 """
 
@@ -30,21 +30,21 @@ if TYPE_CHECKING:
 
 Identity = tuple[str, str, str]
 """The code of a check, a system and the route of a subject. It is the same in both runs."""
-Figure = tuple["System", FigureOrigin]
-"""A system, and the origin of one of its figures."""
+_ValueWithOrigin = tuple["System", FigureOrigin]
+"""A system, and the origin of one of its values."""
 FieldGroup = tuple[str | int, bool, bool]
-"""Assumed figures that are removed together: their key, and whether they are estimates or common defaults."""
-_MAX_NAMED_FIGURES = 3
-"""How many figures a message names."""
+"""Assumed values that are removed together: their key, and whether they are estimates or common defaults."""
+_MAX_NAMED_VALUES = 3
+"""How many values a message names."""
 
 
 class Origins:
-    """The origins of the figures of all systems of a run."""
+    """The origins of the values of all systems of a run."""
 
     def __init__(self, systems: Iterable[System]) -> None:
         self._connected = cache(_upstream_and_downstream)
         self._by_system = {system: origins_of(system.document) for system in systems}
-        self._by_holder: dict[tuple[System, Path], list[Figure]] = defaultdict(list)
+        self._by_holder: dict[tuple[System, Path], list[_ValueWithOrigin]] = defaultdict(list)
         for system, origins in self._by_system.items():
             for origin in origins.values():
                 if origin.is_assumed:
@@ -52,14 +52,14 @@ class Origins:
 
     @property
     def assumed(self) -> Mapping[System, list[Path]]:
-        """Return the paths of the figures that are estimates or defaults, by system."""
+        """Return the paths of the values that are estimates or defaults, by system."""
         return self._assumed_paths(None)
 
     def _assumed_paths(self, group: FieldGroup | None) -> Mapping[System, list[Path]]:
-        """Return the paths of the assumed figures of a group, or of all groups, by system."""
+        """Return the paths of the assumed values of a group, or of all groups, by system."""
         paths: dict[System, list[Path]] = defaultdict(list)
-        for (system, _), figures in self._by_holder.items():
-            if origins := [origin for _, origin in figures if group is None or _group_of(origin) == group]:
+        for (system, _), values in self._by_holder.items():
+            if origins := [origin for _, origin in values if group is None or _group_of(origin) == group]:
                 paths[system] += [origin.path for origin in origins]
                 paths[system] += _default_retry_policies(origins, system)
         return paths
@@ -77,12 +77,12 @@ class Origins:
         self,
         outcomes: Outcomes,
         without_assumed: Callable[[set[str]], Outcomes | None],
-        without_figures: Callable[[set[str], Mapping[System, list[Path]]], Outcomes | None],
+        without_values: Callable[[set[str], Mapping[System, list[Path]]], Outcomes | None],
     ) -> Outcomes:
-        """Return the outcomes with the origins of each finding's figures, and with the assumptions that it rests on.
+        """Return the outcomes with the origins of each finding's values, and with the assumptions that it rests on.
 
-        `without_assumed` runs the checks of some codes without the assumed figures, or returns None if it cannot.
-        `without_figures` does the same for only some of them.
+        `without_assumed` runs the checks of some codes without the assumed values, or returns None if it cannot.
+        `without_values` does the same for only some of them.
         Findings of one check and system that rest on a common default become one finding.
         """
         codes = {raised.check.code for raised in outcomes.raised if not isinstance(raised.subject, Evaluation)}
@@ -91,22 +91,21 @@ class Origins:
 
         @cache
         def run_without(code: str, group: FieldGroup) -> _SecondRun | None:
-            rerun = without_figures({code}, self._assumed_paths(group))
+            rerun = without_values({code}, self._assumed_paths(group))
             return None if rerun is None else _SecondRun(rerun)
 
         annotated: list[Raised] = []
         first_index: dict[tuple[System, str], int] = {}
         for raised in outcomes.raised:
             current, is_common = self._annotate(raised, second_run, run_without)
-            index = (
-                first_index.setdefault((current.subject.system, current.check.code), len(annotated))
-                if is_common
-                else len(annotated)
-            )
-            if index < len(annotated):
-                annotated[index] = _add_related(annotated[index], current.finding)
-            else:
-                annotated.append(current)
+            if is_common:
+                system_and_code = (current.subject.system, current.check.code)
+                if system_and_code in first_index:
+                    index = first_index[system_and_code]
+                    annotated[index] = _add_related(annotated[index], current.finding)
+                    continue
+                first_index[system_and_code] = len(annotated)
+            annotated.append(current)
         return replace(outcomes, raised=annotated)
 
     def _annotate(self, raised: Raised, second_run: _SecondRun | None, run_without: _RunWithout) -> tuple[Raised, bool]:
@@ -114,36 +113,45 @@ class Origins:
 
         Such a default must be of the finding's own component. Nearly every system has that finding, so it becomes info.
         """
-        figures = list(dict.fromkeys(self._figures_at_places(raised.finding)))
-        assumed = [figure for figure in figures if figure[1].is_assumed]
+        values = list(dict.fromkeys(self._values_at_places(raised.finding)))
+        assumed = [(system, origin) for system, origin in values if origin.is_assumed]
         if isinstance(raised.subject, Evaluation):
-            return raised, False  # it is about the checks of this run, and no figure
+            return raised, False  # it is about this run's coverage, so it depends on no value
         finding = raised.finding
         if second_run is not None and not second_run.has(raised):
-            # A figure that is read at the place of the finding is not looked for among strangers.
-            read_paths = [figure[1].path for figure in figures if not figure[1].is_assumed]
+            # The finding depends on assumed values. Search nearby for them, except for fields that are known here.
+            read_paths = [origin.path for _, origin in values if not origin.is_assumed]
             needs = {need for need in second_run.needs(raised) if not any(_is_field(path, need) for path in read_paths)}
-            rings = list(self._figures_by_distance(raised))
-            assumed = list(dict.fromkeys([*_needed_figures(rings, needs), *assumed]))
-            assumed = assumed or _decisive_figures(raised, rings, run_without)
+            rings = list(self._values_by_distance(raised))
+            assumed = list(dict.fromkeys([*_needed_values(rings, needs), *assumed]))
+            assumed = assumed or _decisive_values(raised, rings, run_without)
             estimate = next((origin for _, origin in assumed if origin.is_estimate), None)
             if estimate is not None and _assumes_default(raised):
-                raised = lowered_for_guess(raised, None, estimate.path)  # against a default: neither side is known
+                # An estimate is compared with a default, so neither value is known.
+                raised = lowered_for_guess(raised, None, estimate.path)
                 finding = raised.finding
         elif second_run is not None:
+            # The finding holds without assumptions, so only name one at its own field, and never for an error.
             finding_path = concrete_path(raised.finding.at, raised.finding.field)
-            assumed = [figure for figure in assumed if figure[1].path == finding_path and raised.severity <= WARNING]
-        origins = tuple((_figure_route(figure), figure[1].text) for figure in dict.fromkeys([*assumed, *figures]))
+            assumed = [
+                (system, origin)
+                for system, origin in assumed
+                if origin.path == finding_path and raised.severity <= WARNING
+            ]
+        distinct = dict.fromkeys([*assumed, *values])
+        origins = tuple((_value_route(system, origin), origin.text) for system, origin in distinct)
         finding = replace(finding, assumes=_describe_assumptions(assumed, finding)) if assumed else finding
         holders = {(element.system, _holder_path(element.path)) for element in (raised.subject, finding.at)}
         is_common = any(
             origin.is_common and (system, _holder_path(origin.path)) in holders for system, origin in assumed
         )
         finding = replace(finding, severity=INFO) if is_common else finding
-        return replace(raised, finding=finding, origins=origins) if origins else raised, is_common
+        if origins:
+            raised = replace(raised, finding=finding, origins=origins)
+        return raised, is_common
 
-    def _figures_at_places(self, finding: Finding) -> Iterator[Figure]:
-        """Yield the figures with a known origin at the finding's field, at its `clears` and at its related places."""
+    def _values_at_places(self, finding: Finding) -> Iterator[_ValueWithOrigin]:
+        """Yield the values with a known origin at the finding's field, at its `clears` and at its related places."""
         places = [(finding.at, finding.field), *((clear.at or finding.at, clear.field) for clear in finding.clears)]
         for element, field in [*places, *((related.at, related.field) for related in finding.related)]:
             if not field:
@@ -152,16 +160,16 @@ class Origins:
             origins = self._by_system.get(element.system, {})
             overlapping = [
                 origin
-                for figure_path, origin in origins.items()
-                if figure_path[: len(path)] == path or path[: len(figure_path)] == figure_path
+                for value_path, origin in origins.items()
+                if value_path[: len(path)] == path or path[: len(value_path)] == value_path
             ]
             imported = None if overlapping else imported_origin(element.system.document, path)
             yield from ((element.system, origin) for origin in ([imported] if imported else overlapping))
 
-    def _figures_by_distance(self, raised: Raised) -> Iterator[list[Figure]]:
-        """Yield lists of assumed figures: first of the finding's elements, then of their neighbours, and so on.
+    def _values_by_distance(self, raised: Raised) -> Iterator[list[_ValueWithOrigin]]:
+        """Yield lists of assumed values: first of the finding's elements, then of their neighbours, and so on.
 
-        The last list has all assumed figures of the finding's system.
+        The last list has all assumed values of the finding's system.
         """
         finding = raised.finding
         ring: list[Element] = [raised.subject, finding.at, *finding.concerns, *(other.at for other in finding.related)]
@@ -170,20 +178,17 @@ class Origins:
         while ring := [element for element in dict.fromkeys(ring) if element not in seen]:
             seen.update(ring)
             holders = dict.fromkeys((element.system, _holder_path(element.path)) for element in ring)
-            yield [figure for holder in holders for figure in self._by_holder.get(holder, ())]
+            yield [value for holder in holders for value in self._by_holder.get(holder, ())]
             ring = [
                 other for element in ring for other in _neighbours(element) if (other.component or other) in connected
             ]
         yield [
-            figure
-            for (system, _), figures in self._by_holder.items()
-            if system is finding.at.system
-            for figure in figures
+            value for (system, _), values in self._by_holder.items() if system is finding.at.system for value in values
         ]
 
 
 class _SecondRun:
-    """The outcomes of the checks without the assumed figures."""
+    """The outcomes of the checks without the assumed values."""
 
     def __init__(self, outcomes: Outcomes) -> None:
         self._findings: dict[tuple[Identity, str], list[Raised]] = defaultdict(list)
@@ -209,7 +214,7 @@ class _SecondRun:
 
 
 _RunWithout = Callable[[str, FieldGroup], _SecondRun | None]
-"""Runs the check of a code without one group of figures. Returns None if it cannot."""
+"""Runs the check of a code without one group of values. Returns None if it cannot."""
 
 
 def _assumes_default(raised: Raised) -> bool:
@@ -223,16 +228,21 @@ def _assumes_default(raised: Raised) -> bool:
     return names_default(raised.finding)
 
 
-def _needed_figures(rings: list[list[Figure]], needs: set[str]) -> Iterator[Figure]:
-    """Yield the nearest figures for each field that the check missed in the second run."""
+def _needed_values(rings: list[list[_ValueWithOrigin]], needs: set[str]) -> Iterator[_ValueWithOrigin]:
+    """Yield the nearest values for each field that the check missed in the second run."""
     for need in sorted(needs):
-        searched_rings = rings[:1] if need == "nodes" else rings  # those of a neighbour decide nothing here
-        matches = ([figure for figure in ring if _is_field(figure[1].path, need)] for ring in searched_rings)
-        yield from next(filter(None, matches), [])
+        searched_rings = rings[:1] if need == "nodes" else rings  # a neighbour's node count is irrelevant
+        for ring in searched_rings:
+            matches = [(system, origin) for system, origin in ring if _is_field(origin.path, need)]
+            if matches:
+                yield from matches
+                break
 
 
-def _decisive_figures(raised: Raised, rings: list[list[Figure]], run_without: _RunWithout) -> list[Figure]:
-    """Return the nearest figures without which the finding is gone or milder, or else the nearest of all."""
+def _decisive_values(
+    raised: Raised, rings: list[list[_ValueWithOrigin]], run_without: _RunWithout
+) -> list[_ValueWithOrigin]:
+    """Return the nearest values without which the finding is gone or milder, or else the nearest of all."""
     nearest = next(filter(None, rings), [])
     if not is_built_in(raised.check):
         from archlint.compat.plain_assumptions import mentions_field
@@ -251,11 +261,13 @@ def _decisive_figures(raised: Raised, rings: list[list[Figure]], run_without: _R
     )
 
 
-def _nearest_matches(rings: list[list[Figure]], matches: Callable[[FigureOrigin], bool]) -> list[Figure]:
-    """Return the matching figures of the first ring that has any."""
+def _nearest_matches(
+    rings: list[list[_ValueWithOrigin]], matches: Callable[[FigureOrigin], bool]
+) -> list[_ValueWithOrigin]:
+    """Return the matching values of the first ring that has any."""
     for ring in rings:
-        if figures := [figure for figure in ring if matches(figure[1])]:
-            return figures
+        if values := [(system, origin) for system, origin in ring if matches(origin)]:
+            return values
     return []
 
 
@@ -270,7 +282,10 @@ def _default_retry_policies(origins: list[FigureOrigin], system: System) -> Iter
     They must be removed whole: an empty policy would still say that the call is retried.
     """
     defaults = [origin.path for origin in origins if origin.is_default]
-    for policy in (path[:-1] for path in defaults if path[-2:] == ("retries", "attempts")):
+    for path in defaults:
+        if path[-2:] != ("retries", "attempts"):
+            continue
+        policy = path[:-1]
         policy_data = value_at(system.document.data, policy)
         if isinstance(policy_data, dict) and all((*policy, key) in defaults for key in policy_data):
             yield policy
@@ -320,20 +335,19 @@ def _neighbours(element: Element) -> Iterator[Element]:
 
 
 def _is_field(path: Path, field: str) -> bool:
-    """Return whether the figure at `path` is, or is part of, the field. A flow's `peak` counts as `load.peak`."""
+    """Return whether the value at `path` is, or is part of, the field. A flow's `peak` counts as `load.peak`."""
     keys = ".".join(step for step in path[len(_holder_path(path)) :] if isinstance(step, str))
     return f".{field}." in f".{keys}." or f".{field}".endswith(f".{keys}")
 
 
-def _figure_route(figure: Figure) -> str:
-    system, origin = figure
+def _value_route(system: System, origin: FigureOrigin) -> str:
     return format_route(origin.path, system.document.data, system.ordinals)
 
 
-def _short_route(figure: Figure, finding: Finding) -> str:
-    """Return the route of a figure, relative to the finding's call, consumer or component if it belongs to that."""
-    system, origin = figure
-    route = _figure_route(figure)
+def _short_route(value: _ValueWithOrigin, finding: Finding) -> str:
+    """Return the route of a value, relative to the finding's call, consumer or component if it belongs to that."""
+    system, origin = value
+    route = _value_route(system, origin)
     element_path = concrete_path(finding.at, "")
     for holder in (element_path, _holder_path(element_path)) if system is finding.at.system else ():
         if holder and origin.path[: len(holder)] == holder:
@@ -348,18 +362,18 @@ def _describe_origin(origin: FigureOrigin) -> str:
     return f"{origin.default_of}'s default" if origin.default_of else f"the {origin.title}"
 
 
-def _describe_assumptions(assumed: list[Figure], finding: Finding) -> str:
-    """Return a phrase that lists the assumed figures.
+def _describe_assumptions(assumed: list[_ValueWithOrigin], finding: Finding) -> str:
+    """Return a phrase that lists the assumed values.
 
     Example: "an estimated value for `flows.buy.peak` and HikariCP's default for `calls[db].pool.size`".
     """
     # If a field of the finding's own call or consumer is listed, leave out the same field of the others.
-    fields = tuple(f"].{_short_route(figure, finding)}" for figure in assumed)
-    assumed = [figure for figure in assumed if not _short_route(figure, finding).endswith(fields)]
+    fields = tuple(f"].{_short_route(value, finding)}" for value in assumed)
+    assumed = [value for value in assumed if not _short_route(value, finding).endswith(fields)]
     phrases = [
-        f"{_describe_origin(figure[1])} for `{_short_route(figure, finding)}`"
-        for figure in assumed[:_MAX_NAMED_FIGURES]
+        f"{_describe_origin(origin)} for `{_short_route((system, origin), finding)}`"
+        for system, origin in assumed[:_MAX_NAMED_VALUES]
     ]
-    if len(assumed) > _MAX_NAMED_FIGURES:
-        phrases.append(f"{len(assumed) - _MAX_NAMED_FIGURES} more")
+    if len(assumed) > _MAX_NAMED_VALUES:
+        phrases.append(f"{len(assumed) - _MAX_NAMED_VALUES} more")
     return listed(phrases)

@@ -81,19 +81,20 @@ class Outcomes:
         """Return how many pairs of check and subject could not be evaluated because fields are missing."""
         return sum(len(elements) for elements in self.unknown.values())
 
-    def count(self, subjects: Sequence[Element], unjudged: Sequence[Element], fired: Sequence[Element]) -> None:
-        """Add one check's results to `fired_in` and `clear_in`. A subject in neither `unjudged` nor `fired` is clear.
+    def count(self, subjects: Sequence[Element], skipped: Sequence[Element], fired: Sequence[Element]) -> None:
+        """Add one check's results to `fired_in` and `clear_in`. A subject in neither `skipped` nor `fired` is clear.
 
         `subjects` must be in the order of their systems.
         """
+        # If all subjects are in one system, the lengths are enough.
         system = subjects[0].system
         if system is subjects[-1].system:
             self.fired_in[system] += len(fired)
-            self.clear_in[system] += len(subjects) - len(unjudged) - len(fired)
-        elif len(unjudged) < len(subjects):
+            self.clear_in[system] += len(subjects) - len(skipped) - len(fired)
+        elif len(skipped) < len(subjects):
             self.fired_in.update(map(system_of, fired))
             self.clear_in.update(map(system_of, subjects))
-            self.clear_in.subtract(Counter(map(system_of, chain(unjudged, fired))))
+            self.clear_in.subtract(Counter(map(system_of, chain(skipped, fired))))
 
     def add(self, other: Outcomes) -> None:
         """Add the findings, faults and counts of `other` to these outcomes."""

@@ -43,7 +43,7 @@ def grows_with_load(check: Check) -> bool:
     return Trait.GROWS_WITH_LOAD in check.traits
 
 
-def _judges_partitions(check: Check) -> bool:
+def _checks_partition_load(check: Check) -> bool:
     return Trait.PARTITION_LOAD in check.traits
 
 
@@ -70,7 +70,7 @@ def with_partial_loads(outcomes: Outcomes, analyses: Analyses, run: Run, *, with
 
 
 def _add_findings_of_frequent_calls(outcomes: Outcomes, analyses: Analyses, least: KnownLoad, run: Run) -> Outcomes:
-    """Add the risks that exist if each call with two readings is made as often as it can be read."""
+    """Add the risks that exist if each call with two possible rates runs at the higher one."""
     most = assumed_load(analyses.load, for_each_message=True)
     busier = {part for part in analyses.load.solution.handled if most.at_least(part) > least.at_least(part)}
     if not busier:
@@ -87,9 +87,9 @@ def _add_findings_of_frequent_calls(outcomes: Outcomes, analyses: Analyses, leas
 
 
 def _add_findings_of_hidden_load(outcomes: Outcomes, analyses: Analyses, demanded: DemandedLoad, run: Run) -> Outcomes:
-    """Add the findings about partitions that only a protection hides which falls short."""
+    """Add the partition findings that are only hidden by an inadequate rate limit or declared load."""
     loaded = {component for component in demanded.behind_hidden() if has_partitions(component)}
-    rerun = run(_judges_partitions, analyses.under(demanded), _reads_load_of(loaded))
+    rerun = run(_checks_partition_load, analyses.under(demanded), _reads_load_of(loaded))
     new_findings = only_in_harsher_reading(outcomes, rerun)
     risks = [_name_hidden_load(raised, demanded) for raised in new_findings if raised.severity >= WARNING]
     return with_harsher_reading(outcomes, rerun, risks)
@@ -128,11 +128,9 @@ def _add_findings_of_assumed_load(
     rerun = run(grows_with_load, analyses.under(assumed), _reads_load_of(busier))
     new_findings = only_in_harsher_reading(outcomes, rerun)
     finding_key = finding_key_for(rerun.raised)
-    thresholds = (
-        dict(_overload_thresholds(new_findings, finding_key, analyses, assumed, run))
-        if new_findings and with_thresholds
-        else {}
-    )
+    thresholds = {}
+    if new_findings and with_thresholds:
+        thresholds = dict(_overload_thresholds(new_findings, finding_key, analyses, assumed, run))
     warnings = [_name_load_assumptions(raised, assumed, thresholds.get(finding_key(raised))) for raised in new_findings]
     return with_harsher_reading(outcomes, rerun, warnings)
 
@@ -144,7 +142,8 @@ def _components_with_relevant_load(subject: Element) -> list[Component]:
     if isinstance(subject, Call):
         return [subject.caller, *subject.targets]
     topic = subject.topic if isinstance(subject, Consume | Publish) else None
-    return list(filter(None, [topic or subject.component]))
+    component = topic or subject.component
+    return [component] if component else []
 
 
 def _reads_load_of(components: Set[Component]) -> Callable[[Element], bool]:
@@ -159,7 +158,7 @@ def reruns_on_known_load(check: Check, subject: Element, partly_known_components
 
 def reruns_on_hidden_load(check: Check, subject: Element, behind_hidden: Set[Component]) -> bool:
     """Return whether the check runs again on the subject, if a protection hides the load of these components."""
-    return _judges_partitions(check) and _reads_load_of(behind_hidden)(subject)
+    return _checks_partition_load(check) and _reads_load_of(behind_hidden)(subject)
 
 
 def _as_lower_bound(raised: Raised) -> Raised:
@@ -185,6 +184,7 @@ def _overload_thresholds(
         rerun_findings = run(lambda check: check.code in codes, analyses.under(load), subjects.__contains__).raised
         return {finding_key(raised): raised.finding.exposure or 0.0 for raised in rerun_findings}
 
+    # Two slightly lower loads give the slope and confirm that it is constant. Then solve for an exposure of 1.
     lower = exposures(1 - SHARE_STEP)
     lowest = exposures(1 - 2 * SHARE_STEP)
     for raised in findings:

@@ -13,31 +13,31 @@ from archlint.system.elements import Call, Component, Dependency, Element, Flow,
 
 
 def find_reached(systems: Mapping[str, System], used: Collection[str]) -> Callable[[Element], bool]:
-    """Return a predicate: whether an element is own, or can get other findings when an own system changes.
+    """Return a predicate for the team's own elements, and for those whose findings its changes can affect.
 
-    `used` are the own references of both revisions, so that both check the same elements. The predicate compares
+    `used` are the team's references in both revisions, so that both check the same elements. The predicate compares
     names, because checks also run on copies of the systems.
     """
     components = [component for system in systems.values() for component in system.components.values()]
-    own = [component for component in components if not component.system.is_other]
-    named = [component for component in components if full_name(component) in used]
-    loaded = postorder([*own, *named], _receivers)
+    own_components = [component for component in components if not component.system.is_other]
+    referenced = [component for component in components if full_name(component) in used]
+    loaded = postorder([*own_components, *referenced], _receivers)
     downstream = set(map(full_name, loaded))
     links = (edge for component in loaded for edge in component.incoming)
     other_links = (edge for edge in links if full_name(edge.source) not in downstream)
-    fellows = [edge.source for edge in other_links if _feels_other_callers(edge)]
-    reached = downstream.union(map(full_name, with_callers([*own, *fellows])))
+    competing_callers = [edge.source for edge in other_links if _feels_other_callers(edge)]
+    reached = downstream.union(map(full_name, with_callers([*own_components, *competing_callers])))
     # The quota of an account is reported at any of the components that use it.
-    whole = {system.name for system in systems.values() if not system.is_other or accounts_of(system)}
-    touched = {name.partition("/")[0] for name in reached}
+    fully_checked_systems = {system.name for system in systems.values() if not system.is_other or accounts_of(system)}
+    reached_systems = {name.partition("/")[0] for name in reached}
 
     def is_reached(element: Element) -> bool:
-        if element.system.name in whole:
+        if element.system.name in fully_checked_systems:
             return True
         if isinstance(element, Call) and full_name(element.caller) not in downstream:
             return any(full_name(target) in reached for target in (*element.targets, *element.fallbacks) if target)
         component = element.entry if isinstance(element, Flow) else element.component
-        return element.system.name in touched if component is None else full_name(component) in reached
+        return element.system.name in reached_systems if component is None else full_name(component) in reached
 
     return is_reached
 

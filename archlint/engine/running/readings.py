@@ -1,14 +1,14 @@
 """The one rule for facts that can be read in two ways. The checks run on both readings.
 
-| the readings                  | the result                                             |
-|-------------------------------|--------------------------------------------------------|
-| both fit                      | nothing                                                |
-| both break                    | the full severity, with the lower figure               |
-| one breaks, by stated figures | a warning with both figures, and the line that decides |
-| one breaks, only by a guess   | information, and the first question                    |
+| the readings                     | the result                                               |
+|----------------------------------|----------------------------------------------------------|
+| both pass                        | nothing                                                  |
+| both fail                        | the full severity, with the lower value                  |
+| one fails, given declared values | a warning with both values, and the line that settles it |
+| one fails, but only on a guess   | an info finding, and the first question                  |
 
-A default counts as a stated figure: it may raise a warning. A check that compares two readings by itself follows the
-same rule: it sets `Finding.assumes` where only one of them breaks.
+A default counts as a declared value, so it may raise a warning. A check that compares two readings by itself follows
+the same rule: it sets `Finding.assumes` if only one of them fails.
 """
 
 from __future__ import annotations
@@ -134,7 +134,7 @@ def _clear_for_both(clear: Clear, replaced: Raised) -> Clear | None:
 
 
 def _size(raised: Raised, at_most: Severity = ERROR) -> Size:
-    """Return the severity, and the harm in place of the exposure: a harsher reading always has more of that."""
+    """Return a size that compares harm instead of exposure, because a harsher reading always has more exposure."""
     harm = raised.check.harm if raised.finding.harm is None else raised.finding.harm
     return Size(min(raised.severity, at_most), harm)
 

@@ -59,7 +59,7 @@ def run_checks(
         checks = [check for check in checks if not is_file_subject(check.subject)]
     else:
         checks = [files.adapt(check) for check in checks if files.by_kind.get(check.subject)]
-    return _CheckRunner(tuple(systems), analyses, options or {}, timeout, distributions or {}, files, only).of(checks)
+    return _CheckRunner(tuple(systems), analyses, options or {}, timeout, distributions or {}, files, only).run(checks)
 
 
 class _CheckRunner:
@@ -91,7 +91,7 @@ class _CheckRunner:
         self._mentions: set[str] = set()
         self._timers = Timers()
 
-    def of(self, checks: Iterable[Check]) -> Outcomes:
+    def run(self, checks: Iterable[Check]) -> Outcomes:
         """Run the checks and return the outcomes. Checks of `Evaluation` run last; an unknown subject is a fault."""
         ordinary_checks: list[Check] = []
         evaluation_checks: list[Check] = []
@@ -100,8 +100,10 @@ class _CheckRunner:
             if self.files is None and check.subject != EVALUATION and not is_subject(check.subject):
                 hint = "; write `Change[Object]` or `Change[Resource]`" if "Change" in check.subject else ""
                 self._record_fault(check, f"visits `{check.subject}`, which is not a valid subject{hint}")
+            elif check.subject == EVALUATION:
+                evaluation_checks.append(check)
             else:
-                (evaluation_checks if check.subject == EVALUATION else ordinary_checks).append(check)
+                ordinary_checks.append(check)
         self._run_all(ordinary_checks)
         if evaluation_checks:
             self._run_all(evaluation_checks)
@@ -110,12 +112,15 @@ class _CheckRunner:
     def _run_all(self, checks: list[Check]) -> None:
         """Run the built-in checks, then each check of a plug-in."""
         built_in: list[Check] = []
-        of_plugins: list[Check] = []
+        plugin_checks: list[Check] = []
         for check in checks:
-            (built_in if is_built_in(check) else of_plugins).append(check)
+            if is_built_in(check):
+                built_in.append(check)
+            else:
+                plugin_checks.append(check)
         with remembering(), self._timers:
             self._run_built_in_checks(built_in)
-        for check in of_plugins:
+        for check in plugin_checks:
             # It may change the model, and set signal handlers of its own.
             with not_remembering(), self._timers:
                 self._run_plugin_check(check)

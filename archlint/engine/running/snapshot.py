@@ -23,13 +23,13 @@ from archlint.production.workloads import Workload
 from archlint.records import dataclass
 from archlint.system.elements import Dependency, Element, System
 
-_WITH_SLOTS = (Element, Dependency, Manifest, Document, Production, Workload, Object, Resource, Part, Value)
+_SLOTTED_TYPES = (Element, Dependency, Manifest, Document, Production, Workload, Object, Resource, Part, Value)
 _LAZY = frozenset({"ordinals"})
 """Attributes that are filled on first use."""
 
 
 @dataclass(frozen=True, slots=True)
-class _Saved:
+class _SavedContainer:
     """A container, and a copy of its contents. The contents of an object are its attributes."""
 
     container: Any
@@ -40,7 +40,7 @@ class Snapshot:
     """A copy of all mutable state of the systems of a run, or of what its files deploy."""
 
     def __init__(self, models: Iterable[System | Production]) -> None:
-        self._saved: list[_Saved] = []
+        self._saved: list[_SavedContainer] = []
         self._seen: set[int] = set()
         pending: list[Any] = list(models)
         while pending:
@@ -65,7 +65,7 @@ class Snapshot:
         if contents is None:
             return ()
         self._seen.add(id(value))
-        self._saved.append(_Saved(value, contents))
+        self._saved.append(_SavedContainer(value, contents))
         return contents.values() if isinstance(contents, dict) else contents
 
 
@@ -78,13 +78,13 @@ def _copy_contents(value: Any) -> Any:
         return value.copy()
     if isinstance(value, Spec | Objects):
         return vars(value).copy()
-    if isinstance(value, _WITH_SLOTS):
+    if isinstance(value, _SLOTTED_TYPES):
         return dict(_slot_values(value))
     return None
 
 
 def _slot_values(value: Any) -> Iterator[tuple[str, Any]]:
-    """Yield the name and value of each filled slot of an object, except the slots that are filled lazily."""
+    """Yield the name and value of each attribute in `__slots__` that is set, except the lazily computed ones."""
     for base in type(value).__mro__:
         for name in vars(base).get("__slots__", ()):
             is_lazy = name in _LAZY or (base is Production and name.startswith("_"))
@@ -92,7 +92,7 @@ def _slot_values(value: Any) -> Iterator[tuple[str, Any]]:
                 yield name, getattr(value, name)
 
 
-def _is_unchanged(saved: _Saved) -> bool:
+def _is_unchanged(saved: _SavedContainer) -> bool:
     current = _copy_contents(saved.container)
     if isinstance(current, set):
         return bool(current == saved.held)
@@ -104,7 +104,7 @@ def _is_unchanged(saved: _Saved) -> bool:
     return len(current) == len(saved.held) and all(map(operator.is_, before, after))
 
 
-def _restore_contents(saved: _Saved) -> None:
+def _restore_contents(saved: _SavedContainer) -> None:
     container = saved.container
     contents = saved.held
     if isinstance(container, list):
@@ -122,7 +122,7 @@ def _restore_contents(saved: _Saved) -> None:
             object.__setattr__(container, name, value)
 
 
-def _describe_change(saved: _Saved) -> str:
+def _describe_change(saved: _SavedContainer) -> str:
     """Return a phrase that names the changed container and what has changed in it."""
     container = saved.container
     before = saved.held

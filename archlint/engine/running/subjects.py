@@ -76,6 +76,7 @@ def mentioned_in(system: System) -> set[str]:
             _collect_keys("", component.spec, keys_by_parent)
         words.update(_technology_words(component))
     words.update(_link_words(system))
+    # Also list each named entry's keys under its section, so that `caches.redis.backup` gives `caches.backup`.
     for section in keys_by_parent.keys() & (keys_by_parent[""] | {"topics"}):
         names = keys_by_parent[section] & keys_by_parent.keys()
         keys_by_parent[section].update(*[keys_by_parent[name] for name in names])

@@ -17,7 +17,9 @@ def without_subsumed(outcomes: Outcomes) -> Outcomes:
     """
     replacing: dict[tuple[str, Place], list[Raised]] = {}
     for raised in outcomes.raised:
-        for code in () if raised.unproven else raised.check.subsumes:
+        if raised.unproven:
+            continue
+        for code in raised.check.subsumes:
             for element in elements_concerned(raised):
                 replacing.setdefault((code, place_of(element)), []).append(raised)
     if not replacing:
@@ -29,7 +31,8 @@ def without_subsumed(outcomes: Outcomes) -> Outcomes:
         candidates = (
             other for element in elements_concerned(raised) for other in replacing.get((code, place_of(element)), ())
         )
-        if not (explaining := tuple(other for other in candidates if _explains(other, raised))):
+        explaining = tuple(other for other in candidates if _explains(other, raised))
+        if not explaining:
             remaining.append(raised)
         else:
             subsumed.append(replace(raised, replaced_by=explaining))

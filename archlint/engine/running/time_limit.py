@@ -158,11 +158,11 @@ def _run_with_watchdog(seconds: float, action: Callable[[], None]) -> None:
     def watch() -> None:
         """Wait until the action ends. After the limit, raise TimedOut in its thread again and again."""
         cpu_start = cpu_clock()
-        wall_left = seconds * WALL_TIME_FACTOR
+        real_time_left = seconds * WALL_TIME_FACTOR
         wait = seconds
         while not ended.wait(wait):
-            wall_left -= wait
-            remaining = min(seconds - (cpu_clock() - cpu_start), wall_left)
+            real_time_left -= wait
+            remaining = min(seconds - (cpu_clock() - cpu_start), real_time_left)
             if remaining > 0:
                 wait = max(remaining, 1e-3)
                 continue

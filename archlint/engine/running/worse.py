@@ -67,10 +67,15 @@ class Effect(Generic[_Finding]):
     def new_or_worse(self) -> list[_Finding]:
         """Return the findings that the change adds or makes worse. Of several older ones of a risk, the last counts."""
         known = {self.same_risk(old): old for old in self.before()} if self.after else {}
-        return [now for now in self.after if (old := known.get(self.same_risk(now))) is None or self.is_worse(now, old)]
+        findings = []
+        for finding in self.after:
+            old = known.get(self.same_risk(finding))
+            if old is None or self.is_worse(finding, old):
+                findings.append(finding)
+        return findings
 
     def is_gone_or_milder(self, risk: Hashable) -> bool:
         """Return whether the change leaves fewer findings of a risk that was there, or makes the first one milder."""
-        older = [old for old in self.before() if self.same_risk(old) == risk]
-        newer = [now for now in self.after if self.same_risk(now) == risk]
-        return len(newer) < len(older) or self.is_worse(older[0], newer[0])
+        before = [old for old in self.before() if self.same_risk(old) == risk]
+        after = [now for now in self.after if self.same_risk(now) == risk]
+        return len(after) < len(before) or self.is_worse(before[0], after[0])

@@ -46,7 +46,7 @@ class Admission:
         self._old.add(identity[:-1])
         return "old"
 
-    def judge(self, identity: tuple[str, ...]) -> Standing:
+    def classify(self, identity: tuple[str, ...]) -> Standing:
         """Return whether an ignore or a waiver of the newer revision is old, new, not allowed or not exact."""
         if identity[:-1] in self._old:
             return "old"
@@ -56,18 +56,26 @@ class Admission:
         return "new" if identity[-1] == EXACT else "not-exact"
 
     def follow(self, moved: Callable[[str, Route], tuple[str, Route]]) -> bool:
-        """Count as old what only goes with a renamed or moved subject. Return whether any such was judged as new.
+        """Count ignores and waivers that only moved with their subject as old. Return whether any had counted as new.
 
-        `moved` returns the system and the route that an older route has now.
+        `moved` maps a system and route in the base to those in the head.
         """
-        followed = set()
-        for kind, system, route, *rest in self._old if self._new else ():
+        if not self._new:
+            return False
+        at_new_places = set()
+        for kind, system, route, *rest in self._old:
             place = system, route_steps(route)
-            if (new_place := moved(*place)) != place:
-                followed.add((kind, new_place, *rest))
-        found = {new for new in self._new if (new[0], (new[1], route_steps(new[2])), *new[3:]) in followed}
-        self._old |= found
-        return bool(found)
+            new_place = moved(*place)
+            if new_place != place:
+                at_new_places.add((kind, new_place, *rest))
+        only_moved = set()
+        for identity in self._new:
+            kind, system, route, *rest = identity
+            place = system, route_steps(route)
+            if (kind, place, *rest) in at_new_places:
+                only_moved.add(identity)
+        self._old |= only_moved
+        return bool(only_moved)
 
 
 def not_counted_row(label: str, standing: Standing) -> EvidenceRow:

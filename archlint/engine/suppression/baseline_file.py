@@ -89,12 +89,12 @@ class _BaselineReader:
             self.text = content.decode(encoding_of(content))
         except UnicodeDecodeError as error:
             self.text = content[: error.start].decode(encoding_of(content), "replace")
-            self._refuse("invalid UTF-8", len(self.text))
+            self._reject("invalid UTF-8", len(self.text))
 
     def baseline(self) -> Baseline:
         """Parse the text into a Baseline. Raises UsageError with line and column if it is malformed."""
         try:
-            document = json.loads(self.text, parse_constant=_refuse_json_constant)
+            document = json.loads(self.text, parse_constant=_reject_json_constant)
             self._validate_document(document)
             release = document.get("severities", 1)
             entries = [self._parse_entry(row, index, release) for index, row in enumerate(document["findings"])]
@@ -102,29 +102,29 @@ class _BaselineReader:
             conflict = (
                 " (unresolved merge conflict?)" if self._line_at(error.pos).startswith(("<<<", "===", ">>>")) else ""
             )
-            self._refuse(f"invalid JSON: {_lower_first_letter(error.msg)}{conflict}", error.pos)
+            self._reject(f"invalid JSON: {_lower_first_letter(error.msg)}{conflict}", error.pos)
         except (RecursionError, ValueError) as error:
-            self._refuse(f"invalid baseline: {error}", 0)
-        self._refuse_duplicates(entries)
+            self._reject(f"invalid baseline: {error}", 0)
+        self._reject_duplicates(entries)
         return baseline_of(entries, self.file)
 
     def _validate_document(self, document: object) -> None:
         """Raise UsageError if the top level of the parsed file is malformed."""
         if not isinstance(document, dict) or not isinstance(document.get("findings"), list):
-            self._refuse('expected an object with "version" and "findings"', 0)
+            self._reject('expected an object with "version" and "findings"', 0)
         version = document.get("version")
         if type(version) is not int or version != VERSION:
-            self._refuse(f"unsupported baseline version {json.dumps(version)} (expected {VERSION})", 0)
+            self._reject(f"unsupported baseline version {json.dumps(version)} (expected {VERSION})", 0)
         for key in sorted(document.keys() - {"version", "severities", "findings"}):
-            self._refuse(f"unknown key `{key}`", 0)
+            self._reject(f"unknown key `{key}`", 0)
         if type(document.get("severities", 1)) is not int:
-            self._refuse("`severities` must be an integer", 0)
+            self._reject("`severities` must be an integer", 0)
 
     def _parse_entry(self, row: Any, index: int, release: int) -> Entry:
         """Validate one row of `findings`, and return it as an Entry."""
         problem = _row_problem(row)
         if problem is not None:
-            self._refuse(problem, self._entry_offset(index))
+            self._reject(problem, self._entry_offset(index))
         fields: dict[str, Any] = {name: row[name] for name in _STRING_KEYS} | {"severity": _SEVERITIES[row["severity"]]}
         fields |= {name: row.get(name, "") for name in _OPTIONAL_TEXTS}
         fields |= {name: with_slashes(fields[name]) for name in ("project", "production", "file")}
@@ -141,12 +141,12 @@ class _BaselineReader:
             **fields, exposure=row.get("exposure"), limit=row.get("limit"), reason=row.get("reason"), release=release
         )
 
-    def _refuse_duplicates(self, entries: list[Entry]) -> None:
+    def _reject_duplicates(self, entries: list[Entry]) -> None:
         """Raise UsageError if two entries have the same fingerprint and place."""
         seen: set[Identity] = set()
         for index, entry in enumerate(entries):
             if entry.identity in seen:
-                self._refuse(f"duplicate fingerprint {entry.fingerprint}", self._entry_offset(index))
+                self._reject(f"duplicate fingerprint {entry.fingerprint}", self._entry_offset(index))
             seen.add(entry.identity)
 
     def _entry_offset(self, index: int) -> int:
@@ -157,7 +157,7 @@ class _BaselineReader:
         """Return the text of the line that contains the offset."""
         return self.text[self.text.rfind("\n", 0, offset) + 1 :].split("\n", 1)[0]
 
-    def _refuse(self, message: str, offset: int) -> NoReturn:
+    def _reject(self, message: str, offset: int) -> NoReturn:
         """Raise UsageError with the file, the line and column of the offset, and the message."""
         line = self.text.count("\n", 0, offset) + 1
         column = offset - self.text.rfind("\n", 0, offset)
@@ -217,7 +217,7 @@ def _skip_separators(text: str, offset: int) -> int:
     return offset
 
 
-def _refuse_json_constant(name: str) -> Any:
+def _reject_json_constant(name: str) -> Any:
     """Raise ValueError for `NaN` or `Infinity`, which Python's JSON decoder would accept."""
     raise ValueError(f"{name} is not a valid JSON number")
 

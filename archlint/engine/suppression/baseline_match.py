@@ -44,7 +44,7 @@ class BaselineMatch:
         self.used: set[Identity] = set()
         self._matches: dict[tuple[str, str], list[Entry]] = {}
         findings = list(filter(self._may_accept, report.with_subsumed))
-        # An entry is first for the finding that has its fingerprint.
+        # Match exact fingerprints first, so that no fallback takes another finding's entry.
         for finding in findings:
             self._record(finding, self._entries_for(finding, [finding.fingerprint]))
         for finding in findings:
@@ -113,19 +113,20 @@ class BaselineMatch:
         return sorted(systems | self._report.scope.codes_of.keys()) if self._report.drafted else []
 
     def _entries_at_route(self, finding: ReportedFinding) -> Iterator[Entry]:
-        """Yield the entries by address that have the finding's code and route, and whose address nothing has.
+        """Yield the unmatched address-based entries that have the finding's code and route.
 
-        They are for a finding in a plain manifest, which has no addresses, or in a root module or template that moved.
+        These match a finding in a plain manifest, which has no addresses, or in a root module or template that moved.
         """
         for entry in self._unused_by_route.get((finding.code, finding.path), ()):
             is_of_system = self._report.drafted or entry.system == finding.system
             if not is_of_system or entry.identity in self.used or not self.projects.is_for(entry, finding.system):
                 continue
-            if self._has_moved(entry, finding) if finding.alias else finding.address is None:
+            is_match = self._has_moved(entry, finding) if finding.alias else finding.address is None
+            if is_match:
                 yield entry
 
     def _has_moved(self, entry: Entry, finding: ReportedFinding) -> bool:
-        """Return whether the thing of an entry is nowhere else than where the finding is."""
+        """Return whether the entry's subject has moved to the finding's address, rather than just not being read."""
         if not self._is_whole or entry.key != finding.key:
             return False
         site = self._report.scope.sites[finding.system]
@@ -149,8 +150,8 @@ def renewed(entry: Entry, finding: ReportedFinding) -> Entry:
     """Return an entry under the fingerprint that its finding has now."""
     if entry.fingerprint == finding.fingerprint:
         return entry
-    is_older_than_addresses = not entry.project and not entry.fingerprint.startswith(ADDRESS_VERSION)
-    release = 1 if is_older_than_addresses else entry.release
+    predates_addresses = not entry.project and not entry.fingerprint.startswith(ADDRESS_VERSION)
+    release = 1 if predates_addresses else entry.release
     return replace(entry, fingerprint=finding.fingerprint, release=release, key=key_to_store(finding))
 
 
@@ -162,7 +163,10 @@ def key_to_store(finding: ReportedFinding) -> str:
 def _fingerprints_in_systems(finding: ReportedFinding, systems: Sequence[str]) -> Iterator[str]:
     """Yield the fingerprint by names that a drafted finding would have under each of these system names."""
     route = without_indexes(finding.path)
-    for ordinal in range(1, _MAX_TWINS) if systems and finding.alias and finding.address is None else ():
+    if not systems or not finding.alias or finding.address is not None:
+        return
+    # The finding doesn't store its ordinal among equal findings, so find the one that reproduces its alias.
+    for ordinal in range(1, _MAX_TWINS):
         if fingerprint(finding.code, finding.system, route, finding.key, ordinal) == finding.alias:
             yield from (fingerprint(finding.code, system, route, finding.key, ordinal) for system in systems)
             return

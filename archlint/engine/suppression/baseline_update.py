@@ -63,7 +63,7 @@ def compare(baseline: Baseline, report: Report, search: Search | None = None) ->
     absences = Absences(baseline, report, search or Search())
     match = absences.match
     absent = [entry for entry in baseline.entries.values() if entry.identity not in match.used]
-    parts = {entry: absences.unjudged_part(entry) for entry in absent}
+    parts = {entry: absences.unchecked_part(entry) for entry in absent}
     unaccepted = [finding for finding in _acceptable_findings(report) if match.suppress(finding) is None]
     return Comparison(
         report,
@@ -84,8 +84,8 @@ def written(comparison: Comparison, reason: str | None = None) -> Update:
     match = comparison.match
     report = comparison.report
     entries = [_entry_for(finding, comparison, reason) for finding in _acceptable_findings(report)]
-    shown = {(finding.system, finding.fingerprint) for finding in report.findings}
-    hidden = (finding for finding in report.subsumed if (finding.system, finding.fingerprint) not in shown)
+    shown_keys = {(finding.system, finding.fingerprint) for finding in report.findings}
+    hidden = (finding for finding in report.subsumed if (finding.system, finding.fingerprint) not in shown_keys)
     entries += (_placed(entry, finding, comparison) for finding in hidden if (entry := match.entry_of(finding)))
     return _update(comparison, entries, added=len(comparison.missing))
 
@@ -119,7 +119,7 @@ def _entry_for(finding: ReportedFinding, comparison: Comparison, reason: str | N
     old_reasons = (entry.reason for entry in (old, *match.entries_of(finding)) if entry and entry.reason)
     reason = next(old_reasons, reason)
     system = comparison.report.deciding_system(finding)
-    if old and comparison.absences.may_look_milder(old, system) and not old.accepted.outgrown_by(finding):
+    if old and comparison.absences.may_seem_milder(old, system) and not old.accepted.outgrown_by(finding):
         return _placed(replace(old, reason=reason), finding, comparison)
     entry = Entry(
         fingerprint=finding.fingerprint,

@@ -33,7 +33,8 @@ def notes_on_dates(ignores: Iterable[Ignore]) -> Iterator[Note]:
     """Yield a note for each ignore whose reason has a date, unless that only says when it was decided."""
     for ignore in ignores:
         dates = _DATE.finditer(ignore.reason)
-        if end := next((date[0] for date in dates if not _OF_THE_PAST.search(ignore.reason, 0, date.start())), None):
+        end_dates = (date[0] for date in dates if not _OF_THE_PAST.search(ignore.reason, 0, date.start()))
+        if end := next(end_dates, None):
             message = f"ignore comments never expire, so this one still applies after {end}; use a waiver with `until`"
             subjects = (*map(str, ignore.path[:2]), *ignore.names)
             yield Note(message, ignore.system.document.name, ignore.place.line, kind="dated-ignore", subjects=subjects)

@@ -92,8 +92,8 @@ def manifest_line(document: Document, depth: int | None, finding: ReportedFindin
         path = resolve(parse_route(finding.path), document.data, absent=True)
     except FieldPathError:
         return None
-    stated_path, place = document.spans.nearest(path[:depth])
-    return place.line if finding.system == system_name_in(document.data) and len(stated_path) > 1 else None
+    nearest_path, place = document.spans.nearest(path[:depth])
+    return place.line if finding.system == system_name_in(document.data) and len(nearest_path) > 1 else None
 
 
 class Ignores:
@@ -151,14 +151,18 @@ class Ignores:
                 return
 
     def _matching_names(self, finding: ReportedFinding) -> Iterator[_IgnoredName]:
-        """Return the ignored names that match the finding, on its line or on another line that acts on it."""
+        """Yield the ignored names that match the finding, on its line or on another line that acts on it."""
         places = [
             (finding.file, finding.place.line),
             *((file, find_line(finding)) for file, find_line in self._line_finders),
         ]
         places += [place for place in finding.ignorable_at if place not in places]
-        acting = (acting for place in places if place[1] is not None for acting in self._names_by_line.get(place, ()))
-        return (candidate for candidate in acting if candidate.target.is_of(finding))
+        for file, line in places:
+            if line is None:
+                continue
+            for ignored in self._names_by_line.get((file, line), ()):
+                if ignored.target.is_of(finding):
+                    yield ignored
 
     def settle(self, report: Report) -> None:
         """Record in each ignore the names that matched no finding, if the run would have found one there."""
@@ -190,10 +194,13 @@ class Ignores:
             resolved = [(name, target) for name, target in resolved if name not in _BROKEN_REFERENCE]
         mistakes = [target for _, target in resolved if isinstance(target, Mistake)]
         written = f"{comment.mark} {comment.text}"
+        path = None
+        if line is not None:
+            path = text.path_on(line) or text.path_on(call or line)
         ignore = Ignore(
             system=system,
             text=written,
-            path=(None if line is None else text.path_on(line) or text.path_on(call or line)) or system.path,
+            path=path or system.path,
             place=comment.place,
             line=line,
             names=parsed.names,
@@ -201,7 +208,7 @@ class Ignores:
             mistakes=tuple([parsed.mistake, *mistakes] if parsed.mistake else mistakes),
         )
         exact = EXACT if is_filled_in(reason) else ""
-        # An ignore for one production is not the one that all of them had.
+        # An ignore for one production environment has a different identity from one that they all share.
         reach = "shared" if self._shared_file(ignore, system.name) else ""
         for name, target in resolved:
             if isinstance(target, Target):
@@ -224,7 +231,7 @@ def _line_after(comment: Comment, text: CommentedText) -> int | None:
 
 
 def _without_secrets(reason: str) -> str:
-    """Return a reason without credentials. Its subject is no name of a secret, as in `shop/auth: agreed`."""
+    """Redact a reason's credentials, without mistaking a subject such as `shop/auth:` for the key of a secret."""
     subject = _SUBJECT_IN_A_SYSTEM.match(reason)
     start = subject.end() if subject else 0
     return reason[:start] + without_credentials(reason[start:])

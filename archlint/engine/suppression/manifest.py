@@ -54,8 +54,8 @@ def apply_ignores(
 
 def _with_ignores(report: Report, ignores: Ignores) -> Report:
     """Return the report with the uses of the ignores, and the notes on the dates in its own ones."""
-    own = (ignore for ignore in ignores.lasting if not ignore.system.is_other)
-    notes = tuple(dict.fromkeys((*report.note_records, *notes_on_dates(own))))
+    own_ignores = (ignore for ignore in ignores.lasting if not ignore.system.is_other)
+    notes = tuple(dict.fromkeys((*report.note_records, *notes_on_dates(own_ignores))))
     return replace(report, note_records=notes, ignore_uses=(*report.ignore_uses, *ignores.uses))
 
 

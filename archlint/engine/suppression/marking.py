@@ -32,19 +32,22 @@ def suppressed(report: Report, suppressors: Sequence[Suppressor]) -> Report:
     """
     if not suppressors:
         return report
-    given = report.with_subsumed
-    marked = [_mark_if_suppressed(finding, suppressors) for finding in given]
-    # A baseline accepts no cause: a new component on a single host is a new finding.
-    accepted = [new for old, new in zip(given, marked, strict=True) if new is not old and _is_accepted_in_writing(new)]
+    unmarked = report.with_subsumed
+    marked = [_mark_if_suppressed(finding, suppressors) for finding in unmarked]
+    # Only ignores and waivers extend to findings with the same cause. A baseline doesn't cover new components.
+    accepted = [
+        new for old, new in zip(unmarked, marked, strict=True) if new is not old and _is_accepted_in_writing(new)
+    ]
     if accepted:
         from archlint.engine.suppression.one_cause import AcceptedCauses
 
         marked = list(map(AcceptedCauses(accepted).extend_to, marked))
     findings = tuple(marked[: len(report.findings)])
-    subsumed = list(zip(given, marked, strict=True))[len(findings) :]
-    while uncovered := _uncovered_findings(findings, [marked for _, marked in subsumed if marked.hidden_by]):
+    subsumed = list(zip(unmarked, marked, strict=True))[len(findings) :]
+    # Show the findings that suppressed ones were hiding. These may be suppressed too, and hide further ones.
+    while uncovered := _uncovered_findings(findings, [new for _, new in subsumed if new.hidden_by]):
         findings = tuple(sorted((*findings, *uncovered), key=lambda finding: (*finding.order, finding.key)))
-        subsumed = [pair for pair in subsumed if not any(pair[1] is finding for finding in uncovered)]
+        subsumed = [(old, new) for old, new in subsumed if not any(new is finding for finding in uncovered)]
     # A later suppressor may uncover a finding, which must then still have its ignore.
     hidden = tuple(new if new.hidden_by and _is_accepted_in_writing(new) else old for old, new in subsumed)
     findings = tuple(_with_earlier_acceptance(finding, suppressors) for finding in findings)
@@ -98,10 +101,13 @@ def _mark_if_suppressed(finding: ReportedFinding, suppressors: Sequence[Suppress
 
 def deciding_suppression(suppressions: Sequence[Suppressed]) -> Suppressed | None:
     """Return the first suppression, or None. One that is shared or extended gives way to one for this place."""
-    if not suppressions or not (suppressions[0].shared_in or suppressions[0].is_extended):
-        return next(iter(suppressions), None)
+    if not suppressions:
+        return None
+    first = suppressions[0]
+    if not first.shared_in and not first.is_extended:
+        return first
     written = [suppression for suppression in suppressions if suppression.by in ("inline", "waiver")]
-    return min(written, key=lambda way: (way.is_extended, bool(way.shared_in), not way.is_new))
+    return min(written, key=lambda candidate: (candidate.is_extended, bool(candidate.shared_in), not candidate.is_new))
 
 
 def with_findings(report: Report, findings: Iterable[ReportedFinding]) -> Report:

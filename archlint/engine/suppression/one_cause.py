@@ -62,7 +62,7 @@ def _is_other_place(finding: ReportedFinding, accepted: ReportedFinding, cause: 
         return False
     if finding.component == accepted.component:
         return True
-    # To accept the outage of one service accepts not its host. And each caller of a dependency has its own timeout.
+    # Accepting one service's outage doesn't accept its host's, and each caller of a dependency has its own timeout.
     if accepted.is_consequence or is_cause_of_target(cause):
         return False
     return finding.priority <= accepted.priority  # a risk of an admin tool says nothing about the checkout

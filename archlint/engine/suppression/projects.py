@@ -71,7 +71,7 @@ class Projects:
         project = self.located(entry.project)
         if not entry.source and not site.source:
             return entry.system == system and not self.may_have_manifest(entry.project)
-        # Nothing names a project of `--from` but its path. Only a baseline that has moved with it shows where it is.
+        # A `--from` project is only identified by its path, so a move is only recognised if the baseline moved too.
         has_moved_along = is_inside(site.project, self.folder) and not is_inside(project, self.folder)
         return has_moved_along and self.is_deleted(entry.project)
 

@@ -29,7 +29,7 @@ def is_raised_by_release(finding: ReportedFinding, severity: Severity, exposure:
     `severity`, `exposure` and `release` are those of the entry.
     """
     if (exposure is None) != (finding.exposure is None):
-        return False  # it has new figures
+        return False  # its values have changed
     # Any check may say more of a draft than in the first release: the draft has more entries now.
     if release == 1 and (severity, finding.severity) == (INFO, WARNING):
         return True
@@ -39,7 +39,9 @@ def is_raised_by_release(finding: ReportedFinding, severity: Severity, exposure:
 
 def as_measured_by(release: int, finding: ReportedFinding) -> ReportedFinding:
     """Return the finding with the exposure that this release would have recorded."""
-    for row in finding.evidence if release < FIRST_WITH_BUSIEST_CONSUMER else ():
+    if release >= FIRST_WITH_BUSIEST_CONSUMER:
+        return finding
+    for row in finding.evidence:
         if row.name == NOMINAL_EXPOSURE:
             return replace(finding, exposure=float(row.value))
     return finding

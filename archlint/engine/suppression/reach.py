@@ -26,7 +26,7 @@ class Reach:
         return self.covers_project(site) and self.covers_production(site)
 
     def covers_project(self, site: Site) -> bool:
-        """Return whether the site is this project, a part of it, or a whole that has it."""
+        """Return whether the site is this project, lies inside it, or contains it."""
         if self.project is None:
             return True
         paths = (site.project, *site.paths)
@@ -43,20 +43,20 @@ class Reach:
         """Return whether a name means the production that the site is."""
         from archlint.importers.selection.environments import PRODUCTION, is_same_production, production_of, read_path
 
-        own = site.production
+        site_production = site.production
         is_default = site.is_default
         # `--from auto envs/prod-us` and `--from auto . --env prod-us` read one production. Only the second names it.
         if self.project is not None and not name and not is_inside(site.project, self.project):
-            names = filter(None, (own, *site.other_environments))
+            names = filter(None, (site_production, *site.other_environments))
             name = production_of(relative_path(self.project, site.project), names) or ""
-        if self.project is not None and not own and is_inside(site.project, self.project):
+        if self.project is not None and not site_production and is_inside(site.project, self.project):
             below = relative_path(site.project, self.project)
             if name and production_of(below, [name]):
                 return True
             if label := read_path(below).label:
-                own = label.name
+                site_production = label.name
                 is_default = is_same_production(label.name, PRODUCTION)
-        if is_same_production(name, own):
+        if is_same_production(name, site_production):
             return True
         # A team names its production only when it gets a second one. The first is then what it had.
         is_unnamed = not name or is_same_production(name, PRODUCTION)
@@ -96,12 +96,15 @@ def reach_of_file(file: str, site: Site) -> Reach:
 
 def is_shared(file: str, site: Site, sites: Iterable[Site]) -> bool:
     """Return whether a comment in this file also acts in another production, or in another of the `sites`."""
+    # A file that isn't named after one production environment applies to all of them.
     if site.other_productions and not reach_of_file(file, site).productions:
         return True
     if not site.paths or file == site.manifest or is_inside(file, site.project):
         return False
-    is_included = not any(is_inside(file, path) for path in site.paths)
-    return is_included or any(file in other.files for other in sites if other is not site)
+    is_included_from_outside = not any(is_inside(file, path) for path in site.paths)
+    if is_included_from_outside:
+        return True
+    return any(file in other.files for other in sites if other is not site)
 
 
 def is_inside(path: str, folder: str) -> bool:

@@ -23,7 +23,7 @@ from archlint.manifest.text.reader import read
 from archlint.records import dataclass
 
 Unjudged = Literal["project", "production", "file", "check"]
-"""What of an entry a run did not judge."""
+"""The part of an entry's scope that a run did not check."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,8 +56,8 @@ class Absences:
         self._undecided = cache(lambda code: UnevaluatedPlaces(row[1:] for row in report.scope.undecided([code])))
         self._in_environment = cache(self._absences_in)
 
-    def unjudged_part(self, entry: Entry) -> Unjudged | None:
-        """Return what of an entry without a finding the run did not judge, or None if the finding is gone."""
+    def unchecked_part(self, entry: Entry) -> Unjudged | None:
+        """Return which part of an unmatched entry's scope the run didn't check, or None if its finding is really gone."""
         system = self._system_of(entry)
         if system is None:
             if not self._is_project_deleted(entry):
@@ -66,11 +66,11 @@ class Absences:
         site = self._projects.sites[system]
         if not self._projects.reach_of(entry).covers_production(site) and not self._is_production_deleted(entry, site):
             return "production"
-        if part := self._unjudged_in(entry, system):
+        if part := self._unchecked_in(entry, system):
             return part
         return None if entry.project or self._is_gone_elsewhere(entry, system) else "production"
 
-    def may_look_milder(self, entry: Entry, system: str) -> bool:
+    def may_seem_milder(self, entry: Entry, system: str) -> bool:
         """Return whether the run that wrote the entry may have known more of the system than this one."""
         return self._sees_less(system) or self._lacks_objective(entry, system)
 
@@ -119,6 +119,7 @@ class Absences:
         return {system_name_in(read(source.content, source.name).data) for source in sources}
 
     def _is_project_deleted(self, entry: Entry) -> bool:
+        """Return whether the run searched where the entry's project used to be, and can tell that it is gone."""
         projects = self._projects
         if entry.source:
             return self._search.covers(projects.located(entry.project)) and projects.is_deleted(entry.project)
@@ -141,8 +142,8 @@ class Absences:
         is_own_file = production_of(entry.file, [entry.production]) is not None
         return is_own_file and not any(is_same_production(entry.production, name) for name in site.other_environments)
 
-    def _unjudged_in(self, entry: Entry, system: str) -> Unjudged | None:
-        """Return "file" or "check" if the run has not judged that of an entry of this system."""
+    def _unchecked_in(self, entry: Entry, system: str) -> Unjudged | None:
+        """Return "file" or "check" if the run didn't cover the entry's file or check in this system, or else None."""
         if not self._scope.judged(entry.code, system) or self._undecided(entry.code).touches(system, entry.route):
             return "check"
         if self._lacks_objective(entry, system):
@@ -175,11 +176,14 @@ class Absences:
     def _is_gone_elsewhere(self, entry: Entry, system: str) -> bool:
         """Return whether no other environment has the finding of an entry that names no production."""
         site = self._projects.sites[system]
-        for environment in (*site.other_environments, *(() if site.is_default else [None])):
+        environments: list[str | None] = list(site.other_environments)
+        if not site.is_default:
+            environments.append(None)  # the default environment
+        for environment in environments:
             other = self._in_environment(environment)
             if other is None or system not in other._scope.systems or entry.identity in other.match.used:
                 return False
-            if other._unjudged_in(entry, system):
+            if other._unchecked_in(entry, system):
                 return False
         return True
 

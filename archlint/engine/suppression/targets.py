@@ -121,7 +121,8 @@ class Targets:
         if check is not None:
             return Target(code=check.code)
         if check_and_rule := self._registry.find_rule(name):
-            return Target(code=check_and_rule[0].code, rule=check_and_rule[1])
+            check, rule = check_and_rule
+            return Target(code=check.code, rule=rule)
         if _PREFIX.fullmatch(name):
             return Mistake(f"`{name}` is a prefix, not a single check", "List each check by its code or name.", name)
         limit = self._find_limit(name)

@@ -86,11 +86,11 @@ def check_sides(base_input: SideInput, head_input: SideInput, check_side: SideCh
 
     # 3. Check the head, and pair its parts with those of the base.
     head_request = replace(head_request, drafts_before=tuple(base.drafts.items()))
-    head = _check_with_added_loads((head_request, head_sources), joined, check_side, admission.judge)
+    head = _check_with_added_loads((head_request, head_sources), joined, check_side, admission.classify)
     pairing = Pairing(base, head)
     if admission.follow(pairing.moved):
         # An ignore that seemed new has only moved with its renamed subject, so check again with it applied.
-        head = _check_with_added_loads((head_request, list(head_sources)), joined, check_side, admission.judge)
+        head = _check_with_added_loads((head_request, list(head_sources)), joined, check_side, admission.classify)
         pairing = Pairing(base, head)
     is_first_production = all(pair.is_first for pair in head_request.productions)
     edits = StatedEdits(pairing, is_first=is_first_production)

@@ -83,7 +83,7 @@ def _port_next_to(name: str, settings: _Settings) -> Value | None:
         return None
     stem = _HOST_ENDING.sub("", name).lower()
     port_names = (f"{stem}port", f"{stem}port_number")
-    # Of a key that a file has several times, it is not known which port goes with which host.
+    # If the port key is repeated, it is unknown which port belongs to this host.
     return next((values[0] for key, values in settings.items() if key.lower() in port_names and len(values) == 1), None)
 
 
@@ -113,7 +113,7 @@ def _ports_of_program(program: Program | None) -> Ports:
     usual = _usual_ports(technology.slug) if technology else frozenset()
     listening = _ports_in(port_values)
     numbers = (listening or usual) | (frozenset(program.ports) - usual)
-    # What names the ports of others, as a shared env file does, says nothing of this program.
+    # Skip settings that hold other services' ports, as a shared env file does.
     texts = (value.text for name, values in settings.items() if not _names_other_port(name) for value in values)
     return Ports(numbers, possible=frozenset(int(number) for text in texts for number in _NUMBER.findall(text)))
 

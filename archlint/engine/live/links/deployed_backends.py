@@ -71,20 +71,21 @@ def _unread_configuration(workload: Workload, production: Production) -> Iterato
 def _with_selectors(backends: Sequence[Backend], production: Production) -> list[Backend]:
     """Return the backends with their selectors, and the further versions that share a Service with one of them."""
     by_address = {backend.address: backend for backend in backends}
-    found = [*_behind_target_groups(by_address, production)]
+    selected = [*_behind_target_groups(by_address, production)]
     if production.workloads:
-        found += _behind_services(by_address, production)
-    by_address.update((backend.address, backend) for backend in found)
+        selected += _behind_services(by_address, production)
+    by_address.update((backend.address, backend) for backend in selected)
     return list(by_address.values())
 
 
 def _behind_services(backends: Mapping[Address, Backend], production: Production) -> Iterator[Backend]:
+    """Yield a backend for each Kubernetes workload of a service, with the Services and routes that lead to it."""
     from archlint.importers.sources.kubernetes.workloads import Workload as DraftedWorkload
 
     routes_to = _routes_by_service(production)
     for workload in production.workloads:
-        first = workload.follows if isinstance(workload, DraftedWorkload) else None
-        backend = backends.get((first or workload).address)
+        main_version = workload.follows if isinstance(workload, DraftedWorkload) else None
+        backend = backends.get((main_version or workload).address)
         if backend is None:
             continue
         selecting = (service for service, _ in production.services_to(workload))
@@ -93,7 +94,7 @@ def _behind_services(backends: Mapping[Address, Backend], production: Production
         rules = frozenset(rule for service in services for rule in routes_to[service.scope, service.name])
         backend = replace(backend, address=workload.address, selectors=services, routes=rules, replicas=replicas)
         backend = replace(backend, configuration=(*backend.configuration, *_unread_configuration(workload, production)))
-        if first is not None:
+        if main_version is not None:
             from archlint.importers.sources.kubernetes.pinned_routes import routes_pinned_to
 
             is_stopped = is_scaled_to_zero(workload) and not _is_woken_by_keda(workload.item, production)
@@ -119,6 +120,7 @@ def _is_woken_by_keda(workload: Object, production: Production) -> bool:
 
 
 def _behind_target_groups(backends: Mapping[Address, Backend], production: Production) -> Iterator[Backend]:
+    """Yield the backends that are cloud resources, each with its load balancer target groups."""
     groups = {resource.id: resource.address for resource in production.resources if resource.type == _TARGET_GROUP}
     members = []
     for resource in production.resources if groups else ():

@@ -51,12 +51,17 @@ def queue_links(draft: DraftedSystem) -> Iterator[QueueLink]:
 
 def _writers_of(topic: Topic, draft: DraftedSystem) -> Iterator[Component]:
     """Yield the components that publish to the topic. For a managed queue, also those that use it or feed it."""
-    yield from (publish.publisher for publish in topic.publishers)
-    if _is_managed_queue(topic, draft):
-        # It is also written by whoever is given its address, and by the topics that it subscribes to.
-        users = (edge.source for edge in topic.broker.incoming if edge.kind in ("call", "depends_on"))
-        yield from (user for user in users if not isinstance(user, Broker))
-        yield from (source for edge in topic.broker.outgoing for source in edge.targets if isinstance(source, Broker))
+    for publish in topic.publishers:
+        yield publish.publisher
+    if not _is_managed_queue(topic, draft):
+        return
+    # Any workload that is given the queue's address counts as a writer.
+    for edge in topic.broker.incoming:
+        if edge.kind in ("call", "depends_on") and not isinstance(edge.source, Broker):
+            yield edge.source
+    # So do the topics that the queue subscribes to, which appear as its dependencies.
+    for edge in topic.broker.outgoing:
+        yield from (target for target in edge.targets if isinstance(target, Broker))
 
 
 def _consumers_of(topic: Topic, draft: DraftedSystem) -> Iterator[Component]:
@@ -92,7 +97,7 @@ def _job_links(system: System, draft: DraftedSystem) -> Iterator[QueueLink]:
             is_shared = code not in enqueuing and any(_uses_store_of(service, brokers[worker]) for service in services)
             if is_shared or code == application:
                 workers.append(worker)
-        services.sort(key=lambda service: not service.incoming)  # a finding stands at one that takes requests
+        services.sort(key=lambda service: not service.incoming)  # report at a service that takes requests
         names = tuple(service.name for service in services)
         origin = programs[services[0]].origin
         yield QueueLink(by_name(application), "jobs", origin, names, _as_consumers(workers, draft), is_of_jobs=True)
