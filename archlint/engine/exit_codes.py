@@ -17,7 +17,7 @@ INTERRUPTED = 130
 def exit_code(report: Report, fail_on: str = "error") -> int:
     """Return the exit code for a report.
 
-    It is 2 for a failed plug-in or no verdict, 3 for a failed check, 1 for a broken file or failing findings, else 0.
+    It is 2 for a failed plugin or no verdict, 3 for a failed check, 1 for a broken file or failing findings, else 0.
     """
     fault_kinds = {fault.kind for fault in report.faults}
     fails = any(fails_run(finding, fail_on) for finding in report.findings)

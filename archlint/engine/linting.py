@@ -79,7 +79,7 @@ def check_linked(
     With `only`, just the systems of these files are checked; the others are context. A `trial` does not check the
     objects and resources of deployment files.
     """
-    checked = linked.judged(settings_of, registry)
+    checked = linked.as_checked(settings_of, registry)
     analyses = linked.analyses
     systems = [system for system in analyses.systems.values() if only is None or system.document.name in only]
     analyses_without = partial(analyses_without_figures, analyses)
@@ -188,7 +188,7 @@ def _live_systems(
 
 
 def _add_questions(report: Report, outcomes: Outcomes, linked: Linked, settings_of: SettingsOf) -> Report:
-    """Return the report with the questions for fields that checks need and the manifests do not state."""
+    """Return the report with the questions for fields that checks need and the manifests do not set."""
     analyses = linked.analyses
     documents = {file.document.name: file.document for file in linked.files}
     trials = partial(answer_trials, report, documents.__getitem__, analyses.knowledge, settings_of)
@@ -199,7 +199,7 @@ def _add_questions(report: Report, outcomes: Outcomes, linked: Linked, settings_
 
 
 def _gap_finder(outcomes: Outcomes, linked: Linked, settings_of: SettingsOf) -> Callable[[str], Gaps]:
-    """Return a function that finds the unstated fields of a system, given its name."""
+    """Return a function that finds the unset fields of a system, given its name."""
     analyses = linked.analyses
     unknown = cache(lambda: group_by_system(outcomes.unknown))
     uncalled = [raised.finding.at for raised in outcomes.raised if Trait.UNUSED_COMPONENT in raised.check.traits]

@@ -49,7 +49,7 @@ def load_workspace(request: Request, *, with_others: bool = True) -> LoadedWorks
     registry = analysis_registry(request, (source.name for source in sources))
     linked = load_and_link(sources, request, registry)
     faults = (*registry.faults, *linked.faults)
-    report = build_report(linked.judged(settings_finder(request, registry), registry), Outcomes(), faults)
+    report = build_report(linked.as_checked(settings_finder(request, registry), registry), Outcomes(), faults)
     report = without_findings_in_copies(report, request.others)
     report = with_others_named(linked.drafts.add_coverage(linked.drafts.add_sites(report)), request.others)
     return LoadedWorkspace(linked.analyses, linked.assumptions, report)

@@ -1,4 +1,4 @@
-"""Loads the plug-ins and builds the registry of their checks."""
+"""Loads the plugins and builds the registry of their checks."""
 
 from __future__ import annotations
 
@@ -32,9 +32,9 @@ def load_registry(
     *,
     deferred: bool = False,
 ) -> Registry:
-    """Load the built-in checks, all plug-ins and the rule files, and return the registry.
+    """Load the built-in checks, all plugins and the rule files, and return the registry.
 
-    A plug-in that fails becomes a fault with the name of its distribution; the others are kept. With `deferred`, a
+    A plugin that fails becomes a fault with the name of its distribution; the others are kept. With `deferred`, a
     built-in check is imported when a run first needs it. `rules` are the paths of rule files, which are read from
     `source`. Raises UsageError if a rule file is invalid.
     """
@@ -50,12 +50,12 @@ def load_registry(
 
 @cache
 def _built_in_registry(entry_points: tuple[EntryPoint, ...], deferred: bool) -> Registry:
-    """Return the registry of a process without plug-ins, which is the same for all its runs."""
+    """Return the registry of a process without plugins, which is the same for all its runs."""
     return _load_plugins(entry_points, deferred)
 
 
 def _load_plugins(entry_points: tuple[EntryPoint, ...], deferred: bool) -> Registry:
-    """Return a registry of the checks of these entry points. A plug-in that does not load becomes a fault."""
+    """Return a registry of the checks of these entry points. A plugin that does not load becomes a fault."""
     owners: dict[str, EntryPoint] = {}
     plugins: list[PluginContents] = []
     faults: list[Fault] = []
@@ -81,14 +81,14 @@ _NO_OWNERS: Mapping[str, EntryPoint] = {}
 
 @dataclass(frozen=True, slots=True)
 class PluginContents:
-    """What one plug-in defines: checks by their code, and `x-` blocks by their name."""
+    """What one plugin defines: checks by their code, and `x-` blocks by their name."""
 
     checks: dict[str, Check] = field(default_factory=dict)
     extensions: dict[str, Extension] = field(default_factory=dict)
 
     @property
     def keys(self) -> Iterator[str]:
-        """Yield the check codes, check names and block names of this plug-in. No other plug-in may use them."""
+        """Yield the check codes, check names and block names of this plugin. No other plugin may use them."""
         for check in self.checks.values():
             yield from (check.code, check.name)
         yield from self.extensions
@@ -118,7 +118,7 @@ def _load_built_in_checks(entry: EntryPoint, deferred: bool) -> PluginContents:
 
 
 def _load_plugin(entry: EntryPoint, owners: Mapping[str, EntryPoint]) -> PluginContents:
-    """Import a plug-in and return its checks and blocks. Raises PluginError if it ships nothing, or for a clash."""
+    """Import a plugin and return its checks and blocks. Raises PluginError if it ships nothing, or for a clash."""
     contents = _collect_definitions(entry, load_modules(entry), owners)
     if not contents.checks and not contents.extensions and configuration_of(entry) is None:
         raise PluginError(entry, f"`{entry.value}` defines no checks; list the modules where they are defined")
@@ -146,7 +146,7 @@ def _collect_definitions(
 
 
 def _reject_clash(entry: EntryPoint, key: str, owner: EntryPoint | None, is_duplicate: bool) -> None:
-    """Raise PluginError if the key is reserved, belongs to another plug-in, or is used twice in this plug-in."""
+    """Raise PluginError if the key is reserved, belongs to another plugin, or is used twice in this plugin."""
     kind = "block" if key.startswith("x-") else "check"
     if key in MANIFEST_ERROR_NAMES:
         raise PluginError(entry, f"`{key}` is reserved by archlint")

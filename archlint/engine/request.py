@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 STAND_IN_MANIFEST = b"archlint: 1\nfrom: auto\n"
-"""The live manifest that a run with `--from` uses. It states nothing, and is in no file."""
+"""The live manifest that a run with `--from` uses. It declares nothing, and is in no file."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,7 +63,7 @@ class Request:
     `exclude` has the patterns that a search leaves out; with `force_exclude` they also apply to named files. Manifests
     and deployment files are read from `tree`. With `from_files`, `stand_in` replaces all manifests. `unsaved` are the
     texts of an editor: each replaces its file, or is read in addition. `environment` is the one that all live manifests
-    read, whatever they state.
+    read, whatever their `from` says.
     `cache` allows the run to read and write the user's cache. `cores` is how many processes may run checks at once;
     None means all cores.
     """
@@ -133,12 +133,12 @@ class Request:
 
     @property
     def is_what_if(self) -> bool:
-        """Return whether `--set` or `--scale-load` replaces what the manifests state."""
+        """Return whether `--set` or `--scale-load` overrides manifest values."""
         return bool(self.overrides) or self.scale_load is not None
 
     @property
-    def is_older_side(self) -> bool:
-        """Return whether the request reads the older revision of a comparison."""
+    def is_base(self) -> bool:
+        """Return whether the request reads the base revision of a comparison."""
         return self.revision is not None and self.tree is self.revision.tree
 
 
@@ -165,7 +165,7 @@ def changes_cited_code(revision: Difference, manifests: Sequence[Source], reques
 def settings_finder(request: Request, registry: Registry) -> SettingsFinder:
     """Return the object that finds each manifest's settings, from the command line and the configuration files.
 
-    Raises UsageError if the command line names an unknown selector or profile, or if a required plug-in is missing.
+    Raises UsageError if the command line names an unknown selector or profile, or if a required plugin is missing.
     """
     if request.configurations is not None:
         verify_required_plugins(request.configurations.of_run(), registry)

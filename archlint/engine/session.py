@@ -1,4 +1,4 @@
-"""Runs archlint once, from a Request to a Report, and applies a baseline or an older revision."""
+"""Runs archlint once, from a Request to a Report, and applies a baseline or a base revision."""
 
 from __future__ import annotations
 
@@ -177,7 +177,7 @@ def _read_baselines(sources: Sequence[Source], request: Request, registry: Regis
 def _check_or_compare(
     sources: Sequence[Source], request: Request, settings_of: SettingsOf, registry: Registry
 ) -> Report:
-    """Return the report of a plain run, or of a comparison with an older revision. Apply baselines, try fixes."""
+    """Return the report of a plain run, or of a comparison with a base revision. Apply baselines, try fixes."""
     if request.others.settings_from:
         settings_of = settings_finder(request, registry)
     own_sources = [source for source in sources if not source.is_other]

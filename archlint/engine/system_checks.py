@@ -53,7 +53,7 @@ class SystemChecker:
     ) -> None:
         """Group the systems by their settings.
 
-        `analyses_without` returns the analyses of the same systems without some figures. With `is_affected`, only the
+        `analyses_without` returns the analyses of the same systems without some values. With `is_affected`, only the
         subjects that it accepts are checked, and only for warnings and errors. Such a run is always a trial: its
         messages are not shown, so no work is spent on them. `is_reached` only leaves subjects out.
         """
@@ -181,7 +181,7 @@ class SystemChecker:
 
     @cached_property
     def _origins(self) -> Origins | None:
-        """Return where the figures of the systems come from, or None if no manifest names an origin."""
+        """Return where the values of the systems come from, or None if no manifest names an origin."""
         systems = self._analyses.systems.values()
         markers = ("origins", "# from ")
         if not any(system.drafted or any(marker in system.document.text for marker in markers) for system in systems):
@@ -324,7 +324,7 @@ def _clears_at_fixed_severity(finding: Finding, severity: Severity) -> tuple[Cle
 
 
 def _unique_faults(faults: Iterable[Fault]) -> list[Fault]:
-    """Return the first fault of each check or plug-in. A check may fail under several settings."""
+    """Return the first fault of each check or plugin. A check may fail under several settings."""
     first_faults: dict[tuple[str, str], Fault] = {}
     for fault in faults:
         first_faults.setdefault((fault.kind, fault.name), fault)

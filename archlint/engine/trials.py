@@ -87,7 +87,7 @@ class Linked:
             facts |= dated_facts_used(system, draft.production if draft else None, settings_of(file).checks)
         return tuple(sorted(facts))
 
-    def judged(self, settings_of: SettingsOf, registry: Registry) -> Checked:
+    def as_checked(self, settings_of: SettingsOf, registry: Registry) -> Checked:
         """Return the record of what this run checks: its files, systems, selected checks and assumptions."""
         checks = all_checks([settings_of(file.document.name) for file in self.files])
         today = self.analyses.today

@@ -64,9 +64,11 @@ def _converter(hint: Any) -> Convert | None:
     """Return a function that converts JSON data to this type, or None if the data needs no conversion."""
     arguments = get_args(hint)
     if isinstance(hint, UnionType):
+        # An optional value, `X | None`.
         inner = next(filter(None, map(_converter, arguments)), None)
         return inner and (lambda value: None if value is None else inner(value))
     if get_origin(hint) is not None and (len(arguments) == 1 or arguments[1] is Ellipsis):
+        # A sequence of one type, such as `tuple[X, ...]`.
         convert_item = _converter(arguments[0])
         return tuple if convert_item is None else lambda values: tuple(map(convert_item, values))
     if get_origin(hint) is tuple:

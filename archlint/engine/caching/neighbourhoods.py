@@ -41,7 +41,7 @@ _ALL_FILES: FileSet = -1
 class Neighbourhood:
     """The files that can change the results of one system, by their position in the run.
 
-    The whole text of `files` matters. Of `witnesses`, it only matters that they state the shared `facts`.
+    The whole text of `files` matters. The `witnesses` only matter because they declare the shared `facts`.
     """
 
     files: frozenset[int]
@@ -157,12 +157,8 @@ class _WorkspaceGraph:
             if not link.plain or (link.is_call and not self._services.issuperset(link.targets)):
                 readers = source_file | _union_for(link.targets, self._downstream)
                 if readers.bit_count() > 1:
-                    yield (
-                        readers,
-                        source_file
-                        | _union_for(link.targets, self._upstream_of_downstream)
-                        | self._downstream.get(link.source, 0),
-                    )
+                    other_senders = _union_for(link.targets, self._upstream_of_downstream)
+                    yield readers, source_file | other_senders | self._downstream.get(link.source, 0)
                     if len(link.targets) > 1:  # after a loss, the load on one depends on what else fails
                         yield readers, needed_by_callers
         calls = ((link.source, target) for link in self._links if link.is_call for target in link.targets)
@@ -174,9 +170,9 @@ class _WorkspaceGraph:
         """Yield (file, files that load its dependencies) for files whose flows are followed with other flows."""
         for index, components in self._components_by_file.items():
             downstream = chosen(self._outlines, _union_for(components, self._downstream))
-            if is_followed_with_others(
-                sum(outline.size for outline in downstream), sum(outline.entries for outline in downstream)
-            ):
+            size = sum(outline.size for outline in downstream)
+            entries = sum(outline.entries for outline in downstream)
+            if is_followed_with_others(size, entries):
                 yield 1 << index, _union_for(components, self._upstream_of_downstream)
 
     def _needs_across_regions(self, file_sets: Sequence[FileSet]) -> Iterator[tuple[FileSet, FileSet]]:
@@ -188,7 +184,8 @@ class _WorkspaceGraph:
         for index, components in self._components_by_file.items():
             for region in (regions[0] for regions in self._outlines[index].regions if len(regions) == 1):
                 elsewhere = _union(files for regions, files in files_by_regions.items() if region not in regions)
-                yield 1 << index, _union(chosen(file_sets, _union_for(components, self._upstream) & elsewhere))
+                remote_callers = _union_for(components, self._upstream) & elsewhere
+                yield 1 << index, _union(chosen(file_sets, remote_callers))
 
     def _needs_from_shared_losses(self, file_sets: Sequence[FileSet]) -> Iterator[tuple[FileSet, FileSet]]:
         """Yield (files, all that a system depends on) for the callers that one loss in that system may hurt.
@@ -278,21 +275,21 @@ def _union(sets: Iterable[FileSet]) -> FileSet:
 
 
 class _SharedFacts:
-    """The facts that systems share without a reference, and the files that state them.
+    """The facts that systems share without a reference, and the files that set them.
 
-    If facts contradict each other, the first or the last wins. So the first and the last file that state a fact can
+    If facts contradict each other, the first or the last wins. So the first and the last file that set a fact can
     represent all files.
     """
 
     def __init__(self, outlines: Sequence[Outline]) -> None:
         self._names = [{name for name, _ in outline.facts} for outline in outlines]
-        self._stated: dict[str, list[tuple[str, int]]] = defaultdict(list)
+        self._facts_by_name: dict[str, list[tuple[str, int]]] = defaultdict(list)
         seen_systems: set[str | None] = set()
         for index, outline in enumerate(outlines):
             for name, fact in outline.facts:
                 # A second system of one name is not linked.
                 if outline.system not in seen_systems or fact == CREDENTIALS:
-                    self._stated[name].append((fact, index))
+                    self._facts_by_name[name].append((fact, index))
             seen_systems.add(outline.system)
         self._cached_witnesses = cache(self._witnesses_and_digest)
 
@@ -301,12 +298,12 @@ class _SharedFacts:
         files = chosen(range(len(self._names)), file_set)
         names = sorted({ALL_SYSTEMS}.union(*(self._names[index] for index in files)))
         witnessed = [self._cached_witnesses(name) for name in names]
-        witnesses = frozenset(index for stating_files, _ in witnessed for index in stating_files)
+        witnesses = frozenset(index for witness_files, _ in witnessed for index in witness_files)
         return Neighbourhood(frozenset(files), witnesses, tuple(facts for _, facts in witnessed))
 
     def _witnesses_and_digest(self, name: str) -> tuple[set[int], str]:
-        """Return the first and last file that state each fact of this name, and a digest of these facts in order."""
-        last = dict(self._stated[name])
-        first = dict(reversed(self._stated[name]))
+        """Return the first and last file that set each fact of this name, and a digest of these facts in order."""
+        last = dict(self._facts_by_name[name])
+        first = dict(reversed(self._facts_by_name[name]))
         has_several_systems = [first[fact] != index for fact, index in last.items() if fact == SYSTEM]
         return {*first.values(), *last.values()}, digest((name, list(first), list(last), has_several_systems))

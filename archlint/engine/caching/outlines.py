@@ -40,7 +40,8 @@ if TYPE_CHECKING:
 
 ALL_SYSTEMS = ""
 """The name of the facts that count for all systems of a run."""
-SYSTEM, CREDENTIALS = "is a system", "may quote credentials"
+SYSTEM = "is a system"
+CREDENTIALS = "may quote credentials"
 WHOLE_SYSTEM = ""
 """The name of a pseudo-component that means its whole system."""
 
@@ -67,7 +68,7 @@ class Outline:
     """The parts of one manifest that can change the results of other systems.
 
     `system` is None if no name can be read. `sound` means that the file alone has no errors. `facts` are what systems
-    share without a reference, such as a region or the figures of a provider, as names and digests. `quotas` are the
+    share without a reference, such as a region or the values of a provider, as names and digests. `quotas` are the
     accounts and technologies whose limits the system may share with others.
     """
 
@@ -91,9 +92,9 @@ class Outline:
     """Components that the loss of an instance, a zone or a host stops."""
     budgets: tuple[Budget, ...] = ()
     region_loss: Failure | None = None
-    """The loss of a region by default figures, with the longest recovery that a component states."""
+    """The loss of a region by default values, with the longest recovery that a component declares."""
     stated_regions: tuple[Failure, ...] = ()
-    """The losses of the regions whose availability the topology states. They count in all systems."""
+    """The losses of the regions whose availability the topology declares. They count in all systems."""
     regions: tuple[tuple[str, ...], ...] = ()
     """The distinct sets of regions that its components are in."""
     size: int = 0
@@ -148,13 +149,13 @@ def _max_entry_count(system: System) -> int:
 
     A component may count because it has an objective, is critical, or is in a draft.
     """
-    promises = SloScope({system.name: system})
+    slo_scope = SloScope({system.name: system})
     components = system.components.values()
-    needed = promises.graph.needed_by(promises.flows, with_alternatives=True)
+    needed = slo_scope.graph.needed_by(slo_scope.flows, with_alternatives=True)
     extra_entries = (
         component
         for component in components
-        if component not in needed and (is_critical(component) or not promises.flows)
+        if component not in needed and (is_critical(component) or not slo_scope.flows)
     )
     return len(system.flows) + len(
         {*extra_entries, *(service for service in system.services.values() if service.spec.slo)}
@@ -189,30 +190,31 @@ def _links(system: System, sound: bool) -> Iterator[Link]:
     yield from _message_links(system)
     for edge in (edge for edge in system.dependencies if edge.kind not in ("publish", "consume")):
         reached = (*edge.targets, *filter(None, getattr(edge.item, "fallbacks", ())))
-        reached += (edge.source,) if edge.kind == "failover_to" else ()  # the two are alternatives for all callers
+        if edge.kind == "failover_to":  # the two are alternatives for all callers
+            reached += (edge.source,)
         targets = tuple(map(_qualified_name, reached))
         fans_out = edge.call is not None and edge.call.spec.per_request > 1
         yield Link(
             _qualified_name(edge.source),
             targets,
-            len(targets) == 1 and is_plain_call(edge),
-            edge.call is not None,
-            fans_out,
+            plain=len(targets) == 1 and is_plain_call(edge),
+            is_call=edge.call is not None,
+            fans_out=fans_out,
         )
         # Load also runs against an edge: from a store to its replicas and read models.
         if edge.kind in ("replica_of", "projection"):
-            yield Link(targets[0], (_qualified_name(edge.source),), False)
+            yield Link(targets[0], (_qualified_name(edge.source),), plain=False)
     for flow in system.flows.values():
         if flow.entry is not None and flow.through:
             yield from (
-                Link(_qualified_name(network), (_qualified_name(flow.entry),), False) for network in flow.through
+                Link(_qualified_name(network), (_qualified_name(flow.entry),), plain=False) for network in flow.through
             )
-            yield Link(_qualified_name(flow.entry), tuple(map(_qualified_name, flow.through)), False)
+            yield Link(_qualified_name(flow.entry), tuple(map(_qualified_name, flow.through)), plain=False)
     if not sound or system.manifest.shadow or any(name in system.outside for name in _named_without_edge(system)):
         whole_system = f"{system.name}/{WHOLE_SYSTEM}"
         members = (*map(_qualified_name, system.components.values()), *system.outside)
-        yield Link(whole_system, members, False)
-        yield from (Link(member, (whole_system,), False) for member in members)
+        yield Link(whole_system, members, plain=False)
+        yield from (Link(member, (whole_system,), plain=False) for member in members)
 
 
 def _message_links(system: System) -> Iterator[Link]:
@@ -223,15 +225,15 @@ def _message_links(system: System) -> Iterator[Link]:
     for publish in system.publishes:
         publisher = _qualified_name(publish.publisher)
         topic = _qualified_topic(publish)
-        yield from (Link(publisher, (topic,), True), Link(publisher, (_broker_of_topic(topic),), False))
+        yield from (Link(publisher, (topic,), plain=True), Link(publisher, (_broker_of_topic(topic),), plain=False))
     for consume in system.consumes:
         consumer = _qualified_name(consume.consumer)
         topic = _qualified_topic(consume)
         group = _consumer_group_name(consume)
-        yield from (Link(topic, (consumer,), True), Link(consumer, (_broker_of_topic(topic), group), True))
-        yield Link(group, (consumer,), True)
+        yield from (Link(topic, (consumer,), plain=True), Link(consumer, (_broker_of_topic(topic), group), plain=True))
+        yield Link(group, (consumer,), plain=True)
         if (dead_letter := consume.spec.dead_letter) is not None and dead_letter in system.outside:
-            yield Link(consumer, (dead_letter,), False)
+            yield Link(consumer, (dead_letter,), plain=False)
 
 
 def _qualified_topic(item: Publish | Consume) -> str:
@@ -249,7 +251,7 @@ def _consumer_group_name(consume: Consume) -> str:
 
 
 def _topic_names(system: System) -> Iterator[str | None]:
-    """Yield the topic references in publishes, consumes and dead letters; None where a dead letter is not stated."""
+    """Yield the topic references in publishes, consumes and dead letters; None where a dead letter is not set."""
     yield from (publish.spec.to for publish in system.publishes)
     yield from (name for consume in system.consumes for name in (consume.spec.source, consume.spec.dead_letter))
     yield from (topic.spec.dead_letter for topic in system.topics.values())
@@ -277,14 +279,14 @@ def _run_wide_facts(system: System) -> Iterator[tuple[str, str]]:
         rest = {field: value for field, value in vars(topology).items() if field not in ("regions", "links")}
         for part in (rest, *(topology.regions or {}).items(), *(topology.links or ())):
             yield ALL_SYSTEMS, digest(part)
-    if "origins" in system.document.text and _needs_assumed_figures(system):
+    if "origins" in system.document.text and _needs_assumed_values(system):
         yield ALL_SYSTEMS, "needs its assumed figures"
 
 
-def _needs_assumed_figures(system: System) -> bool:
-    """Return whether the manifest is invalid without its assumed figures.
+def _needs_assumed_values(system: System) -> bool:
+    """Return whether the manifest is invalid without its assumed values.
 
-    The run then checks no system a second time without such figures.
+    The run then checks no system a second time without such values.
     """
     from archlint.manifest.origins import origins_of, without_figures
 
@@ -294,22 +296,22 @@ def _needs_assumed_figures(system: System) -> bool:
 
 
 def _provider_facts(losses: Losses) -> Iterator[tuple[str, str]]:
-    """Yield the label of each provider that a component uses, with a digest of what the component states about it.
+    """Yield the label of each provider that a component uses, with a digest of what the component declares about it.
 
-    What the externals of a provider state counts for the provider, unless it also runs something else.
+    The fields of a provider's externals count for the provider, unless it also runs something else.
     """
     for component in losses.components:
         for domain in losses.shares(component):
             if domain.kind == "provider":
-                stated_fields = [pair for pair in vars(component.spec).items() if pair[0] not in _DESCRIPTIVE_FIELDS]
+                fields = [(key, value) for key, value in vars(component.spec).items() if key not in _DESCRIPTIVE_FIELDS]
                 yield (
                     domain.label,
-                    digest(stated_fields) if isinstance(component, External) else digest(_placement(component)),
+                    digest(fields) if isinstance(component, External) else digest(_placement(component)),
                 )
 
 
 def _placement(component: Component) -> object:
-    """Return the `zones` and `domains` that the component states."""
+    """Return the `zones` and `domains` that the component declares."""
     return [getattr(component.spec, field, None) for field in ("zones", "domains")]
 
 

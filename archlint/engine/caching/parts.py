@@ -101,7 +101,7 @@ def parts_of(
                 fired=checker.fired_in[system],
                 unevaluated=tuple((code, needs, tuple(map(route, elements))) for (code, needs), elements in groups),
                 gaps=questions.gaps_of(system.name) if is_own else _NO_GAPS,
-                admitted=tuple(pair for pair in admitted if pair[0][1] == system.name),
+                admitted=tuple((identity, standing) for identity, standing in admitted if identity[1] == system.name),
                 uncompared_ceilings=tuple(uncompared_ceilings(system, linked.analyses)) if is_own else (),
                 without_limits=tuple(without_limits(system, linked.analyses)) if is_own else (),
                 missing_fields=tuple(missing_fields(unevaluated.get(system, {}))),

@@ -96,7 +96,7 @@ class _CheckedSide:
 
 
 class ReportCache:
-    """Wraps the function that checks one side. A cached report serves both sides of a comparison, or the older side."""
+    """Wraps the function that checks one revision. A cached report serves as the base, or as both base and head."""
 
     def __init__(
         self,
@@ -116,7 +116,7 @@ class ReportCache:
         self._memory = memory if memory is not None and memory.store is not None else None
         self._key = self._key_of(sources, request)
         self._report = self._report_for_both_sides()
-        self._older: _CheckedSide | None = None
+        self._base: _CheckedSide | None = None
         if self._memory is None:
             debug("cache: no report is kept%s", ", because a plugin is installed" if registry.has_plugins else "")
         else:
@@ -127,8 +127,8 @@ class ReportCache:
         if self._report is not None:
             return Side(self._report, sources, {}, request)
         if self._memory is None or not (sources is self._sources and request.tree is self._request.tree):
-            return self._cached_older_side(sources, request, admits) or self._run_checks(sources, request, admits).side
-        checked = self._reuse_older_side(request) or self._run_checks(sources, request, admits)
+            return self._cached_base(sources, request, admits) or self._run_checks(sources, request, admits).side
+        checked = self._reuse_base(request) or self._run_checks(sources, request, admits)
         if self._key and self._depends_only_on_files(checked):
             self._store(self._key, to_json_data(self._to_cache_entry(checked)), checked.side.drafts, self._memory)
         return checked.side
@@ -175,20 +175,20 @@ class ReportCache:
         checked = _CheckedSide(
             self._check_side(settings_of, self._registry, sources, request, record_admission), names, standings
         )
-        if self._key and request.is_older_side and self._key_of(sources, request) == self._key:
-            self._older = checked
+        if self._key and request.is_base and self._key_of(sources, request) == self._key:
+            self._base = checked
         return checked
 
-    def _reuse_older_side(self, request: Request) -> _CheckedSide | None:
-        """Return the result of the older side if this side has the same manifests and drafts, else None."""
-        older = self._older
-        if older is None or not all(draft.reads.holds_for(request.tree) for draft in older.side.drafts.values()):
+    def _reuse_base(self, request: Request) -> _CheckedSide | None:
+        """Return the result of the base revision if this side has the same manifests and drafts, else None."""
+        base = self._base
+        if base is None or not all(draft.reads.holds_for(request.tree) for draft in base.side.drafts.values()):
             return None
         drafts = _draft_live_manifests(self._sources, request)
         is_same = all(
-            name in drafts and drafts[name].reads is old_draft.reads for name, old_draft in older.side.drafts.items()
+            name in drafts and drafts[name].reads is old_draft.reads for name, old_draft in base.side.drafts.items()
         )
-        return older if is_same and self._depends_only_on_files(older) else None
+        return base if is_same and self._depends_only_on_files(base) else None
 
     def _key_of(self, sources: Sequence[Source], request: Request) -> str:
         """Return the cache key of a run, without the files that its drafts read. Return "" if it must not be cached."""
@@ -231,16 +231,30 @@ class ReportCache:
         sources = tuple((name, bool(text)) for name, text in report.sources.items())
         questions = None if self._request.shows_only_new else tuple(report.questions)
         return _CachedReport(
-            report.findings, report.subsumed, report.not_evaluated, report.summary, sources,
-            questions, report.note_records, report.drafted, report.inventory, report.source_error_records,
-            report.uncompared_ceilings, report.without_limits, tuple(report.missing_fields),
-            tuple(scope.systems), None if scope.named is None else tuple(scope.named),
-            tuple((system, tuple(codes)) for system, codes in scope.codes_of.items()),
-            tuple(scope.undecided(scope.codes)), tuple(scope.sites.items()),
-            tuple(path for draft in side.drafts.values() for path in draft.drawn_from),
-            self._settings_keys(sorted(checked.settings)), tuple(checked.standings), report.today.isoformat(),
-            report.dated_facts,
-        )  # fmt: skip
+            findings=report.findings,
+            subsumed=report.subsumed,
+            not_evaluated=report.not_evaluated,
+            summary=report.summary,
+            sources=sources,
+            questions=questions,
+            notes=report.note_records,
+            drafted=report.drafted,
+            inventory=report.inventory,
+            source_errors=report.source_error_records,
+            uncompared_ceilings=report.uncompared_ceilings,
+            without_limits=report.without_limits,
+            missing_fields=tuple(report.missing_fields),
+            systems=tuple(scope.systems),
+            named=None if scope.named is None else tuple(scope.named),
+            codes_of=tuple(((system, tuple(codes)) for system, codes in scope.codes_of.items())),
+            undecided=tuple(scope.undecided(scope.codes)),
+            sites=tuple(scope.sites.items()),
+            files=tuple(path for draft in side.drafts.values() for path in draft.drawn_from),
+            settings=self._settings_keys(sorted(checked.settings)),
+            admitted=tuple(checked.standings),
+            day=report.today.isoformat(),
+            dated_facts=report.dated_facts,
+        )
 
     def _load_entry(self, key: str, reads: Recording, changed: Collection[str] = ()) -> _CachedReport | None:
         """Return the cached report for the key, or None if there is none, or its files or settings have changed."""
@@ -250,7 +264,7 @@ class ReportCache:
         return cached if cached.settings == self._settings_keys(name for name, _ in cached.settings) else None
 
     def _report_for_both_sides(self) -> Report | None:
-        """Return the cached report if it is valid for this run and for its older revision, if any; else None."""
+        """Return the cached report if it is valid for this run and for its base revision, if any; else None."""
         revision = self._request.revision
         reads = Recording(self._request.tree)
         cached = self._load_entry(self._key, reads, set(revision.changed) if revision and self._key else ())
@@ -277,13 +291,13 @@ class ReportCache:
         waiver_ends = (finding.suppressed.until for finding in cached.findings if finding.suppressed)
         return cached.day <= today and all(end is None or today <= end for end in waiver_ends)
 
-    def _cached_older_side(self, sources: Sequence[Source], request: Request, admits: Admits) -> Side | None:
-        """Return the older side of a comparison with today's cached report, or None if there is no such report.
+    def _cached_base(self, sources: Sequence[Source], request: Request, admits: Admits) -> Side | None:
+        """Return the base revision of a comparison with today's cached report, or None if there is no such report.
 
         The run that let that revision pass has cached it. The side is still drafted, because the checks of changes need
         the drafts.
         """
-        if not request.is_older_side or not (key := self._key_of(sources, request)):
+        if not request.is_base or not (key := self._key_of(sources, request)):
             return None
         drafts = _draft_live_manifests(sources, request)
         reads = Recording(request.tree)
@@ -323,7 +337,8 @@ class ReportCache:
 
 def _draft_live_manifests(sources: Sequence[Source], request: Request) -> dict[str, Joined]:
     """Return the drafts of the live manifests among the sources, by file name."""
-    load_sources(list(filter(is_live, sources)), request, drafts := Drafts())
+    drafts = Drafts()
+    load_sources(list(filter(is_live, sources)), request, drafts)
     return drafts.of
 
 

@@ -43,13 +43,13 @@ def check_in_parts(
     """Return the same report as `check_sources`, but faster, by using the cache and several processes."""
     # With plugins, check the whole workspace, because their checks may read any system, any file or a server.
     if not registry.has_plugins and len({source.name for source in sources}) == len(sources):
-        run = _Run(sources, request, settings_of, registry, admits)
+        run = _PartitionedRun(sources, request, settings_of, registry, admits)
         if run.store is not None or run.processes(range(len(sources))) > 1:
             return run.report()
     return check_sources(sources, request, settings_of, registry, admits)
 
 
-class _Run:
+class _PartitionedRun:
     """One run in parts. A file is identified by its index in the sources."""
 
     def __init__(
@@ -99,18 +99,17 @@ class _Run:
         fresh = self._check_in_parallel(shares)
         parts |= {index: from_json_data(ReportPart, data) for index, data in fresh.items()}
         groups = self._tied_groups(parts)
-        if split_files := [
-            index for index, group in sorted(groups.items()) if not any(group <= batch for batch in batches)
-        ]:
+        # Files that turn out to be tied, but were in different batches, are checked again together.
+        split_files = [index for index, group in sorted(groups.items()) if not any(group <= batch for batch in batches)]
+        if split_files:
             fresh |= self._check_in_parallel([split_files])
             parts |= {index: from_json_data(ReportPart, fresh[index]) for index in split_files}
         for index in fresh:
             self._is_admitted(parts[index])  # `admits` may note what it is asked, and a worker has only a copy of it
         if fresh and self.store is not None and not any(part.faults for part in parts.values()):
             for index, data in fresh.items():
-                self.store.put(
-                    self._part_keys[index], [[self._part_keys[other] for other in sorted(groups[index])], data]
-                )
+                tied_keys = [self._part_keys[other] for other in sorted(groups[index])]
+                self.store.put(self._part_keys[index], [tied_keys, data])
             self.store.trim()
         return [parts[index] for index in range(len(self._sources))]
 
@@ -141,11 +140,25 @@ class _Run:
         """Return the valid cached parts by file index. A part is valid only if all parts tied to it are valid too."""
         if self.store is None:
             return {}
-        entries = {key: entry for key in self._part_keys if (entry := self.store.get(key)) is not None}
-        parts = {key: from_json_data(ReportPart, data) for key, (_, data) in entries.items()}
-        groups = {key: entries[key][0] for key, part in parts.items() if self._is_admitted(part)}
-        valid_keys = {key for key, group in groups.items() if all(groups.get(other) == group for other in group)}
-        return {index: parts[key] for index, key in enumerate(self._part_keys) if key in valid_keys}
+        parts = {}
+        tied_keys_of = {}
+        for key in self._part_keys:
+            entry = self.store.get(key)
+            if entry is None:
+                continue
+            tied_keys, data = entry
+            part = from_json_data(ReportPart, data)
+            if self._is_admitted(part):
+                parts[key] = part
+                tied_keys_of[key] = tied_keys
+        valid = {}
+        for index, key in enumerate(self._part_keys):
+            if key not in parts:
+                continue
+            tied_keys = tied_keys_of[key]
+            if all(tied_keys_of.get(other) == tied_keys for other in tied_keys):
+                valid[index] = parts[key]
+        return valid
 
     def _is_admitted(self, part: ReportPart) -> bool:
         """Return whether the part's ignores and waivers have the same standing now as when it was checked."""
@@ -167,7 +180,7 @@ class _Run:
         if not shares:
             return {}
         for share in shares:
-            self._files_for(share)  # read once, before the workers part
+            self._files_for(share)  # load once, before the workers are forked
         answers = workers.spread(self._check_batch, shares)
         return dict(zip(chain(*shares), chain(*answers), strict=True))
 
@@ -188,12 +201,10 @@ class _Run:
     def _files_for(self, files: Iterable[int]) -> list[Loaded]:
         """Return the loaded manifests that must be linked to check these files."""
         neighbourhoods = {self._neighbourhoods[index] for index in files}
-        return [
-            self._load_file(index)
-            for index in sorted(
-                {index for neighbourhood in neighbourhoods for index in neighbourhood.files | neighbourhood.witnesses}
-            )
-        ]
+        needed: set[int] = set()
+        for neighbourhood in neighbourhoods:
+            needed |= neighbourhood.files | neighbourhood.witnesses
+        return [self._load_file(index) for index in sorted(needed)]
 
     def _load_file(self, index: int) -> Loaded:
         """Return the loaded manifest at this index. Each is loaded only once."""
@@ -254,6 +265,8 @@ class _Run:
         """Return the cached data for the key. If there is none, call `make` and cache its result."""
         if self.store is None:
             return make()
-        if (data := self.store.get(key)) is None:
-            self.store.put(key, data := make())
+        data = self.store.get(key)
+        if data is None:
+            data = make()
+            self.store.put(key, data)
         return data

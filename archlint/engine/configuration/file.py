@@ -69,16 +69,16 @@ class ConfigurationFile:
         return os.path.normpath(os.path.join(self.folder, os.path.expanduser(with_slashes(relative))))
 
     def place(self, path: Path, key_or_value: Literal["key", "value"] = "value") -> Place:
-        """Return the line and column of the key or the value at `path`, or of its nearest stated ancestor."""
+        """Return the line and column of the key or the value at `path`, or of its nearest ancestor in the file."""
         from archlint.manifest.text.toml_places import places_in
 
-        spots = places_in(self.text)
+        places = places_in(self.text)
         full_path: Path = (*self.table, *path)
-        while full_path and full_path not in spots:
+        while full_path and full_path not in places:
             full_path = full_path[:-1]
         if not full_path:
             return Place(1, 1, 1, 1)
-        return spots[full_path].key if key_or_value == "key" else spots[full_path].value
+        return places[full_path].key if key_or_value == "key" else places[full_path].value
 
     def origin(self, path: Path) -> str:
         """Return `file:line:column` of the key at `path`."""
@@ -107,7 +107,7 @@ def read(path: str, root: str | None, is_extended: bool = False, files: Files = 
         raise UsageError(f"{name}: cannot be read: {error.strerror}") from error
     is_pyproject = os.path.basename(path) == PYPROJECT
     if is_pyproject and TABLE[-1].encode() not in content:
-        return None  # and its text is nobody's business here
+        return None  # it doesn't configure archlint, so don't report its syntax errors
     # `extend` may name any file, even one with secrets. Quote it only if it has the name of a configuration.
     is_quoted = not is_extended or os.path.basename(os.path.realpath(path)) in (*NAMES, PYPROJECT)
     text, data = _parse(name, content, is_quoted)

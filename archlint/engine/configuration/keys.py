@@ -47,7 +47,7 @@ class Text:
 
 @dataclass(frozen=True, slots=True)
 class Matchers:
-    """The type of PromQL label matchers. One bad regular expression makes Prometheus refuse the whole rule file."""
+    """The type of PromQL label matchers. One bad regular expression makes Prometheus reject the whole rule file."""
 
     def mistakes(self, value: object, path: Path) -> Iterator[Mistake]:
         """Yield mistakes if the value is no list of PromQL label matchers, or has an invalid regular expression."""
@@ -196,7 +196,7 @@ class Key:
     """A key of the configuration, with its type and its documentation.
 
     `of` is what the key applies to: each manifest that the configuration is nearest to, the run, or the file itself.
-    `default` describes in words what holds if no configuration states the key. `names` says what the strings in the
+    `default` describes in words what holds if no configuration declares the key. `names` says what the strings in the
     value, or the names in a table, are: a path, a report as FILE or FORMAT=FILE, a pattern of paths, or none of these.
     """
 
@@ -263,7 +263,7 @@ UNAVAILABLE_KEYS: Mapping[str, str] = {
     "jobs": "manifests are checked in one process",
     "horizon": "only LIM005 forecasts growth, so set its `months` option under `checks`",
 }
-"""Keys of the configuration language that this version does not support. They are refused, never skipped."""
+"""Keys of the configuration language that this version does not support. They are rejected, never skipped."""
 
 
 def mistakes(data: Mapping[str, Any]) -> Iterator[Mistake]:

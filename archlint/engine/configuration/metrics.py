@@ -19,16 +19,16 @@ def metrics_of(configuration: Configuration) -> MetricMapping:
     entries = configuration.entries("metrics")
     conventions = [convention.name for convention in mapping.conventions if not convention.failures]
     if "convention" in entries:
-        _refuse_unknown_convention(entries["convention"].value, conventions, entries["convention"])
-    tables = {key: stated.value for key, stated in entries.items() if isinstance(stated.value, dict)}
+        _reject_unknown_convention(entries["convention"].value, conventions, entries["convention"])
+    tables = {key: setting.value for key, setting in entries.items() if isinstance(setting.value, dict)}
     for name, settings in tables.get("components", {}).items():
         if "convention" in settings:
-            _refuse_unknown_convention(settings["convention"], conventions, entries["components"], name, "convention")
+            _reject_unknown_convention(settings["convention"], conventions, entries["components"], name, "convention")
     return replace(
-        mapping, settings={key: stated.value for key, stated in entries.items() if key not in tables}, **tables
+        mapping, settings={key: setting.value for key, setting in entries.items() if key not in tables}, **tables
     )
 
 
-def _refuse_unknown_convention(name: str, conventions: Collection[str], stated: Stated, *subpath: str) -> None:
+def _reject_unknown_convention(name: str, conventions: Collection[str], setting: Stated, *subpath: str) -> None:
     if name not in conventions:
-        raise stated.error(f"unknown metrics convention `{name}`{suggestion(name, tuple(conventions))}", *subpath)
+        raise setting.error(f"unknown metrics convention `{name}`{suggestion(name, tuple(conventions))}", *subpath)

@@ -41,7 +41,7 @@ def options_of(check: Check, configured: Mapping[str, Any]) -> tuple[Options | N
         return None, mistakes
     try:
         return load_check(check).options(**values), []
-    except (ValueError, TypeError) as error:  # what its __post_init__ refuses
+    except (ValueError, TypeError) as error:  # raised by the options' own `__post_init__`
         return None, [Mistake((), f"{check.code} {check.name}: {error}")]
 
 

@@ -23,7 +23,9 @@ def places_outside(file: ConfigurationFile) -> Iterator[Mistake]:
     if file.root is None:
         return
     for key in KEYS:
-        for path, key_or_value, text in _strings_in(key, file.data.get(key.name)) if key.names else ():
+        if not key.names:
+            continue
+        for path, key_or_value, text in _strings_in(key, file.data.get(key.name)):
             place: str | None = text
             if key.names == "pattern":
                 place = _escaping_path(text)

@@ -1,4 +1,4 @@
-"""Reads the configuration that a plug-in ships, for `extend = "plugin:NAME"`."""
+"""Reads the configuration that a plugin ships, for `extend = "plugin:NAME"`."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _HOW_TO_INSTALL = "install it with pip, or add it to `additional_dependencies` f
 
 
 def base_in_plugin(file: ConfigurationFile, files: Files) -> ConfigurationFile:
-    """Return the plug-in's configuration that the file extends. Raises UsageError if there is none."""
+    """Return the plugin's configuration that the file extends. Raises UsageError if there is none."""
     text = file.data["extend"]
     if text.startswith(PREFIX):
         plugin, path = _find_configuration(text.removeprefix(PREFIX), file)
@@ -29,7 +29,7 @@ def base_in_plugin(file: ConfigurationFile, files: Files) -> ConfigurationFile:
         path = os.path.normpath(os.path.join(os.path.dirname(file.path), with_slashes(text)))
         if not plugin or not os.path.isfile(path):
             raise _error(file, f"`{text}` is not a file{_hint_on_plugin(text)}")
-    # An environment inside the repository is in no commit.
+    # The plugin may be in a virtual environment inside the repository, which git doesn't track.
     base = read(path, None, is_extended=True, files=files if files.is_file(path) else DISK)
     if base is None:
         raise _error(file, f"`{text}` has no [tool.archlint] table")
@@ -38,7 +38,7 @@ def base_in_plugin(file: ConfigurationFile, files: Files) -> ConfigurationFile:
 
 
 def _find_configuration(requirement: str, file: ConfigurationFile) -> tuple[str, str]:
-    """Return the name of the installed plug-in that meets the requirement, and the path of its configuration."""
+    """Return the name of the installed plugin that meets the requirement, and the path of its configuration."""
     entries = find_entry_points()
     for _, problem in missing_plugins([requirement], {entry.distribution: entry.version for entry in entries}):
         raise _error(file, f"{problem}; {_HOW_TO_INSTALL}")
@@ -61,7 +61,7 @@ def _located(file: ConfigurationFile, value: object) -> object:
 
 
 def _hint_on_plugin(text: str) -> str:
-    """Return the end of a message that says how to extend the installed plug-in of this name, or ""."""
+    """Return the end of a message that says how to extend the installed plugin of this name, or ""."""
     try:
         name = parse_requirement(text).name
     except RequirementError:

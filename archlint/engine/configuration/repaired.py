@@ -23,9 +23,9 @@ _STRICT_VALUES = {"profile": ("strict",), "fail-on": ("warning", "info"), "sever
 _STATEMENT = re.compile(r"""^(?=[ \t]*(?:\[|(?:[\w.-]+|"[^"\n]*")[ \t]*=))""", re.MULTILINE)
 
 
-def without_added_suppressions(file: ConfigurationFile, older: Files) -> ConfigurationFile:
+def without_added_suppressions(file: ConfigurationFile, base_files: Files) -> ConfigurationFile:
     """Return the file without the settings that can hide a finding, unless its broken older version has them too."""
-    old = _readable_part(file, older)
+    old = _readable_part(file, base_files)
     data = dict(file.data)
     for key in data.keys() & _COLLECTION_KEYS:
         data[key] = _common_entries(data[key], old.get(key), _STRICT_VALUES.get(key, ()))
@@ -53,13 +53,13 @@ def _common_entries(new: Any, old: object, strict: tuple[str, ...]) -> object:
     return shared
 
 
-def _readable_part(file: ConfigurationFile, older: Files) -> Mapping[str, Any]:
+def _readable_part(file: ConfigurationFile, base_files: Files) -> Mapping[str, Any]:
     """Return the settings in the file's older version, skipping each statement that is invalid TOML."""
-    if not older.is_file(file.path):
+    if not base_files.is_file(file.path):
         return {}
     text = ""
     data: Any = {}
-    for statement in _STATEMENT.split(decode_text(older.content(file.path))[0]):
+    for statement in _STATEMENT.split(decode_text(base_files.content(file.path))[0]):
         with suppress(ValueError, RecursionError):
             data = tomllib.loads(text + statement)
             text += statement

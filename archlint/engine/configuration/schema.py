@@ -20,7 +20,7 @@ _JSON_TYPES = {bool: "boolean", int: "integer", float: "number", str: "string"}
 def config_schema(checks: Iterable[Check], draft: Draft = "2020-12") -> Schema:
     """Return the JSON Schema of archlint.toml, which is also that of `[tool.archlint]` in pyproject.toml.
 
-    It describes the options of `checks` only. Plug-ins describe the options of their checks.
+    It describes the options of `checks` only. Plugins describe the options of their checks.
     """
     return {
         "$schema": METASCHEMA[draft],

@@ -46,7 +46,7 @@ class Stated:
         return self.file.origin(self.path)
 
     def located(self, relative: str) -> str:
-        """Return the absolute form of a path in the value. It is relative to the folder of the file that states it."""
+        """Return the absolute form of a path in the value. It is relative to the folder of the file that sets it."""
         return self.file.located(relative)
 
     def error(self, message: str, *subpath: str | int) -> UsageError:
@@ -61,26 +61,26 @@ class Configuration:
     files: tuple[ConfigurationFile, ...] = ()
 
     def stated(self, key: str) -> Stated | None:
-        """Return the value of a key in the last file that states it, or None if no file does."""
+        """Return the value of a key in the last file that sets it, or None if no file does."""
         for file in reversed(self.files):
             if key in file.data:
                 return Stated(file.data[key], file, (key,))
         return None
 
     def lists(self, key: str) -> list[Stated]:
-        """Return the values of a key whose lists add up: those of plug-ins, then that of the last other file."""
+        """Return the values of a key whose lists add up: those of plugins, then that of the last other file."""
         values = [Stated(file.data[key], file, (key,)) for file in self.files if key in file.data]
-        own = [stated for stated in values if not stated.file.plugin]
-        return [*(stated for stated in values if stated.file.plugin), *own[-1:]]
+        team_values = [setting for setting in values if not setting.file.plugin]
+        return [*(setting for setting in values if setting.file.plugin), *team_values[-1:]]
 
     def paths(self, key: str) -> list[str]:
         """Return the absolute paths in the `lists` of a key, each once."""
-        return list(dict.fromkeys(stated.located(text) for stated in self.lists(key) for text in stated.texts))
+        return list(dict.fromkeys(setting.located(text) for setting in self.lists(key) for text in setting.texts))
 
     def exclusion(self) -> tuple[Rules, ...]:
         """Return the patterns of `exclude` as rules. The team's own decide first."""
         lists = reversed(self.lists("exclude"))
-        return tuple(rules for stated in lists for rules in exclusion(stated.value, stated.file.folder))
+        return tuple(rules for setting in lists for rules in exclusion(setting.value, setting.file.folder))
 
     def entries(self, key: str) -> dict[str, Stated]:
         """Return the entries of a table from all files. A later file replaces an entry of the same name."""
@@ -121,7 +121,7 @@ class Configurations:
         return None if self._only is None else self._load_named_file(self._only)
 
     def at(self, files: Files) -> Configurations:
-        """Return a finder with the same options that reads from other files, such as those of an older revision."""
+        """Return a finder with the same options that reads from other files, such as those of a base revision."""
         return Configurations(self._only, self._isolated, self._places, files)
 
     def of_run(self) -> Configuration:
@@ -154,7 +154,7 @@ class Configurations:
         return configuration
 
     def _load_named_file(self, path: str) -> Configuration:
-        """Load the configuration that the user names. It is empty if an older revision does not have that file."""
+        """Load the configuration that the user names. It is empty if a base revision does not have that file."""
         absolute_path = os.path.abspath(path)
         if self._files.label and not self._files.is_file(absolute_path):
             return NO_CONFIGURATION  # a change adds it
@@ -166,8 +166,13 @@ class Configurations:
     def _load_from_folder(self, folder: str) -> Configuration | None:
         """Return the configuration in the folder itself, or None. Raises UsageError if the folder has two."""
         paths = [os.path.join(folder, name) for name in (*NAMES, PYPROJECT)]
-        files = [file for path in paths if self._files.is_file(path) and not self._is_left_out(path)
-                 if (file := read(path, root_of(folder), files=self._files)) is not None]  # fmt: skip
+        files = []
+        for path in paths:
+            if not self._files.is_file(path) or self._is_left_out(path):
+                continue
+            file = read(path, root_of(folder), files=self._files)
+            if file is not None:
+                files.append(file)
         if len(files) > 1:
             names = " and ".join(file.name for file in files)
             raise UsageError(f"{names} both configure archlint for the same folder; keep only one")
@@ -197,18 +202,18 @@ class Configurations:
 
     def _read_base_file(self, file: ConfigurationFile) -> ConfigurationFile | None:
         """Validate the file, and return the file that its `extend` names, or None if it extends none."""
-        _refuse_mistakes(file)
+        _reject_mistakes(file)
         if "extend" not in file.data:
             return None
-        stated = Stated(file.data["extend"], file, ("extend",))
-        path = stated.located(stated.value)
+        setting = Stated(file.data["extend"], file, ("extend",))
+        path = setting.located(setting.value)
         if file.plugin or not self._files.is_file(path):
             from archlint.engine.configuration.packaged import base_in_plugin
 
             return base_in_plugin(file, self._files)
         base = read(path, file.root or repository_with(path, self._places), is_extended=True, files=self._files)
         if base is None:
-            raise stated.error(f"`{stated.value}` has no [tool.archlint] table")
+            raise setting.error(f"`{setting.value}` has no [tool.archlint] table")
         return base
 
 
@@ -221,7 +226,7 @@ def exclusion(patterns: Sequence[str], folder: str) -> tuple[Rules, ...]:
     return (configured_rules(folder, patterns),)
 
 
-def _refuse_mistakes(file: ConfigurationFile) -> None:
+def _reject_mistakes(file: ConfigurationFile) -> None:
     """Raise UsageError for an unmet required version, a wrong key or type, or a path outside the repository."""
     from archlint.engine.configuration.keys import mistakes
     from archlint.engine.configuration.outside import places_outside
@@ -235,7 +240,7 @@ def _refuse_mistakes(file: ConfigurationFile) -> None:
 def _version_mistakes(file: ConfigurationFile) -> Iterator[Mistake]:
     """Yield a mistake if `required-version` is invalid, or this version of archlint does not meet it."""
     required = file.data.get("required-version")
-    # Skip a file of an older revision: the change that brings another version replaces its requirement.
+    # Skip a file of a base revision: the change that brings another version replaces its requirement.
     if not isinstance(required, str) or not required or file.label:
         return
     from archlint.engine.configuration.requirements import RequirementError, satisfies

@@ -113,7 +113,7 @@ class SettingsFinder:
             self._verified[id(configuration)] = configuration  # held, so that its id stays its own
             verify(configuration, self._registry)
         entries = matching_ignores(configuration, self._settings_from.get(name, name))
-        ignored = tuple(selector for stated in entries for selector in stated.value)
+        ignored = tuple(selector for setting in entries for selector in setting.value)
         key = (id(configuration), ignored)
         if key not in self._cached_settings:
             self._cached_settings[key] = self._build_settings(configuration, ignored)
@@ -146,7 +146,7 @@ def layers_of(configuration: Configuration) -> list[Layer]:
         if file.plugin:
             of_plugins.append(layer)
         elif layer.select is not None and of_plugins:
-            # A team's `select` replaces what other files select, and adds to the lists of a plug-in.
+            # A team's `select` replaces what other files select, and adds to the lists of a plugin.
             layers += [Layer(select=()), *of_plugins]
             layer = Layer(extend_select=(*layer.select, *layer.extend_select), ignore=layer.ignore)
         layers.append(layer)
@@ -165,7 +165,9 @@ def matching_ignores(configuration: Configuration, name: str) -> list[Stated]:
 
     path = os.path.abspath(name)
     return [
-        stated for pattern, stated in entries.items() if configured_rules(stated.file.folder, [pattern]).matches(path)
+        setting
+        for pattern, setting in entries.items()
+        if configured_rules(setting.file.folder, [pattern]).matches(path)
     ]
 
 
@@ -184,36 +186,37 @@ def fits_registry(configuration: Configuration, registry: Registry) -> bool:
 
 
 def verify_required_plugins(configuration: Configuration, registry: Registry) -> None:
-    """Raise UsageError if a plug-in in `require-plugins` is missing or has a wrong version."""
-    for stated in configuration.lists("require-plugins"):
+    """Raise UsageError if a plugin in `require-plugins` is missing or has a wrong version."""
+    for setting in configuration.lists("require-plugins"):
         from archlint.engine.configuration.requirements import missing_plugins
 
         installed = {entry.distribution: entry.version for entry in registry.entry_points}
-        missing = missing_plugins(stated.value, installed)
+        missing = missing_plugins(setting.value, installed)
         if mistakes := [Mistake(("require-plugins", index), text) for index, text in missing]:
-            raise stated.file.error(mistakes)
+            raise setting.file.error(mistakes)
 
 
 def _selector_and_option_mistakes(configuration: Configuration, registry: Registry) -> Iterator[Mistake]:
     """Yield the mistakes in the selectors, severities and options of a configuration that has one file."""
     for key in ("select", "extend-select", "ignore"):
-        stated = configuration.stated(key)
-        yield from _unknown_selectors(stated, registry) if stated else ()
-    for stated in configuration.entries("per-file-ignores").values():
-        yield from _unknown_selectors(stated, registry)
-    for selector, stated in configuration.entries("severity").items():
+        setting = configuration.stated(key)
+        if setting:
+            yield from _unknown_selectors(setting, registry)
+    for setting in configuration.entries("per-file-ignores").values():
+        yield from _unknown_selectors(setting, registry)
+    for selector, setting in configuration.entries("severity").items():
         problem = selector_problem(selector, registry) or _fixed_severity_problem(selector, registry)
         if problem:
-            yield Mistake(stated.path, problem, "key")
+            yield Mistake(setting.path, problem, "key")
     yield from _option_mistakes(configuration, registry)
 
 
-def _unknown_selectors(stated: Stated, registry: Registry) -> Iterator[Mistake]:
+def _unknown_selectors(setting: Stated, registry: Registry) -> Iterator[Mistake]:
     """Yield a mistake for each selector in the list that matches no check."""
-    for index, selector in enumerate(stated.value):
+    for index, selector in enumerate(setting.value):
         problem = selector_problem(selector, registry)
         if problem:
-            yield Mistake((*stated.path, index), problem)
+            yield Mistake((*setting.path, index), problem)
 
 
 def _fixed_severity_problem(selector: str, registry: Registry) -> str | None:
@@ -232,19 +235,19 @@ def _option_mistakes(configuration: Configuration, registry: Registry) -> Iterat
     from archlint.engine.configuration.options import options_of
 
     seen: dict[str, str] = {}
-    for name, stated in entries.items():
+    for name, setting in entries.items():
         check = registry.find(name)
         if check is None:
-            yield Mistake(stated.path, _unknown_check_message(name, registry), "key")
+            yield Mistake(setting.path, _unknown_check_message(name, registry), "key")
         elif check.code in seen:
             yield Mistake(
-                stated.path, f"`{seen[check.code]}` and `{name}` are the same check; keep only one table", "key"
+                setting.path, f"`{seen[check.code]}` and `{name}` are the same check; keep only one table", "key"
             )
         else:
             seen[check.code] = name
-            for mistake in options_of(check, stated.value)[1]:
+            for mistake in options_of(check, setting.value)[1]:
                 key_or_value = mistake.on if mistake.path else "key"
-                yield Mistake((*stated.path, *mistake.path), mistake.message, key_or_value)
+                yield Mistake((*setting.path, *mistake.path), mistake.message, key_or_value)
 
 
 def _unknown_check_message(name: str, registry: Registry) -> str:
@@ -263,11 +266,11 @@ def _merge_options(configuration: Configuration, registry: Registry) -> dict[str
     merged: dict[str, dict[str, object]] = {}
     last_table: dict[str, Stated] = {}
     for file in configuration.files:
-        for name, stated in Configuration((file,)).entries("checks").items():
+        for name, setting in Configuration((file,)).entries("checks").items():
             code = given(registry.find(name)).code
-            values = {option.replace("-", "_"): value for option, value in stated.value.items()}
+            values = {option.replace("-", "_"): value for option, value in setting.value.items()}
             merged[code] = {**merged.get(code, {}), **values}
-            last_table[code] = stated
+            last_table[code] = setting
     if not merged:
         return {}
     from archlint.engine.configuration.options import options_of
@@ -291,7 +294,7 @@ def _configured_severities(configuration: Configuration, registry: Registry) -> 
     rules = ((check, rule) for check in registry.checks for rule in ("", *check.rules))
     for check, rule in rules if entries else ():
         longest = best_selector_weight(check, entries, rule)
-        for selector, stated in entries.items():
+        for selector, setting in entries.items():
             if longest is not None and selector_weight(check, selector, rule) == longest:
-                severities[check.code, rule] = Severity[stated.value.upper()]
+                severities[check.code, rule] = Severity[setting.value.upper()]
     return severities

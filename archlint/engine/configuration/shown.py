@@ -30,12 +30,12 @@ def _rows_for_manifest(name: str, finder: SettingsFinder) -> Iterator[Row]:
     settings = finder(name)
     configuration = finder.configuration_of(name)
     yield from _selection_rows(configuration, finder.command_line.layer)
-    for stated in matching_ignores(configuration, name):
-        yield _row(stated)
+    for setting in matching_ignores(configuration, name):
+        yield _row(setting)
     yield _profile_row(configuration, finder.command_line)
     for key in ("severity", "checks"):
-        for stated in configuration.entries(key).values():
-            yield from _leaf_rows(stated)
+        for setting in configuration.entries(key).values():
+            yield from _leaf_rows(setting)
     yield "checks that run", [check.code for check in settings.checks], "all of the above"
     if settings.left_out:
         yield "rules left out", sorted(map("/".join, settings.left_out)), "all of the above"
@@ -44,8 +44,8 @@ def _rows_for_manifest(name: str, finder: SettingsFinder) -> Iterator[Row]:
 def _profile_row(configuration: Configuration, command_line: CommandLine) -> Row:
     if command_line.profile is not None:
         return "profile", command_line.profile, COMMAND_LINE
-    stated = configuration.stated("profile")
-    return ("profile", DEFAULT_PROFILE, DEFAULT) if stated is None else _row(stated)
+    setting = configuration.stated("profile")
+    return ("profile", DEFAULT_PROFILE, DEFAULT) if setting is None else _row(setting)
 
 
 def _selection_rows(configuration: Configuration, command_line: Layer) -> Iterator[Row]:
@@ -64,18 +64,18 @@ def _selection_rows(configuration: Configuration, command_line: Layer) -> Iterat
             yield key, list(from_command_line), COMMAND_LINE
 
 
-def _leaf_rows(stated: Stated) -> Iterator[Row]:
+def _leaf_rows(setting: Stated) -> Iterator[Row]:
     """Yield a row for each value in a nested table that is not a table itself."""
-    if not isinstance(stated.value, dict):
-        yield _row(stated)
+    if not isinstance(setting.value, dict):
+        yield _row(setting)
         return
-    for name, value in stated.value.items():
-        yield from _leaf_rows(Stated(value, stated.file, (*stated.path, name)))
+    for name, value in setting.value.items():
+        yield from _leaf_rows(Stated(value, setting.file, (*setting.path, name)))
 
 
-def _row(stated: Stated) -> Row:
-    """Return the dotted key, the value and the origin of a stated value."""
-    return ".".join(map(_quote_key, stated.path)), stated.value, stated.origin
+def _row(setting: Stated) -> Row:
+    """Return the dotted key, the value and the origin of a declared value."""
+    return ".".join(map(_quote_key, setting.path)), setting.value, setting.origin
 
 
 def _quote_key(part: object) -> str:

@@ -97,7 +97,7 @@ def _try_fixes_of_system(system: System, fixes: Sequence[FixToTry], trials: FixT
             if fix := _try_alone(finding, alternative, partial(trials.run, system)):
                 yield fix
         except UnfitValueError as error:
-            # A wrong guess is no fault of the plug-in.
+            # A wrong guess is no fault of the plugin.
             if not alternative.is_guessed:
                 yield _rejected(finding, alternative, str(error))
 

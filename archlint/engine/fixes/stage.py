@@ -36,7 +36,7 @@ def with_tried_fixes(
 ) -> Report:
     """Return the report with the remedies of its risks completed by trying their advised values.
 
-    In a comparison, `uncompared` is the report on the newer revision alone. `linked` has the systems of all
+    In a comparison, `uncompared` is the report on the head revision alone. `linked` has the systems of all
     sources, if the run still holds them.
     """
     # A check that hangs or crashes would do so again in each trial.
@@ -83,7 +83,7 @@ def alternative_to_try(finding: ReportedFinding) -> ReportedAlternative | None:
 
 
 def _with_results(report: Report, fixes: Mapping[str, TriedFix]) -> Report:
-    """Return the report with the rewritten Fixes, and with notes on the trials that were refused or skipped."""
+    """Return the report with the rewritten Fixes, and with notes on the trials that were rejected or skipped."""
     findings = []
     notes = []
     for finding in report.findings:

@@ -62,7 +62,7 @@ class FixTrials:
     def run(self, system: System, values: Sequence[AdvisedValue]) -> list[ReportedFinding] | None:
         """Return the warnings and errors that these values add or make worse, the most urgent first.
 
-        Return None if the budget is spent. Raises UnfitValueError if the values cannot be stated in a manifest.
+        Return None if the budget is spent. Raises UnfitValueError if the values cannot be set in a manifest.
         """
         if not self._budget.spend(self._size):
             return None

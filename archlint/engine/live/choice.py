@@ -13,7 +13,7 @@ from archlint.importers.selection.record import Choice, StatedRole
 def configured_choice(configuration: Configuration) -> Choice:
     """Return the choice of production that `env`, `applications` and `roles` of the configuration make.
 
-    Raises UsageError for a folder of `applications` that does not exist, unless an older revision names it.
+    Raises UsageError for a folder of `applications` that does not exist, unless a base revision names it.
     """
     env = configuration.stated("env")
     folders = configuration.entries("applications")

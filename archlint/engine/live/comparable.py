@@ -27,7 +27,7 @@ def import_comparable(
 ) -> Imported:
     """Import the deployment files from the request's tree, so that the result is comparable with `base`.
 
-    `base` is the import of the same sources and options at the older revision, if the run has one.
+    `base` is the import of the same sources and options at the base revision, if the run has one.
     """
 
     def read(sources: Sequence[Asked], choice: Choice) -> Imported:
@@ -35,7 +35,7 @@ def import_comparable(
         stdin = request.stdin if request.stand_in else None
         tree = request.tree
         if base is not None and base.question == (list(sources), choice) and base.reads.holds_for(tree):
-            base.reads.tree = tree  # what is read from now on is for the newer revision
+            base.reads.tree = tree  # what is read from now on is for the head revision
             return base
         memory = _memory_of_comparison(request) or memory_for(request)
         known_files = [file for imported in request.imports.by_question.values() for file in imported.files]
@@ -47,7 +47,7 @@ def import_comparable(
     revision = request.revision
     if revision is None or not revision.commit:
         return read(sources, choice)
-    if request.is_older_side:
+    if request.is_base:
         values, var_files = (tuple(filter(revision.tree.has, files)) for files in (choice.values, choice.var_files))
         base_sources = []
         for source in sources:
@@ -94,7 +94,7 @@ def import_key(sources: Sequence[Asked], choice: Choice, tree: Tree) -> object:
 
 
 def _path_at_revision(path: str, revision: Revision) -> str | None:
-    """Return the path that a file or folder had at the older revision, following a moved folder.
+    """Return the path that a file or folder had at the base revision, following a moved folder.
 
     Return None if git does not have it, such as a plan that a pipeline has written: all in it is new.
     """

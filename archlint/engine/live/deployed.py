@@ -37,7 +37,7 @@ class Deployed:
 
 
 def _has_backup(backup: object) -> bool:
-    """Return whether a `backup` field states a backup. `point_in_time: none` alone states only what is missing."""
+    """Return whether a `backup` field declares a backup. `point_in_time: none` alone declares only what is missing."""
     if backup in (None, NONE):
         return False
     if getattr(backup, "point_in_time", None) == NONE:

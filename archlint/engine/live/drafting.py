@@ -78,7 +78,7 @@ def _files_of_production(manifest: Document, request: Request) -> FromFiles:
     pair = _pair_of(manifest, request)
     if pair is None:
         return request.from_files or _files_named_by_from(manifest, request)
-    name = pair.before if request.is_older_side else pair.after
+    name = pair.before if request.is_base else pair.after
     if name is None:
         return FromFiles((), None, Choice())
     files = request.from_files or _files_named_by_from(manifest, request)
@@ -125,7 +125,7 @@ def _log_production(imported: Imported, revision: str) -> None:
 
 
 def _base_import(files: FromFiles, request: Request) -> Imported | None:
-    """Return the import of the same sources and options at the older revision, or None."""
+    """Return the import of the same sources and options at the base revision, or None."""
     if request.revision is None:
         return None
     for (base_files, tree), imported in request.imports.by_question.items():

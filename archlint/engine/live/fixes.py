@@ -92,12 +92,12 @@ class Subject:
     value: object
     """The current value of the field."""
     written: tuple[str, ...]
-    """The routes of the advised fields that the manifest states: these keep their names."""
+    """The routes of the advised fields that the manifest sets: these keep their names."""
     deployment: Deployment
     advised_fields: Mapping[str, str]
     """The dotted name of each advised field of the component, by its route."""
     places: Mapping[str, Origin]
-    """Where the files state the advised fields of the component, such as `memory.limit`."""
+    """Where the files set the advised fields of the component, such as `memory.limit`."""
     item: Object | None
     """The component's Kubernetes workload."""
     resource: Resource | None
@@ -225,7 +225,7 @@ class Remedies:
         instruction = _instruction(finding.selector, source, subject)
         if not instruction and subject.field in _REPLICA_FIELDS and not _names_field(finding, subject.field):
             return self._count_instruction(source, subject, setter)
-        # A count that the file states is easier to change than a resource is to add.
+        # A count that the file sets is easier to change than a resource is to add.
         names_keys = instruction.needs_value or instruction.steps
         if subject.field == "nodes" and not names_keys and (key := _key_of_count(subject)):
             return Instruction(_SET_KEYS, (FixStep(key, ADVISED_VALUE),))
@@ -272,7 +272,7 @@ class Remedies:
         """Return the key to edit for a field: the key that sets it today if that is known, else the usual key."""
         usual = subject.keys_in(source).key(field)
         origin = subject.places.get(field)
-        # Compose has two keys for a memory limit, and refuses a service with both.
+        # Compose has two keys for a memory limit, and rejects a service with both.
         if origin is not None and source in ("compose", "kubernetes"):
             return self._key_at(origin, subject, usual)
         if source == "kubernetes" and f".{subject.field}".endswith(f".{field}"):
@@ -446,7 +446,7 @@ def _without_repeated_keys(text: str, keys: set[str]) -> str:
 
 
 def _in_unit_of_key(quote: Quote, values: Iterable[AdvisedValue], keys: FormatKeys) -> Quote:
-    """Return the quote with the figure that the Fix gives its field converted to the unit of the file's key."""
+    """Return the quote with the value that the Fix gives its field converted to the unit of the file's key."""
     for advised in values:
         if advised.path.endswith((f".{quote.field}", f'["{quote.field}"]')):
             quote = quote.with_value_replaced(advised.value, keys.in_notation(quote.field, advised.value))

@@ -36,7 +36,7 @@ def join_without_load(manifest: Document, imported: Imported) -> Joined:
 
 
 def states_load(data: Data) -> bool:
-    """Return whether any component or flow of the parsed manifest states a `load`."""
+    """Return whether any component or flow of the parsed manifest sets a `load`."""
     return _without_load(data) != data
 
 

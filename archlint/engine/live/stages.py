@@ -65,7 +65,7 @@ class LiveSystem:
         return add_address_fingerprints(report, draft.system_name, draft.addresses, named, draft.production)
 
     def place(self, report: Report, file_outcomes: Outcomes) -> Report:
-        """Return the report with each finding moved to the file that states its value, plus those of `check_files`."""
+        """Return the report with each finding moved to the file that sets its value, plus those of `check_files`."""
         draft = self._draft
         if draft.no_components_error and not file_outcomes.raised:
             raise UsageError(draft.no_components_error)
@@ -99,7 +99,7 @@ class LiveSystem:
 
     @cached_property
     def _base_draft(self) -> Joined | None:
-        """Return the draft of the older revision, or None if there is no such revision or it cannot be joined."""
+        """Return the draft of the base revision, or None if there is no such revision or it cannot be joined."""
         request = self._request
         if request.before is None:
             return None

@@ -54,7 +54,7 @@ class DraftValues:
         return written[-1] == "technology" and self._are_compatible(manifest_value, drafted)
 
     def says_more(self, written: Path, source: Path) -> bool:
-        """Return whether the manifest states a technology more exactly than the draft: by version or by variant."""
+        """Return whether the manifest sets a technology more exactly than the draft: by version or by variant."""
         if written[-1] != "technology":
             return False
         manifest_value = value_at(self._written.data, written)
@@ -114,7 +114,7 @@ class DraftValues:
 
 
 def _validated_value_at(manifest: Manifest | None, path: Path) -> Any:
-    """Return the value at `path` in a validated manifest, in its canonical form, or None if it is not stated."""
+    """Return the value at `path` in a validated manifest, in its canonical form, or None if it is not set."""
     value: Any = manifest
     for step in path:
         if isinstance(value, list | dict):

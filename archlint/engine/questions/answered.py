@@ -98,19 +98,19 @@ def is_worth_asking(element: Element, field: str, load: Load) -> bool:
 
 
 def is_out_of_reach(element: Element, field: str, threshold: float) -> bool:
-    """Return whether a stated figure keeps the field at or below the value at which its finding begins."""
+    """Return whether a declared value keeps the field at or below the value at which its finding begins."""
     specs = [owner.spec for owner in (element, element.component) if owner is not None]
     bounds = [stated(spec, bound) for spec in specs for bound in _UPPER_BOUNDS.get(field, ())]
     return any(isinstance(bound, int | float) and bound <= threshold for bound in bounds)
 
 
 def _sets_any(element: Element, *fields: str) -> bool:
-    """Return whether the element states one of the fields with a value other than `none`."""
+    """Return whether the element declares one of the fields with a value other than `none`."""
     return any(stated(element.spec, field) not in (None, NONE) for field in fields)
 
 
 def _has_known_speed(consume: Element) -> bool:
-    """Return whether a consume states how fast a message is handled, or its service does and has no other work."""
+    """Return whether a consume declares how fast a message is handled, or its service does and has no other work."""
     if not isinstance(consume, Consume):
         return False
     if _sets_any(consume, "per_instance", "processing.mean", "processing.p50"):
@@ -122,12 +122,12 @@ def _has_known_speed(consume: Element) -> bool:
 
 
 def _has_known_rate(service: Element) -> bool:
-    """Return whether the rate that a service can handle can be estimated from stated figures."""
+    """Return whether the rate that a service can handle can be estimated from declared values."""
     return isinstance(service, Component) and isinstance(estimated_rate(service), Known)
 
 
 def _has_known_time(service: Element) -> bool:
-    """Return whether a service's time per request is stated, or follows from its capacity and concurrency."""
+    """Return whether a service's time per request is set, or follows from its capacity and concurrency."""
     if isinstance(service, Component) and usual_time(service) is not None:
         return True
     return _sets_any(service, "capacity.per_replica") and _sets_any(service, "capacity.concurrency")
@@ -189,7 +189,7 @@ def _cannot_rise_into_one_unit(element: Element) -> bool:
 
 
 def _has_known_largest_value(store: Element) -> bool:
-    """Return whether no limit bounds the data under one key, or stated figures tell how much the largest has."""
+    """Return whether no limit bounds the data under one key, or declared values tell how much the largest has."""
     if not isinstance(store, Datastore) or not size_limits(store) or _has_unique_key(store):
         return True
     return not lacks_largest_value(store, load_of(store.system.workspace))
@@ -225,14 +225,14 @@ def _key_of_all_publishers(topic: Element) -> str | None:
 
 
 def _is_only_accessed_by(access: str, store: Element) -> bool:
-    """Return whether a store states no load, and all its calls have this access."""
+    """Return whether a store declares no load, and all its calls have this access."""
     if not isinstance(store, Datastore) or _sets_any(store, "load") or is_cached(store):
         return False
     return {call.access for call in calls_to(store)} == {access}
 
 
 def _is_declared_harmless(call: Element) -> bool:
-    """Return whether the manifest states that a duplicate of the call does no harm."""
+    """Return whether the manifest sets that a duplicate of the call does no harm."""
     return isinstance(call, Call) and harm_of_call(call) is Harm.HARMLESS
 
 
@@ -252,7 +252,7 @@ def _guards_nothing(call: Element) -> bool:
 
 
 def _has_known_size(topic: Element) -> bool:
-    """Return whether the topic has publishers and all of them state the size of their messages."""
+    """Return whether the topic has publishers, and all of them declare their message size."""
     if not isinstance(topic, Topic) or not topic.publishers:
         return False
     return all(_sets_any(publish, "size") for publish in topic.publishers)
@@ -314,7 +314,7 @@ def _cannot_run_timers(service: Element) -> bool:
 
 
 def _waits_before_retries(call: Element) -> bool:
-    """Return whether the call states a base or a maximum delay for its retries."""
+    """Return whether the call declares a base or a maximum delay for its retries."""
     return _sets_any(call, "retries.base", "retries.max")
 
 

@@ -140,7 +140,7 @@ def _as_list(names: list[str]) -> str:
 
 
 def _known_zones(system: System) -> list[str]:
-    """Return the longest list of zones that a component or a region states."""
+    """Return the longest list of zones that a component or a region declares."""
     lists = [list(zones(component)) for component in system.components.values()]
     lists += [list(stated(region, "zones") or ()) for region in _regions(system).values()]
     return max((names for names in lists if names != _ZONES_OF_TRIAL), key=len, default=[])

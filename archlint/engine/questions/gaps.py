@@ -1,4 +1,4 @@
-"""Finds what one system does not state: the fields that checks missed, and fields with a known ordinary answer."""
+"""Finds what one system does not set: the fields that checks missed, and fields with a known ordinary answer."""
 
 from __future__ import annotations
 
@@ -92,7 +92,7 @@ class Missed:
     """A field that checks missed, at the component where it matters most. `key` is the same in all systems.
 
     `has_threshold` means that the question names the value at which its finding begins. `is_specific` means that a
-    figure of this system is beyond that value for one of the answers.
+    value of this system is beyond that value for one of the answers.
     """
 
     key: str
@@ -104,10 +104,10 @@ class Missed:
 
 @dataclass(frozen=True, slots=True)
 class CandidateAnswer:
-    """The unstated places at which one ordinary answer can be tried, the most important first.
+    """The unset places at which one ordinary answer can be tried, the most important first.
 
     `answer` is its index in `ordinary_answers()`. `partner` has the answer that is tried together with it. `specific`
-    are the paths at which something stated in this system points to the risk. `value` is the answer, as YAML.
+    are the paths at which a declared fact in this system points to the risk. `value` is the answer, as YAML.
     `may_have_threshold` means that its question may name the value at which the finding begins.
     `raised_by` is that of the answer, or `few` once the system has answered a question that is asked only once.
     """
@@ -131,15 +131,15 @@ class CandidateAnswer:
 
 @dataclass(frozen=True, slots=True)
 class Gaps:
-    """All that one system does not state and that can become a question.
+    """All that one system does not set and that can become a question.
 
     `objective` asks for an objective if no flow has one. `calls` asks what an entry without dependencies calls.
     `topics` asks who publishes and consumes, if the files only show that a service needs the broker.
     `users` ask for each other missing publisher, consumer or writer.
     `load` asks for the peak of a flow if nothing has a load.
-    `plans` ask for the plans that decide whether a stated figure fits.
+    `plans` ask for the plans that decide whether a declared value fits.
     `deadlines` ask how late the work of each flow with a consumer may end.
-    `guess` asks for the guessed call or figure that decides the worst risk.
+    `guess` asks for the guessed call or value that decides the worst risk.
     """
 
     objective: Question | None
@@ -270,7 +270,7 @@ class GapFinder:
             route = route_pattern(path)
             if route not in field_questions():
                 continue
-            # A check that misses the field of a neighbour may name it at an element that states it.
+            # A check that misses the field of a neighbour may name it at an element that sets it.
             without_field = (element for element in islice(same_kind, _MAX_CANDIDATES) if not _is_set(element, name))
             candidates = [element for element in without_field if is_worth_asking(element, name, self._analyses.load)]
             if not candidates:
@@ -332,13 +332,13 @@ class GapFinder:
         return any(path not in drafted for path in paths)
 
     def _may_have_threshold(self, answer: OrdinaryAnswer, paths: Sequence[Path]) -> bool:
-        """Return whether stated figures may give the answer a threshold: of a ceiling, a capacity or its finding."""
+        """Return whether declared values may give the answer a threshold: of a ceiling, a capacity or its finding."""
         if answer.topic == "partition" or answer.risky_side:
             return True
         return any(needed_capacity(self._system, path, self._analyses) for path in paths)
 
     def _value_of(self, answer: OrdinaryAnswer) -> str:
-        """Return the answer to try. For `SAME`, it is what another element states; of a list, its first item."""
+        """Return the answer to try. For `SAME`, it is what another element declares; of a list, its first item."""
         if not answer.value.startswith(_SAME):
             return answer.value
         paths = ((*element.path, answer.field) for element in _elements(self._system, answer.subject))
@@ -350,7 +350,7 @@ class GapFinder:
         return json.dumps(value[:1] if isinstance(value, list) else value)
 
     def _open_places(self, answer: OrdinaryAnswer) -> Iterator[tuple[Element, Path]]:
-        """Yield each element, with the path of its unstated field, at which the answer can be tried."""
+        """Yield each element, with the path of its unset field, at which the answer can be tried."""
         load = self._analyses.load
         for element in filter(self._scope.includes, self._elements_to_try(answer)):
             if not _runs(element, answer.technologies) or not is_worth_asking(element, answer.field, load):
@@ -362,7 +362,7 @@ class GapFinder:
                     yield element, path
 
     def _unset_paths(self, element: Element, field: str) -> Iterable[Path]:
-        """Return the paths at which the element does not state the field. An empty mapping states nothing."""
+        """Return the paths at which the element does not set the field. An empty mapping declares nothing."""
         # The name of a setting may have dots.
         steps = field.split(".", 1) if field.startswith("settings.") else field.split(".")
         path = (*element.path, *steps)

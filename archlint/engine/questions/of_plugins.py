@@ -1,4 +1,4 @@
-"""Turns the findings of plug-ins with `question=True` into questions."""
+"""Turns the findings of plugins with `question=True` into questions."""
 
 from __future__ import annotations
 

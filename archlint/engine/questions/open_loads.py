@@ -22,7 +22,7 @@ LOAD_FIELDS = ("load.peak", "load.reads", "load.writes")
 
 
 class OpenLoad(NamedTuple):
-    """The `words` of a question for the unstated `field` of an element. The checks of `codes` would judge the answer.
+    """The `words` of a question for an element's unset `field`. The checks in `codes` would use the answer.
 
     `is_specific` means that one of the answers is known to give a finding.
     """
@@ -35,7 +35,7 @@ class OpenLoad(NamedTuple):
 
 
 def open_loads(system: System, analyses: Analyses, checks: Sequence[Check]) -> Iterator[OpenLoad]:
-    """Yield the open loads whose answer one of the `checks` would judge."""
+    """Yield the questions on ambiguous loads whose answer one of the `checks` would use."""
     if codes := [check.code for check in checks if check.asks == "access"]:
         yield from _calls_without_access(system, analyses, codes)
     if codes := [check.code for check in checks if check.asks == "every"]:

@@ -1,4 +1,4 @@
-"""Asks for the plan or size of a component, where a stated figure fits only some of them."""
+"""Asks for the plan or size of a component, where a declared value fits only some of them."""
 
 from __future__ import annotations
 
@@ -22,9 +22,9 @@ _SYMBOLS = {"bytes": "B", "seconds": "s", "per_second": "/s", "bytes_per_second"
 
 
 def questions_on_plans(system: System, analyses: Analyses, checks: Sequence[Check]) -> list[Question]:
-    """Return a question for each component whose plan decides whether a figure fits, the largest excess first.
+    """Return a question for each component whose plan decides whether a value fits, the largest excess first.
 
-    Leave out a question if none of the `checks` would judge its answer.
+    Leave out a question if none of the `checks` would use its answer.
     """
     components = filter(may_have_limits, system.components.values())
     breaches = [breach for component in components for breach in _beyond_some_plan(component, analyses)]
@@ -38,7 +38,7 @@ def questions_on_plans(system: System, analyses: Analyses, checks: Sequence[Chec
 
 
 def _beyond_some_plan(component: Component, analyses: Analyses) -> list[Breach]:
-    """Return the figures that only some plans allow at peak, or else in a surge."""
+    """Return the values that only some plans allow at peak, or else in a surge."""
     comparison = analyses.measures.compare(component)
     if comparison is None:
         return []
@@ -64,7 +64,7 @@ def _question(component: Component, breach: Breach, checks: Sequence[Check]) -> 
 
 
 def _usual_plan(breach: Breach) -> str:
-    """Return the plan that a team with this figure is likely to have: one in which it fits, or else the next larger."""
+    """Return the plan that a team with this value is likely to have: one in which it fits, or else the next larger."""
     if breach.larger_plan is not None:
         return str(breach.larger_plan.condition.tier)
     names = breach.subject.technology.plans.names
@@ -73,7 +73,7 @@ def _usual_plan(breach: Breach) -> str:
 
 
 def _stake(breach: Breach) -> str:
-    """Return a sentence with the figure, and the limit of the largest plan that is too small for it."""
+    """Return a sentence with the value, and the limit of the largest plan that is too small for it."""
     limit = breach.bound.limit
     unit = _SYMBOLS.get(limit.bounds.dimension, "") if limit.bounds else ""
     allowed = "lower (and unpublished)" if limit.is_set_by_account else show(breach.bound.usable, unit)

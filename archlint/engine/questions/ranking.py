@@ -29,7 +29,7 @@ _MAX_PLACES = 5
 class Stage(IntEnum):
     """The ranks of questions, in order. Each rank is the reason why a question comes where it does."""
 
-    SPECIFIC = auto()  # something stated points to one of the three risks, or gives it a threshold
+    SPECIFIC = auto()  # a declared fact points to one of the three risks, or gives it a threshold
     MORE_SPECIFIC = auto()  # an earlier one is about the same risk of the same call or component
     USUAL = auto()  # an ordinary answer gives one of the three risks, as in most systems with such a part
     THRESHOLD = auto()  # of another topic, with a value at which its finding begins
@@ -327,7 +327,7 @@ def _urgency(confirmed: Confirmed) -> tuple[int, ...]:
     order = confirmed.candidate.answer
     if confirmed.is_specific and confirmed.answer.topic in RISKS:
         return is_mild, False, order  # the table has the likeliest causes first
-    # A duplicate that has reached a provider, such as a charge or a mail, cannot be taken back.
+    # A duplicate that has reached a provider, such as a charge or a mail, can't be undone.
     is_final = confirmed.reaches_provider and confirmed.answer.topic == "duplicates"
     return is_mild, True, -confirmed.severity, not is_final, order
 

@@ -1,4 +1,4 @@
-"""Finds where something stated in a system points to the risk that a general question is about."""
+"""Finds where a declared fact in a system points to the risk that a general question is about."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from archlint.system.elements import (
 
 
 def elements_pointing_to_risk(answer: OrdinaryAnswer, elements: Sequence[Element]) -> set[Element]:
-    """Return the elements with a stated fact that points to the risk of the answer."""
+    """Return the elements with a declared fact that points to the risk of the answer."""
     if answer.raised_by == "own":
         return set(elements)
     if answer.raised_by in ("some", "few"):
@@ -108,11 +108,11 @@ def _risky_writes(system: System) -> list[Call]:
 
 
 def is_risky_write(call: Call) -> bool:
-    """Return whether the call's duplicates are hard to take back, or it sets `idempotency: none`."""
+    """Return whether the call's duplicates are hard to undo, or it sets `idempotency: none`."""
     return _is_final_write(call) or call.spec.idempotency == NONE
 
 
 def _is_final_write(call: Call) -> bool:
-    """Return whether the call is a write whose duplicate is hard to take back, such as a charge or a mail."""
+    """Return whether the call is a write whose duplicate is hard to undo, such as a charge or a mail."""
     is_harmful = any(stated(owner.spec, "duplicates") == "harmful" for owner in (call, *call.targets))
     return bool(call.writes) and (is_harmful or isinstance(call.target, External))

@@ -32,7 +32,7 @@ _MAX_NAMED_FLOWS = 3
 
 
 def stake_of(answer: OrdinaryAnswer, finding: Finding, path: Path, analyses: Analyses) -> Stake:
-    """Return the answer's sentence with names and figures; the sentence is "" if its threshold is not known."""
+    """Return the answer's sentence with names and values; the sentence is "" if its threshold is not known."""
     system = finding.at.system
     threshold = threshold_of(answer, finding) if answer.risky_side else None
     if answer.risky_side and threshold is None:

@@ -1,4 +1,4 @@
-"""Describes the value of an unstated field at which a limit (an open ceiling) is reached."""
+"""Describes the value of an unset field at which a limit (an open ceiling) is reached."""
 
 from __future__ import annotations
 

@@ -45,7 +45,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """Where a field can be stated: its route, its component's name, and what its finding is about."""
+    """Where a field can be set: its route, its component's name, and what its finding is about."""
 
     route: str
     name: str
@@ -79,7 +79,7 @@ class AnswerTrials:
     """Tries ordinary answers on copies of systems.
 
     `findings` are those of the run. `link` links one document alone. `ruled_out` has the system and route of
-    each field whose trial showed that stated figures keep it harmless.
+    each field whose trial showed that declared values keep it harmless.
     """
 
     def __init__(
@@ -110,7 +110,7 @@ class AnswerTrials:
     ) -> dict[Path, Question]:
         """Return the places at which the answer would block a change, each with its question.
 
-        With `reverted`, which takes the change back, the risks that the answer gives without it don't count.
+        `reverted` undoes the change. If it is given, risks that the answer also causes without the change don't count.
         """
         analyses, outcomes = self._run_checks(candidate)
         serious = ((raised, path) for raised, path in self._causes(candidate, outcomes) if _is_serious_risk(raised))

@@ -1,4 +1,4 @@
-"""Finds the questions whose risk is possible, but which stated facts make unlikely. They come after the others."""
+"""Finds the questions whose risk is possible, but which declared facts make unlikely. They come after the others."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from archlint.knowledge.questions import OrdinaryAnswer
 
 _MARGIN = 2
-"""A threshold is out of reach if it is this many times what the stated facts suggest."""
+"""A threshold is out of reach if it is this many times what the declared facts suggest."""
 _AMOUNTS_OF_DATA = ("size", "growth", "records")
 _MOST_OF_THE_LOAD = 0.5
 _FEW_WRITES = 0.1
@@ -94,7 +94,7 @@ def _is_unlikely_share(system: System, path: Path, threshold: float) -> bool:
 
 
 def _stays_small(system: System, path: Path, analyses: Analyses) -> bool:
-    """Return whether a store is seldom written, and states neither a key nor an amount of data."""
+    """Return whether a store is seldom written, and declares neither a key nor an amount of data."""
     store = system.components[str(path[1])]
     if key_name_at(system, path) or any(stated(store.spec, field) for field in _AMOUNTS_OF_DATA):
         return False

@@ -1,4 +1,4 @@
-"""Turns an unstated field into a question, with its place and its wording."""
+"""Turns an unset field into a question, with its place and its wording."""
 
 from __future__ import annotations
 

@@ -26,7 +26,7 @@ class Page:
 
 
 def page_of(check: Check | ManifestError) -> Page:
-    """Parse the docstring of a check into a Page. A missing section is empty; the test kit refuses that.
+    """Parse the docstring of a check into a Page. A missing section is empty; the test kit rejects that.
 
     A heading starts at the left margin (`What it finds: text ...`), and its text continues in the next lines. The
     examples `Risky:` and `Safe:` are indented manifests.

@@ -1,4 +1,4 @@
-"""Checks the `x-` blocks of manifests against the JSON Schemas that plug-ins have registered for them."""
+"""Checks the `x-` blocks of manifests against the JSON Schemas that plugins have registered for them."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def _locate_problem(problem: Problem, loaded: Loaded) -> Problem:
 
 
 class _BlockSchema:
-    """The schema of one `x-` block of a plug-in. The constructor raises jsonschema's error for an invalid schema."""
+    """The schema of one `x-` block of a plugin. The constructor raises jsonschema's error for an invalid schema."""
 
     def __init__(self, extension: Extension, owner: EntryPoint | None) -> None:
         self.extension = extension
@@ -74,6 +74,6 @@ class _BlockSchema:
         self._origin = f"`{extension.name}`" + (f" from {owner.distribution}" if owner else "")
 
     def problems(self, path: Path, block: Any) -> Iterator[Problem]:
-        """Yield the schema violations of the block at `path`. Each message names the block and its plug-in."""
+        """Yield the schema violations of the block at `path`. Each message names the block and its plugin."""
         for problem in self._schema.problems(block, path):
             yield replace(problem, message=f"{problem.message} ({self._origin})")

@@ -80,10 +80,15 @@ def _step_into(plan: Any, name: str) -> Iterable[Any]:
     if kind == "by kind":
         return step(tuple(arm for _, arm in plan[1]), name)
     if kind in ("model", "element"):
-        if kind == "element" and (name in ("name", "kind") or name.startswith("x-")):
-            declared = [field[2] for field in MODELS[plan[1]][0] if field[0] == name]
-            return declared or ((("text",),) if name in ("name", "kind") else ANYTHING)
-        return [field[2] for field in MODELS[plan[1]][0] if field[0] == name]
+        fields, _, _ = MODELS[plan[1]]
+        declared = [field_type for key, _, field_type in fields if key == name]
+        if kind == "element" and not declared:
+            # Every element also has a name and a kind, and may have `x-` blocks.
+            if name in ("name", "kind"):
+                return (("text",),)
+            if name.startswith("x-"):
+                return ANYTHING
+        return declared
     if kind == "derived":
         return plan[1].get(name, ())  # type: ignore[no-any-return]
     if kind == "named":

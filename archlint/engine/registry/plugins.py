@@ -1,4 +1,4 @@
-"""Finds and loads plug-ins: the entry points of the group `archlint.checks`. Finding them imports nothing.
+"""Finds and loads plugins: the entry points of the group `archlint.checks`. Finding them imports nothing.
 
 The files are read directly: `importlib.metadata` costs more at start-up than everything else that a small
 run does (26 to 35 ms for the import alone against 2.5 ms for reading 430 distributions).
@@ -20,7 +20,7 @@ from archlint.version import BUILT_IN, PLUGIN_API
 
 GROUP = "archlint.checks"
 CONFIGURATION = "archlint.toml"
-"""The file with the settings that a plug-in ships, at the top of its package."""
+"""The file with the settings that a plugin ships, at the top of its package."""
 
 _REFERENCE = r"(?P<module>[\w.]+)\s*(?::\s*(?P<attribute>[\w.]+)\s*)?(?:\[.*\]\s*)?"
 """`module:attribute [extras]`, as the specification of entry points has it; extras are obsolete."""
@@ -48,7 +48,7 @@ class EntryPoint:
 
 
 class PluginError(Exception):
-    """A plug-in that does not load. The message is for the user, and `entry` is the plug-in."""
+    """A plugin that does not load. The message is for the user, and `entry` is the plugin."""
 
     def __init__(self, entry: EntryPoint, message: str) -> None:
         super().__init__(message)
@@ -56,13 +56,13 @@ class PluginError(Exception):
 
 
 def find_entry_points(search_path: Iterable[str] | None = None) -> tuple[EntryPoint, ...]:
-    """Return the entry points of all installed plug-ins, sorted, with the built-in checks first."""
+    """Return the entry points of all installed plugins, sorted, with the built-in checks first."""
     entry_points: dict[tuple[str, str], EntryPoint] = {}
     for folder in search_path if search_path is not None else sys.path:
         for entry in _entry_points_in_folder(folder or "."):
             # If a distribution is on the path twice, the first wins, as for imports.
             entry_points.setdefault((entry.distribution, entry.name), entry)
-    # Built-in checks come first, so that a clash is reported for the plug-in.
+    # Built-in checks come first, so that a clash is reported for the plugin.
     return tuple(sorted(entry_points.values(), key=lambda entry: (entry.distribution != BUILT_IN, entry)))
 
 
@@ -117,7 +117,7 @@ def _version_from_pkg_info(metadata: Path) -> str:
 
 
 def configuration_of(entry: EntryPoint) -> str | None:
-    """Return the path of the configuration in the plug-in's package, or None. This runs none of its code."""
+    """Return the path of the configuration in the plugin's package, or None. This runs none of its code."""
     from importlib.util import find_spec
 
     spec = find_spec(entry.package) if entry.package else None
@@ -142,11 +142,11 @@ def load_modules(entry: EntryPoint) -> tuple[ModuleType, ...]:
     except (Exception, SystemExit) as error:
         raise PluginError(entry, f"{type(error).__name__}: {error}") from error
     for module in modules:
-        _refuse_incompatible_api(entry, module)
+        _reject_incompatible_api(entry, module)
     return modules
 
 
-def _refuse_incompatible_api(entry: EntryPoint, module: ModuleType) -> None:
+def _reject_incompatible_api(entry: EntryPoint, module: ModuleType) -> None:
     """Raise PluginError if the module's `api_version` is malformed, or this archlint does not support it."""
     required = getattr(module, "api_version", PLUGIN_API)
     try:

@@ -1,4 +1,4 @@
-"""Finds the keys of `settings` that plug-ins and rules may read: the texts that their code spells out."""
+"""Finds the keys of `settings` that plugins and rules may read: the texts that their code spells out."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _KEY_IN_A_RULE = re.compile(r"""settings\.(\w+)|(?<=["'])([\w.-]+)\\?["']""")
 
 
 def settings_of_plugins(registry: Registry) -> dict[str, str]:
-    """Return each key that a check which is not built in may read, with the plug-in or the rule that reads it."""
+    """Return each key that a check which is not built in may read, with the plugin or the rule that reads it."""
     readers: dict[str, str] = {}
     packages: dict[str, str] = {}
     for check in registry.checks:

@@ -1,4 +1,4 @@
-"""The registry: all checks that a run can select, by code and by slug, and the plug-in of each."""
+"""The registry: all checks that a run can select, by code and by slug, and the plugin of each."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ from archlint.version import BUILT_IN
 
 @dataclass(frozen=True, slots=True)
 class Registry:
-    """The available checks, sorted by code, and the plug-ins that failed to load.
+    """The available checks, sorted by code, and the plugins that failed to load.
 
-    `extensions` are the `x-` blocks that plug-ins have a schema for, sorted by name. `owners` gives the plug-in for
+    `extensions` are the `x-` blocks that plugins have a schema for, sorted by name. `owners` gives the plugin for
     each code, slug and block name.
     """
 
@@ -49,7 +49,7 @@ class Registry:
 
     @property
     def distributions(self) -> dict[str, str]:
-        """Return the name and version of the plug-in behind each code and slug that is not built in."""
+        """Return the name and version of the plugin behind each code and slug that is not built in."""
         return {key: owner.label for key, owner in self.owners.items() if owner.distribution != BUILT_IN}
 
     def rules(self, checks: Collection[Check]) -> Sequence[Rule]:

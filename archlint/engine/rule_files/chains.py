@@ -1,7 +1,7 @@
 """Scans the text of a CEL expression for the fields that it names.
 
-The result is only for messages, so the scan can be simple. It tells which field does not exist, is not stated, or is
-stated as `none`. Only the CEL library evaluates an expression.
+The result is only for messages, so the scan can be simple. It tells which field doesn't exist, is unset, or is set to
+`none`. Only the CEL library evaluates an expression.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ class Chain(NamedTuple):
 
     @property
     def needed(self) -> tuple[str, ...]:
-        """Return the steps that must be stated to evaluate the chain: all, or for `has(...)` all but the last."""
+        """Return the steps that must be set to evaluate the chain: all, or for `has(...)` all but the last."""
         return self.parts[:-1] if self.tested else self.parts
 
 
@@ -60,6 +60,7 @@ def with_pulse(source: str, tokens: list[Token], name: str) -> str:
     """
     inserted: list[tuple[int, str]] = []
     for index in range(1, len(tokens) - 4):
+        # In `.all(item, BODY)`, the comma is 3 tokens after the macro's name, and the body follows it.
         if tokens[index].text in _MACROS and tokens[index - 1].text == "." and tokens[index + 3].text == ",":
             end = _end_of_argument(tokens, index + 4)
             inserted += [(tokens[index + 4].start, f"({name}() ? ("), (tokens[end].start, ") : null)")]
@@ -85,8 +86,10 @@ def chains_of(source: str) -> Iterator[Chain]:
     The variable of a macro such as `all` is replaced by its list's items.
     """
     tokens = [*tokenize(source), Token("end", "", len(source)), Token("end", "", len(source))]
-    bound: dict[str, Chain | None] = {}  # None: for what is itself computed
-    filtered: dict[int, Chain | None] = {}  # by the token of its opening bracket, what a filter runs over
+    # What each macro variable stands for, or None if it iterates over a computed value.
+    bound: dict[str, Chain | None] = {}
+    # The list that each `filter(` iterates over, by the index of its opening bracket.
+    filtered: dict[int, Chain | None] = {}
     index = 0
     while tokens[index].kind != "end":
         token = tokens[index]
@@ -95,6 +98,7 @@ def chains_of(source: str) -> Iterator[Chain]:
             continue
         if _follows_a_value(tokens, index - 1):
             if token.text in _MACROS and tokens[index + 1].kind == "name":
+                # A macro on a call's result, as in `calls.filter(...).all(call, ...)`.
                 iterated = filtered.get(_opening_bracket_index(tokens, index - 3))
                 filtered[index] = iterated if token.text == "filter" else None
                 bound[tokens[index + 1].text] = iterated and _items_of(iterated)

@@ -34,10 +34,10 @@ class Template:
             if isinstance(part, str):
                 text += part
                 continue
-            figure = self._evaluate(part, environment, subject)
-            text += figure if isinstance(figure, str) else figure.text
-            if isinstance(figure, Evidence):
-                evidence[figure.name] = figure
+            value = self._evaluate(part, environment, subject)
+            text += value if isinstance(value, str) else value.text
+            if isinstance(value, Evidence):
+                evidence[value.name] = value
         return " ".join(text.split()), tuple(evidence.values())
 
     def _evaluate(self, expression: Expression, environment: Environment, subject: str) -> Evidence | str:
@@ -121,7 +121,7 @@ def _find_violation(
 ) -> tuple[str, ...] | None:
     """Return None if the condition holds. Otherwise return the fields whose `none` breaks it, which is often ().
 
-    A field that is stated as `none` cannot pass `where`, and cannot meet a condition that uses it. Raises NotApplicable
+    A field that is set to `none` cannot pass `where`, and cannot meet a condition that uses it. Raises NotApplicable
     if the rule does not apply.
     """
     try:

@@ -42,7 +42,7 @@ class ExpressionError(Exception):
 
 
 class StatedAbsent(Exception):  # noqa: N818 - an outcome
-    """An expression has no value, because fields that it uses are stated as `none`."""
+    """An expression has no value, because fields that it uses are set to `none`."""
 
     def __init__(self, fields: Sequence[str]) -> None:
         super().__init__(*fields)
@@ -90,7 +90,7 @@ class Expression:
         return value
 
     def _missing_and_absent_fields(self, environment: Environment, subject: str) -> tuple[list[str], list[str]]:
-        """Return the fields of the expression that are not stated, and those that are stated as `none`."""
+        """Return the fields of the expression that are not set, and those that are set to `none`."""
         missing: list[str] = []
         absent: list[str] = []
         for chain in self.chains:
@@ -121,7 +121,7 @@ def field_of(chain: Chain, subject: str) -> str:
 
 
 def _field_states(value: Any, parts: tuple[str, ...]) -> Iterator[str]:
-    """Yield "stated", "missing" or "absent" for the field at these steps, once for each list item on the way."""
+    """Yield `stated`, `missing` or `absent` for the field at these steps, once for each list item on the way."""
     if value == NONE and isinstance(value, str):
         yield "absent"
     elif not parts:
@@ -191,7 +191,7 @@ def _first_sentence(error: Exception) -> str:
 def compile_expression(source: str, variables: Mapping[str, Plans]) -> Expression:
     """Compile a CEL expression. Raises ExpressionError for wrong syntax, or an unknown variable, field or quantity."""
     tokens = tokenize(source)
-    _refuse_too_long(source, tokens)
+    _reject_too_long(source, tokens)
     try:
         program = _import_cel().compile(source)
     except ValueError as error:
@@ -211,7 +211,7 @@ def compile_expression(source: str, variables: Mapping[str, Plans]) -> Expressio
             raise ExpressionError(
                 f"`{parent}` has no {missing}{hint}", chain.places[min(index + 1, len(chain.places) - 1)]
             )
-    _refuse_bad_quantities(tokens)
+    _reject_bad_quantities(tokens)
     return Expression(source, program, chains)
 
 
@@ -228,7 +228,7 @@ def _syntax_error(source: str, text: str) -> ExpressionError:
     return ExpressionError(f"invalid CEL: {message}", min(index, max(len(source) - 1, 0)))
 
 
-def _refuse_too_long(source: str, tokens: list[Token]) -> None:
+def _reject_too_long(source: str, tokens: list[Token]) -> None:
     """Raise ExpressionError if the expression has too many characters or operators."""
     if len(source) > MAX_CHARACTERS:
         raise ExpressionError(f"the expression has {len(source):,} characters; the limit is {MAX_CHARACTERS:,}")
@@ -238,7 +238,7 @@ def _refuse_too_long(source: str, tokens: list[Token]) -> None:
         raise ExpressionError(message, operators[MAX_OPERATORS].start)
 
 
-def _refuse_bad_quantities(tokens: list[Token]) -> None:
+def _reject_bad_quantities(tokens: list[Token]) -> None:
     """Raise ExpressionError if the literal argument of a `quantity("...")` call is no valid quantity."""
     for name, opening, text in zip(tokens, tokens[1:], tokens[2:], strict=False):
         if name.text == "quantity" and opening.text == "(" and text.kind == "text":

@@ -204,7 +204,8 @@ def _place_within(document: Document, path: Steps, text: str, index: int) -> Pla
     start = lines.begin(place.line) + place.column - 1
     if document.text[start] in "|>":
         return _place_in_block(document, place.line, text, index)
-    start += document.text[start] in "\"'"
+    if document.text[start] in "\"'":  # skip the opening quote
+        start += 1
     if not document.text.startswith(text, start):
         return None
     return lines.place(start + index, start + index + 1)

@@ -18,11 +18,11 @@ if TYPE_CHECKING:
 Values = dict[str, Any]
 
 LINKS = ("calls", "publishes", "consumes", "depends_on")
-"""Fields that count as empty lists if they are not stated, because the graph has no such edges then."""
+"""Fields that count as empty lists if they are not set, because the graph has no such edges then."""
 
 
 def values_of(element: Element, analyses: Analyses) -> Values:
-    """Return a new dict with an element's name, kind, stated fields, owner and `x-` blocks, as plain values."""
+    """Return a new dict with an element's name, kind, declared fields, owner and `x-` blocks, as plain values."""
     values: Values = {"name": element.name, "kind": element.kind}
     if element.spec is not None and not isinstance(element, Outside):
         values |= {name: [] for name in LINKS if hasattr(element.spec, name)}
@@ -43,7 +43,7 @@ def _inherited_owner(element: Element, analyses: Analyses) -> str | None:
 
 
 def to_plain_value(value: Any) -> Any:
-    """Return a manifest value as an expression sees it: dates as text, figures as numbers, specs as dicts."""
+    """Return a manifest value as an expression sees it: dates as text, values as numbers, specs as dicts."""
     if isinstance(value, bool | str):
         return value
     if isinstance(value, int):
@@ -57,8 +57,8 @@ def to_plain_value(value: Any) -> Any:
     if isinstance(value, datetime.date):
         return value.isoformat()
     fields = MODELS[type(value).__name__][0]
-    stated = ((key, getattr(value, attribute)) for key, attribute, _ in fields)
-    return {key: to_plain_value(item) for key, item in stated if item is not None}
+    entries = ((key, getattr(value, attribute)) for key, attribute, _ in fields)
+    return {key: to_plain_value(item) for key, item in entries if item is not None}
 
 
 def _deep_copy(value: Any) -> Any:
@@ -71,7 +71,7 @@ def _deep_copy(value: Any) -> Any:
 class Environment:
     """The values of a rule's variables at one element.
 
-    `missing` has, for each variable without a value, the fields that are not stated. `context` is the CEL library's
+    `missing` has, for each variable without a value, the fields that are not set. `context` is the CEL library's
     copy of the values.
     """
 

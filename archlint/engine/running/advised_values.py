@@ -14,7 +14,7 @@ from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
 
 
 class UnfitValueError(Exception):
-    """The values of a Fix cannot be stated in a manifest. The message says why."""
+    """The values of a Fix cannot be set in a manifest. The message says why."""
 
 
 ReadValues = dict[AdvisedValue, tuple[Path, object]]

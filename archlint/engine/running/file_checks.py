@@ -62,7 +62,7 @@ class FileSubjects:
     system: System
     by_kind: Mapping[str, Sequence[FileSubject]]
     productions: tuple[Production, ...] = ()
-    """The models that a plug-in must not change."""
+    """The models that a plugin must not change."""
     subject_at: Callable[[Address], FileSubject] | None = None
     """Finds the subject at an address, for a finding that is not about the visited subject."""
 

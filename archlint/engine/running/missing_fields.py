@@ -1,4 +1,4 @@
-"""Turns what checks could not evaluate into the fields that each component does not state.
+"""Turns what checks could not evaluate into the fields that each component does not set.
 
 A check names what it needs relative to its subject (`pool.hold`), from the top (`changes`), or as a pattern for a
 neighbour of its subject (`services.*.publishes.size`). People need the component and the field to write.
@@ -40,7 +40,7 @@ _PATTERN = re.compile(r"(?:(\w+)\.\*\.)?(?:(calls|publishes|consumes|topics)(?:\
 _KINDS = {"calls": "call", "publishes": "publish", "consumes": "consume", "topics": "topic"}
 
 Field = tuple[Element, str]
-"""An element, and a field of it that is not stated."""
+"""An element, and a field of it that is not set."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,7 +52,7 @@ class _Need:
     field: str
 
     def is_missing_in(self, element: Element) -> bool:
-        """Return whether the need is about this element, and the element could state the field but does not."""
+        """Return whether the need is about this element, and the element could set the field but does not."""
         return self._applies_to(element) and has_field(element, self.field) and stated(element.spec, self.field) is None
 
     def _applies_to(self, element: Element) -> bool:
@@ -69,7 +69,7 @@ def has_field(element: Element, field: str) -> bool:
 
 
 def missing_fields(unevaluated: Unevaluated) -> Iterator[MissingFields]:
-    """Yield one entry for each component, flow or system that does not state a needed field."""
+    """Yield one entry for each component, flow or system that does not set a needed field."""
     subjects: defaultdict[str, dict[Element, None]] = defaultdict(dict)
     for (_, needs), elements in unevaluated.items():
         for need in needs:
@@ -80,12 +80,12 @@ def missing_fields(unevaluated: Unevaluated) -> Iterator[MissingFields]:
 
 
 def missing_fields_of(subject: Element, needs: Iterable[str]) -> tuple[MissingFields, ...]:
-    """Return where to state the fields that a check needs for one subject, grouped by component, flow or system."""
+    """Return where to set the fields that a check needs for one subject, grouped by component, flow or system."""
     return tuple(_group_by_owner(field for need in needs for field in _locate_need(subject, need)))
 
 
 def _locate_need(subject: Element, need_text: str) -> list[Field]:
-    """Return the nearest elements that could state a needed field and do not, each with that field."""
+    """Return the nearest elements that could set a needed field and do not, each with that field."""
     if subject.kind == IN_FILES:
         return [(subject, need_text)]
     need = _parse_need(need_text)
@@ -116,7 +116,7 @@ def _parse_need(text: str) -> _Need:
 def _locate_absolute_route(system: System, route: str) -> list[Field]:
     """Return the component, flow or system that a full route leads into, with the rest of the route.
 
-    Return [] if the manifest states that field.
+    Return [] if the manifest sets that field.
     """
     try:
         path = resolve(parse_route(route), system.document.data, absent=True)

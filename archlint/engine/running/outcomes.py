@@ -24,7 +24,7 @@ class Raised:
     """A finding, the check that raised it, and the subject that it visited (`finding.at` may be another element).
 
     `unproven` holds the fields that a strict run missed. `reach` and `dependants` say how much depends on the place
-    (priority.py). `origins` has the route of each figure that the finding uses, and where that figure comes from.
+    (priority.py). `origins` has the route of each value that the finding uses, and where that value comes from.
     """
 
     check: Check
@@ -55,7 +55,7 @@ class Outcomes:
     """The results of checks: findings, faults, and the subjects that could not be evaluated.
 
     `unknown` has these subjects by code and missing fields. `subsumed` are findings that others replace
-    (subsumption.py), and findings of rules that are not selected. `asked` are the questions of plug-ins.
+    (subsumption.py), and findings of rules that are not selected. `asked` are the questions of plugins.
     """
 
     raised: list[Raised] = field(default_factory=list)

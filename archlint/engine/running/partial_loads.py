@@ -1,8 +1,8 @@
 """Runs the checks of load again where only a part of a load is known.
 
-They run on the known part, and then with a default for the publishes that state no share. These runs only add findings:
+They run on the known part, and then with a default for the publishes that set no share. These runs only add findings:
 a subject that has enough capacity in them stays not evaluated. Then the checks of partitions run without the rate
-limits and stated loads that cannot be believed. Last, the calls after a batch count for each of its messages.
+limits and declared loads that cannot be believed. Last, the calls after a batch count for each of its messages.
 `readings.py` has the rule by which the findings of these runs are joined.
 """
 

@@ -1,7 +1,7 @@
 """Runs all checks, on systems and on deployment files. Four outcomes: not applicable, clear, fired, not evaluated.
 
-Checks of plug-ins run after the built-in ones, one at a time. If a check changes the model, the change is rolled back
-before the next check runs. Each plug-in has separate analyses, so that no other check sees figures computed from a
+Checks of plugins run after the built-in ones, one at a time. If a check changes the model, the change is rolled back
+before the next check runs. Each plugin has separate analyses, so that no other check sees values computed from a
 changed model. Only the load of a second run (`partial_loads.py`) is shared.
 """
 
@@ -51,7 +51,7 @@ def run_checks(
     """Call every check on every subject of its kind, and return the outcomes.
 
     A check that raises, changes the model or takes longer than `timeout` seconds (0: no limit) is a fault, and the
-    other checks still run. `distributions` names the plug-in of each check, by code. `only` filters the subjects of the
+    other checks still run. `distributions` names the plugin of each check, by code. `only` filters the subjects of the
     systems. With `files`, their subjects are visited in place of the systems. That is a separate call because systems
     are checked several times, with and without their defaults, and files only once.
     """
@@ -110,7 +110,7 @@ class _CheckRunner:
         return self.outcomes
 
     def _run_all(self, checks: list[Check]) -> None:
-        """Run the built-in checks, then each check of a plug-in."""
+        """Run the built-in checks, then each check of a plugin."""
         built_in: list[Check] = []
         plugin_checks: list[Check] = []
         for check in checks:
@@ -180,7 +180,7 @@ class _CheckRunner:
             self._record_fault(check, visit.failure)
 
     def _run_plugin_check(self, check: Check) -> None:
-        """Run one check of a plug-in. If it changes the model, roll the change back and record a fault."""
+        """Run one check of a plugin. If it changes the model, roll the change back and record a fault."""
         if check.needs or check.states:
             from archlint.engine.running.declared_fields import reason_never_run
 
@@ -203,7 +203,7 @@ class _CheckRunner:
             self._discard_analyses(check)
 
     def _analyses_for(self, check: Check) -> Analyses:
-        """Return the analyses for the check of a plug-in. All checks of one distribution share them."""
+        """Return the analyses for the check of a plugin. All checks of one distribution share them."""
         owner = self._plugin_of(check)
         if owner not in self._plugin_analyses:
             analyses = _fresh_analyses(self._analyses)

@@ -1,4 +1,4 @@
-"""Takes a snapshot of the model, to detect and roll back the changes that a plug-in makes.
+"""Takes a snapshot of the model, to detect and roll back the changes that a plugin makes.
 
 Elements, specs, lists and mappings keep their identity; only their contents are restored. The snapshot does not cover
 what is computed from the model, so that must be computed again after a change.

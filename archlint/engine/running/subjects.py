@@ -61,9 +61,9 @@ _SCALARS = frozenset({str, int, float, bool})
 
 @once
 def mentioned_in(system: System) -> set[str]:
-    """Return all keys that the manifest states, also as `parent.key`, and the words for its technologies.
+    """Return all keys that the manifest sets, also as `parent.key`, and the words for its technologies.
 
-    A component's field that a setting fills counts as stated. A system that is read from files mentions "drafted".
+    A component's field that a setting fills counts as set. A system that is read from files mentions "drafted".
     The parent of an entry's key is also its section (`caches.backup`). A link mentions the kind of component that it
     leads to (`call.job`, `entry.broker`), and a section the kind of its technologies (`services.datastore`).
     A technology also mentions each role that it can have (`technology.network`).
@@ -94,7 +94,7 @@ def _link_words(system: System) -> list[str]:
 
 
 def _technology_words(component: Component) -> list[str]:
-    """Return the stated name of the component's technology, its lineage, its kinds and its possible behaviours."""
+    """Return the declared name of the component's technology, its lineage, its kinds and its possible behaviours."""
     name = technology_of(component)
     technology = running(component)
     if name is None or technology is None:

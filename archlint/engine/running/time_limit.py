@@ -1,7 +1,7 @@
 """Stops code that runs for too long, so that one check that hangs does not block the whole run.
 
 The limit is on CPU time, so a busy machine makes no check too slow. Code that waits (for a lock, a socket, a sleep)
-uses no CPU time, and is stopped when the limit has passed WALL_TIME_FACTOR times in real time. Each time is counted
+uses no CPU time, and is stopped when the limit has passed REAL_TIME_FACTOR times in real time. Each time is counted
 when it is noticed, so a pause of the whole process (Ctrl-Z, a frozen container) counts once, however long it is.
 In the main thread of a POSIX system, interval timers interrupt Python code and system calls. Elsewhere a second thread
 raises the exception in the first, which notices it at its next Python instruction. A system call is then only stopped
@@ -26,7 +26,7 @@ else:  # `signal` tries each handler as a member of an enum, which takes longer 
 CHECK_TIMEOUT = 30.0
 """Seconds that one check may take for all its subjects, unless the run says otherwise."""
 
-WALL_TIME_FACTOR = 10
+REAL_TIME_FACTOR = 10
 """How many times the limit may pass in real time."""
 
 _REPEAT_SECONDS = 1.0
@@ -120,7 +120,7 @@ class Timers:
 
     def _run_with_signals(self, seconds: float, action: Callable[[], None]) -> None:
         self._seconds = seconds
-        self._waits_left = WALL_TIME_FACTOR
+        self._waits_left = REAL_TIME_FACTOR
         try:
             try:
                 self._is_active = True
@@ -158,7 +158,7 @@ def _run_with_watchdog(seconds: float, action: Callable[[], None]) -> None:
     def watch() -> None:
         """Wait until the action ends. After the limit, raise TimedOut in its thread again and again."""
         cpu_start = cpu_clock()
-        real_time_left = seconds * WALL_TIME_FACTOR
+        real_time_left = seconds * REAL_TIME_FACTOR
         wait = seconds
         while not ended.wait(wait):
             real_time_left -= wait

@@ -1,4 +1,4 @@
-"""Decides which ignores and waivers count: all, or with `--new-since` only those that the older revision has too.
+"""Decides which ignores and waivers count: all, or with `--new-since` only those that the base revision has too.
 
 With `--allow-new-ignores`, a new one counts if it is exact: it is for one place, and has a reason.
 """
@@ -34,7 +34,7 @@ def admit_all(identity: tuple[str, ...]) -> Standing:
 
 
 class Admission:
-    """Records the ignores and waivers of the older revision, then decides which of the newer revision count."""
+    """Records the ignores and waivers of the base revision, then decides which of the head revision count."""
 
     def __init__(self, allows_new: bool) -> None:
         self._allows_new = allows_new
@@ -42,12 +42,12 @@ class Admission:
         self._new: set[tuple[str, ...]] = set()
 
     def learn(self, identity: tuple[str, ...]) -> Standing:
-        """Record an ignore or a waiver of the older revision, and return "old"."""
+        """Record an ignore or a waiver of the base revision, and return "old"."""
         self._old.add(identity[:-1])
         return "old"
 
     def classify(self, identity: tuple[str, ...]) -> Standing:
-        """Return whether an ignore or a waiver of the newer revision is old, new, not allowed or not exact."""
+        """Return whether an ignore or a waiver of the head revision is old, new, not allowed or not exact."""
         if identity[:-1] in self._old:
             return "old"
         self._new.add(identity[:-1])

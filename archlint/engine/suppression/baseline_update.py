@@ -1,4 +1,4 @@
-"""Compares a baseline with a run, and brings it up to date. Only what the run has judged can change."""
+"""Compares a baseline with a run, and brings it up to date. Only entries that the run has checked can change."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ class Comparison:
 
     `missing` are findings without an entry. `outgrown` are findings that are worse than their entry. `stale` are
     entries whose finding is gone. `unjudged` are the other entries without a finding, each with what the run did not
-    judge. `errors` are manifest errors, which no baseline accepts.
+    check. `errors` are manifest errors, which no baseline accepts.
     """
 
     report: Report
@@ -77,7 +77,7 @@ def compare(baseline: Baseline, report: Report, search: Search | None = None) ->
 
 
 def written(comparison: Comparison, reason: str | None = None) -> Update:
-    """Return the baseline with the entries that the run has judged replaced by its findings.
+    """Return the baseline with the run's findings in place of the entries that the run has checked.
 
     Existing reasons stay. `reason` is for the entries that have none.
     """
@@ -98,7 +98,7 @@ def pruned(comparison: Comparison) -> Update:
 
 
 def _update(comparison: Comparison, entries: list[Entry], added: int) -> Update:
-    """Return the update to a baseline of these entries, and of those that the run did not judge."""
+    """Return the update that leaves these entries in the baseline, plus those that the run did not check."""
     before = comparison.baseline
     after = baseline_of([*comparison.unjudged, *entries], before.file)
     differing = sum(before.entries.get(identity) != entry for identity, entry in after.entries.items())

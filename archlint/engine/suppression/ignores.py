@@ -68,7 +68,7 @@ class CommentedText:
     line_finders: Sequence[Callable[[ReportedFinding], int | None]]
     """Each returns a line of this text at which an ignore also acts on a finding in another file.
 
-    That is the line of the finding's component, or the one on which a live manifest states its field or its call.
+    That is the line of the finding's component, or the one on which a live manifest sets its field or its call.
     """
     call_around: Callable[[int], int | None] = lambda line: None
     """Returns the line of the call of a module that has an argument on this line."""
@@ -84,7 +84,7 @@ def commented_manifest(system: System) -> CommentedText:
 
 
 def manifest_line(document: Document, depth: int | None, finding: ReportedFinding) -> int | None:
-    """Return the manifest's line for the nearest stated part of the finding's path, or None if it has no such line.
+    """Return the line of the nearest part of the finding's path that the manifest has, or None if there is none.
 
     The path is cut to `depth` parts first; 2 means the component.
     """

@@ -1,4 +1,4 @@
-"""Decides why an entry of a baseline has no finding: the finding is gone, or the run did not judge it."""
+"""Decides why a baseline entry has no finding: the finding is gone, or the run did not check it."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ class Absences:
         self._in_environment = cache(self._absences_in)
 
     def unchecked_part(self, entry: Entry) -> Unjudged | None:
-        """Return which part of an unmatched entry's scope the run didn't check, or None if its finding is really gone."""
+        """Return the part of an unmatched entry's scope that wasn't checked, or None if its finding is really gone."""
         system = self._system_of(entry)
         if system is None:
             if not self._is_project_deleted(entry):

@@ -58,7 +58,7 @@ class Targets:
     def ignored(self, name: str) -> Target | Mistake | None:
         """Return the target of a name in an ignore, or the mistake if the name is unknown or cannot be ignored.
 
-        Return None if the name is a check of changes, or may belong to a plug-in that did not load.
+        Return None if the name is a check of changes, or may belong to a plugin that did not load.
         """
         target = self._resolve(name)
         check = self._registry.find(target.code) if isinstance(target, Target) else None
@@ -71,7 +71,7 @@ class Targets:
     def waived(self, name: str) -> Target | Mistake | None:
         """Return the target of the name in a waiver, or the mistake if the name is unknown or cannot be waived.
 
-        Return None if the name is a check of changes, or may belong to a plug-in that did not load.
+        Return None if the name is a check of changes, or may belong to a plugin that did not load.
         """
         target = self._resolve(name)
         check = self._registry.find(target.code) if isinstance(target, Target) else None
@@ -116,7 +116,7 @@ class Targets:
         return frozenset(check.code for check in checks if check.code.startswith(families))
 
     def _resolve(self, name: str) -> Target | Mistake | None:
-        """Return the check, rule or limit of a name, or a mistake. Return None if a failed plug-in may define it."""
+        """Return the check, rule or limit of a name, or a mistake. Return None if a failed plugin may define it."""
         check = self._registry.find(name)
         if check is not None:
             return Target(code=check.code)

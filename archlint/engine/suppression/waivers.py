@@ -1,7 +1,7 @@
 """Waivers: the findings that `waivers:` in the manifest accepts until a date.
 
 A waiver applies to the check and the route that it names, and to everything below the route, up to and including its
-last day. If it states `at`, it ends when the exposure is more than a tenth above that. Without an owner, a reason and a
+last day. If it sets `at`, it ends when the exposure is more than a tenth above that. Without an owner, a reason and a
 last day it suppresses nothing. With `productions`, it applies only to these.
 """
 

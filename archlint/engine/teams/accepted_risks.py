@@ -27,19 +27,19 @@ _TEXT_KEYS = ("check", "system", "path", "risk", "by", "owner", "reason", "until
 
 
 def with_accepted_risks(report: Report, sources: Sequence[Source], linked: Linked | None) -> Report:
-    """Return the report with all risks that are accepted in or by an own system.
+    """Return the report with all risks that are accepted in or by one of the team's systems.
 
     An open finding says who else has accepted it. That suppresses nothing. Without `linked`, only exports are read.
     """
-    own = report.scope.own_sites
-    found = list(_accepted_in_run(report, linked)) if linked else []
-    # An export knows the figure at which its team accepted a risk.
-    risks = {risk.identity: risk for risk in (*found, *_stated_in_exports(sources))}.values()
+    own_systems = report.scope.own_sites
+    in_run = list(_accepted_in_run(report, linked)) if linked else []
+    # An export's entry wins, because it records the exposure at which its team accepted the risk.
+    risks = {risk.identity: risk for risk in (*in_run, *_accepted_in_exports(sources))}.values()
     findings = {(finding.code, finding.system, finding.path): finding for finding in report.findings}
     accepted = tuple(
         _with_state(risk, findings.get((risk.check, risk.system, risk.path)), linked)
         for risk in risks
-        if risk.system in own or risk.accepted_in in own
+        if risk.system in own_systems or risk.accepted_in in own_systems
     )
     return replace(report, accepted=accepted, findings=tuple(_with_remarks(report.findings, accepted)))
 
@@ -50,7 +50,7 @@ def as_stated(risk: AcceptedRisk) -> dict[str, object]:
     return entry if risk.at is None else entry | {"at": float(f"{risk.at:.3g}")}
 
 
-def _stated_in_exports(sources: Iterable[Source]) -> Iterator[AcceptedRisk]:
+def _accepted_in_exports(sources: Iterable[Source]) -> Iterator[AcceptedRisk]:
     """Yield the entries of all exports. One that is malformed is left out: it decides nothing."""
     for source in sources:
         if ACCEPTED not in decode(source.content)[0]:
@@ -77,7 +77,9 @@ def _accepted_in_run(report: Report, linked: Linked) -> Iterator[AcceptedRisk]:
         deciding = systems[report.deciding_system(finding)]
         if finding.suppressed and finding.suppressed.by in _WAYS:
             yield _risk(finding, finding.suppressed, deciding)
-        for system in () if is_their_own_matter(finding) or finding.elsewhere else accepting:
+        if is_their_own_matter(finding) or finding.elsewhere:
+            continue
+        for system in accepting:
             if system is not deciding and (suppression := acceptances.of(finding, system)):
                 yield _risk(finding, suppression, system)
 

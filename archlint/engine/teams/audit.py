@@ -1,4 +1,4 @@
-"""An audit with other systems: it reports what lies in an own system, and what an own call causes or suffers."""
+"""Audits linked systems, and reports the findings in the team's own and those that it causes or suffers elsewhere."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _SAME_EXPOSURE = 1.001
 def audit_own_systems(
     report: Report, linked: Linked, request: Request, settings_of: SettingsOf, registry: Registry
 ) -> Report:
-    """Return the report of all linked systems with only the findings that concern the own ones, each at an own line."""
+    """Return the report with only the findings that concern the team's systems, each at a line in its own files."""
     workspace = linked.workspace
     own_files = {file.document.name for file in linked.files if not file.document.is_other}
     other_files = {copy.name for copy in request.others.copies}
@@ -38,11 +38,12 @@ def audit_own_systems(
     acceptances = OwnAcceptances(linked, report.findings)
     risks = [finding for finding in report.unsuppressed if finding.file in other_files and _is_shared_risk(finding)]
     reached = list(_reached_by_own(risks, linked))
-    # No own request leads to the risk that a provider accepts for its callers.
+    # A provider may accept a risk in its callers' systems, although none of its own requests lead there.
     unreached = (finding for finding in risks if all(finding is not other for other, _ in reached))
     for finding, element in _accepted_for_users(unreached, linked, acceptances):
         findings.append(_at_link(finding, element, linked, own_files, acceptances))
     if reached:
+        # Check the other systems without ours, to see which of their risks we cause or add to.
         alone = link_files(list(_without_own(linked)), request, linked.analyses.knowledge)
         theirs = check_linked(alone, request, settings_of, registry, admit_all)[0]
         before = {finding.fingerprint: finding for finding in (*theirs.subsumed, *theirs.findings)}
@@ -57,16 +58,16 @@ def _is_shared_risk(finding: ReportedFinding) -> bool:
 
 
 def _reached_by_own(findings: Iterable[ReportedFinding], linked: Linked) -> Iterator[tuple[ReportedFinding, Element]]:
-    """Yield each of the findings to which an own call, publish or flow leads, with that link."""
-    own = {name for name, system in linked.workspace.systems.items() if not system.is_other}
+    """Yield each finding that one of the team's calls, publishes or flows leads to, with that link."""
+    own_systems = {name for name, system in linked.workspace.systems.items() if not system.is_other}
     for finding in findings:
         subject = subject_of(finding, linked.workspace)
-        if link := (subject and link_towards(subject, own)) or _stopped_flow(finding, linked):
+        if link := (subject and link_towards(subject, own_systems)) or _stopped_flow(finding, linked):
             yield finding, link
 
 
 def _stopped_flow(finding: ReportedFinding, linked: Linked) -> Element | None:
-    """Return an own flow that a finding on an outage names. Such a finding may stand at a third system's call."""
+    """Return one of the team's flows that an outage finding names. The finding may be at a third system's call."""
     lines = {(related.file, related.place.line) for related in finding.related} if finding.lost else set()
     for system in linked.analyses.own_systems:
         for flow in system.flows.values():
@@ -83,7 +84,10 @@ def _without_own(linked: Linked) -> Iterator[Loaded]:
 
 
 def _concerns_own(finding: ReportedFinding, alone: ReportedFinding | None, own_files: set[str]) -> bool:
-    """Return whether the own systems cause the finding, add to it, or suffer from it. `alone` is it without them."""
+    """Return whether the team's systems cause, worsen or suffer from the finding.
+
+    `alone` is the same finding in a run without those systems, if it has one.
+    """
     # No team has accepted the own share of another's risk, so any share counts.
     if alone is None or is_worse(finding, alone, tolerance=_SAME_EXPOSURE, even_if_milder=True, unknown_exposure=0):
         return True
@@ -93,7 +97,7 @@ def _concerns_own(finding: ReportedFinding, alone: ReportedFinding | None, own_f
 def _at_link(
     finding: ReportedFinding, link: Element, linked: Linked, own_files: set[str], acceptances: OwnAcceptances
 ) -> ReportedFinding:
-    """Return the finding at an own element, and accepted if an ignore or a waiver of that system names it."""
+    """Return the finding moved to the team's `link`, and suppressed if that system has an ignore or waiver for it."""
     suppression = acceptances.of(finding, link.system)
     finding = moved(finding, link.system.document.name, place_of_field(link, ""), linked.workspace, own_files)
     return replace(finding, suppressed=suppression)
@@ -102,7 +106,7 @@ def _at_link(
 def _accepted_for_users(
     findings: Iterable[ReportedFinding], linked: Linked, acceptances: OwnAcceptances
 ) -> Iterator[tuple[ReportedFinding, Element]]:
-    """Yield each finding in another system that an own one accepts, with the own element that is behind it."""
+    """Yield each finding in another system that the team has accepted, with the team's element behind it."""
     for finding in findings:
         for system in linked.analyses.own_systems:
             if acceptances.of(finding, system):

@@ -62,7 +62,7 @@ def why_invalid(manifest: Described) -> Unread | None:
 
 
 def missing_settings(manifest: Described, of_plugins: Mapping[str, str]) -> Unread | None:
-    """Return what an export leaves out of the settings that plug-ins read, or None. `of_plugins` has their readers."""
+    """Return what an export leaves out of the settings that plugins read, or None. `of_plugins` has their readers."""
     digests = digests_left_out(manifest.loaded.document)
     keys = sorted(key for key in of_plugins if digest_of_key(key) in digests)
     if not keys:

@@ -17,7 +17,7 @@ def without_findings_in_copies(report: Report, others: Others) -> Report:
 
 
 def with_others_named(report: Report, others: Others, needed: Sequence[Unread] = ()) -> Report:
-    """Return the report with its other systems. A change is not judged without the `needed` ones."""
+    """Return the report with its other systems. Each unread one that is `needed` is listed as not checked."""
     copies = {copy.name for copy in others.copies} | {system.stub.name for system in others.removed}
     sources = {name: text for name, text in report.sources.items() if name not in copies}
     summary = replace(report.summary, files=report.summary.files - len(report.sources) + len(sources))

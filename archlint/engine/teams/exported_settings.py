@@ -27,16 +27,16 @@ _PLAIN_VALUE = re.compile(r"[\w.-]{1,40}")
 def settings_that_are_read(
     settings: Mapping[str, Value], catalogue: Catalogue, of_plugins: Container[str]
 ) -> dict[str, Value]:
-    """Return the settings that a built-in check or a plug-in reads. A command line keeps only such options."""
-    kept: dict[str, Value] = {}
+    """Return the settings that a built-in check or a plugin reads. A command line keeps only such options."""
+    exported: dict[str, Value] = {}
     for name, value in settings.items():
         if name in of_plugins or _is_read(name, catalogue) or _is_read_by_its_words(name, value):
-            kept[name] = value
+            exported[name] = value
             continue
         options = [(key, inner) for _, key, inner in with_options({name: value}) if _is_read(key, catalogue)]
         if options:
-            kept[name] = " ".join(dict.fromkeys(_as_option(key, inner) for key, inner in options))
-    return kept
+            exported[name] = " ".join(dict.fromkeys(_as_option(key, inner) for key, inner in options))
+    return exported
 
 
 def _is_read(name: str, catalogue: Catalogue) -> bool:

@@ -32,7 +32,7 @@ from archlint.manifest.text.writing import flow, scalar
 
 _LINE_WIDTH = 120
 _PRIVATE_FIELDS = frozenset({"description", "tags"})
-"""Free text for the team itself. No figure depends on it."""
+"""Free text for the team itself. No value depends on it."""
 _KEY_FIELDS = frozenset({"key", "partition_key", "name", "by"})
 """They name parts of records or requests, such as `/tenant/id`. Checks compare them, and they are no files."""
 _NAMED_ENTRIES = frozenset({"topics", "operations", "regions", "experiments", "settings", "limits", "no_effect"})
@@ -56,7 +56,7 @@ def export_text(
     """Return the text of the export of a valid manifest. A live one must be joined with its files.
 
     `site` says which production these describe. `accepted` are the risks that it accepts, also in other systems.
-    `of_plugins` are the keys of the settings that plug-ins read.
+    `of_plugins` are the keys of the settings that plugins read.
     """
     data = _public(_with_settings_that_are_read(_with_origins(document), catalogue, of_plugins), ())
     data.pop(FROM, None)  # `from: none` only concerns the team's own gate
@@ -92,7 +92,9 @@ def _with_settings_that_are_read(
 
 def settings_in(value: object, path: Path) -> Iterator[tuple[Path, dict[str, Any]]]:
     """Yield each mapping of settings, with the path of the element that has it."""
-    for key, inner in value.items() if isinstance(value, dict) else ():
+    if not isinstance(value, dict):
+        return
+    for key, inner in value.items():
         is_field = len(path) > 1 and path[-1] not in _NAMED_ENTRIES
         if key == "settings" and is_field and isinstance(inner, dict):
             yield path, inner
@@ -119,7 +121,7 @@ def _waivers_for(waivers: Iterable[dict[str, Any]], site: Site | None) -> Iterat
 
 
 def _with_origins(document: Document) -> dict[str, Any]:
-    """Return the data with the origin of each figure that has one, so that no guess or default becomes a fact."""
+    """Return the data with the origin of each value that has one, so that no guess or default becomes a fact."""
     data = document.data or {}
     by_holder: dict[Path, dict[str, str]] = {holder: {} for holder, _ in holders(data)}
     if document.layers is None:
@@ -150,8 +152,8 @@ def _public(value: Any, path: Path) -> Any:
     if isinstance(value, list):
         return [_public(item, (*path, index)) for index, item in enumerate(value)]
     if isinstance(value, dict):
-        kept = (key for key in value if not _is_private(key, path))
-        return {key: _public(value[key], (*path, key)) for key in kept}
+        public_keys = (key for key in value if not _is_private(key, path))
+        return {key: _public(value[key], (*path, key)) for key in public_keys}
     if isinstance(value, str) and not _is_name(value):
         text = without_credentials(value)
         return text if path[-1] in _KEY_FIELDS else _LOCAL_PATH.sub(HIDDEN, text)

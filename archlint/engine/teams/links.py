@@ -158,9 +158,9 @@ def joined_with(
     reached = list(start)
     waiting = [candidate for candidate in candidates if candidate not in start]
     for known in reached:
-        found = [other for other in waiting if refers(known, other.name) or refers(other, known.name)]
-        reached += found
-        waiting = [other for other in waiting if other not in found]
+        neighbours = [other for other in waiting if refers(known, other.name) or refers(other, known.name)]
+        reached += neighbours
+        waiting = [other for other in waiting if other not in neighbours]
     joined = set(reached[len(start) :])
     return [candidate for candidate in candidates if candidate in joined]
 
@@ -168,14 +168,24 @@ def joined_with(
 def renamed_systems(
     old: Sequence[Described], new: Sequence[Described], copies: Sequence[Described]
 ) -> Iterator[tuple[str, str]]:
-    """Yield the names of two copies with the same components, if `old` refers to the first and `new` to the second."""
-    files = {manifest.file for manifest in old}
-    before = {name for manifest in old for name in manifest.referred}
-    after = {name for manifest in new if manifest.file in files for name in manifest.referred}
-    for left in (copy for copy in copies if copy.name in before - after):
-        for joined in (copy for copy in copies if copy.name in after - before):
-            if left.component_names == joined.component_names:
-                yield left.name, joined.name
+    """Yield the old and new name of each system that another team seems to have renamed.
+
+    That is so if our manifests (`old` and `new`) switch from one of the `copies` to another with the same components.
+    """
+    old_files = {manifest.file for manifest in old}
+    referred_before: set[str] = set()
+    for manifest in old:
+        referred_before |= manifest.referred
+    referred_after: set[str] = set()
+    for manifest in new:
+        if manifest.file in old_files:
+            referred_after |= manifest.referred
+    dropped = [copy for copy in copies if copy.name in referred_before - referred_after]
+    adopted = [copy for copy in copies if copy.name in referred_after - referred_before]
+    for old_copy in dropped:
+        for new_copy in adopted:
+            if old_copy.component_names == new_copy.component_names:
+                yield old_copy.name, new_copy.name
 
 
 def first_of_each_name(manifests: Iterable[Described], taken: Iterable[str]) -> Iterator[Described]:

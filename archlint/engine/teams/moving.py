@@ -1,4 +1,4 @@
-"""Moves a finding in another team's system to an own line, and says whose it is and whom to ask."""
+"""Moves a finding in another team's system to a line in the user's files, and says whose it is and whom to ask."""
 
 from __future__ import annotations
 
@@ -29,8 +29,10 @@ def is_their_own_matter(finding: ReportedFinding) -> bool:
 
     That holds for remarks on its manifest, and for what it does to keep its data, such as a backup.
     """
-    is_load = finding.exposure is not None and bool(finding.harm)
-    return finding.unproven or not finding.harm or (finding.loses_store and not is_load and not finding.lost)
+    if finding.unproven or not finding.harm:
+        return True
+    is_load = finding.exposure is not None
+    return finding.loses_store and not is_load and not finding.lost
 
 
 def moved(
@@ -41,9 +43,9 @@ def moved(
     own_files: Container[str],
     own_fix: str = "",
 ) -> ReportedFinding:
-    """Return the finding at an own place, with its former place as a related one.
+    """Return the finding moved to a place in the user's files, with its former place as a related one.
 
-    `own_fix` is what the own team can do in any case, such as to take an edit back.
+    `own_fix` is what the user's team can do in any case, such as reverting an edit.
     """
     system = workspace.systems[finding.system]
     subject = subject_of(finding, workspace)
@@ -69,7 +71,7 @@ def moved(
 
 
 def with_other_teams(finding: ReportedFinding, workspace: Workspace, own_files: Container[str]) -> ReportedFinding:
-    """Return an own finding with the other systems that it affects, and with whom to ask for a Fix in their files."""
+    """Return the team's finding with the other systems that it affects, and whom to ask for a fix in their files."""
     if any(value.file not in own_files for value in finding.advised):
         finding = finding.with_alternatives(_alternatives(finding, workspace, own_files, "", is_own=True))
     remark = remark_on_other_teams(finding, workspace)
@@ -77,7 +79,7 @@ def with_other_teams(finding: ReportedFinding, workspace: Workspace, own_files: 
 
 
 def remark_on_other_teams(finding: ReportedFinding, workspace: Workspace) -> str:
-    """Return the sentence that names the other systems which an own warning or error affects, or ""."""
+    """Return the sentence that names the other systems affected by one of the team's warnings or errors, or ""."""
     subject = subject_of(finding, workspace)
     if not isinstance(subject, Component) or finding.severity < WARNING:
         return ""
@@ -122,19 +124,21 @@ def _alternatives(
     finding: ReportedFinding, workspace: Workspace, own_files: Container[str], own_fix: str, is_own: bool = False
 ) -> tuple[ReportedAlternative, ...]:
     """Return what the own team can do first, and then the other alternatives as one request to their team."""
-    own = [ReportedAlternative(own_fix)] if own_fix else []
-    theirs = []
+    alternatives = [ReportedAlternative(own_fix)] if own_fix else []
+    for_other_team = []
     for alternative in finding.alternatives:
         is_own_edit = all(value.file in own_files for value in alternative.values)
         if is_own_edit and (is_own or alternative.values):
-            own.append(replace(alternative, text=as_sentence(alternative.text)))
+            alternatives.append(replace(alternative, text=as_sentence(alternative.text)))
         else:
-            theirs.append(alternative)
-    if theirs or not finding.alternatives:
-        request = _request(finding, theirs, workspace, own_files)
-        own.append(ReportedAlternative(request, precautions=theirs[0].precautions if theirs else ()))
-    first = replace(own[0], text=as_sentence(own[0].text))
-    return first, *(replace(later, text=_lower_first(later.text)) for later in own[1:])
+            for_other_team.append(alternative)
+    if for_other_team or not finding.alternatives:
+        request = _request(finding, for_other_team, workspace, own_files)
+        alternatives.append(
+            ReportedAlternative(request, precautions=for_other_team[0].precautions if for_other_team else ())
+        )
+    first = replace(alternatives[0], text=as_sentence(alternatives[0].text))
+    return first, *(replace(later, text=_lower_first(later.text)) for later in alternatives[1:])
 
 
 def _request(

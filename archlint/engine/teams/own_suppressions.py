@@ -48,7 +48,9 @@ class OwnAcceptances:
     def __init__(self, linked: Linked, findings: Sequence[ReportedFinding]) -> None:
         self._linked = linked
         accepted = (finding for finding in findings if finding.suppressed and finding.suppressed.by == "inline")
-        self._used = {(own.system, own.code, own.suppressed.reason) for own in accepted if own.suppressed}
+        self._used = {
+            (ignored.system, ignored.code, ignored.suppressed.reason) for ignored in accepted if ignored.suppressed
+        }
 
     def of(self, finding: ReportedFinding, system: System) -> Suppressed | None:
         """Return how the system accepts a finding in another one, or None if it does not."""

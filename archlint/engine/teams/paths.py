@@ -39,17 +39,17 @@ def other_paths(request: Request, manifests: Sequence[str]) -> list[OtherPath]:
         return []
     paths = list(_configured(request.configurations, manifests))
     if request.revision is not None:
-        # A change may add a path, and repair one. To drop one must not hide what the same change does there.
-        newer = request.configurations.at(request.revision.newer.with_untracked)
-        paths = [*_configured(newer, manifests), *(old for old in paths if os.path.exists(old.path))]
+        # Use both revisions' paths: a change may add or fix one, but dropping one must not hide its effects there.
+        head = request.configurations.at(request.revision.newer.with_untracked)
+        paths = [*_configured(head, manifests), *(old for old in paths if os.path.exists(old.path))]
     return list(dict.fromkeys(paths))
 
 
 def _configured(configurations: Configurations, manifests: Sequence[str]) -> Iterator[OtherPath]:
     for configuration in (configurations.of_run(), *map(configurations.of_manifest, manifests)):
-        for stated in configuration.lists(_KEY):
-            for text in stated.texts:
-                yield OtherPath(os.path.abspath(stated.located(text)), stated.file.folder, stated.file.root)
+        for setting in configuration.lists(_KEY):
+            for text in setting.texts:
+                yield OtherPath(os.path.abspath(setting.located(text)), setting.file.folder, setting.file.root)
 
 
 def exclusions(paths: Iterable[OtherPath], request: Request) -> Iterator[Rules]:

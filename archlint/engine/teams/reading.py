@@ -31,30 +31,32 @@ def read_with_others(
 ) -> tuple[Request, list[Source]]:
     """Return the request with its `others`, and the manifests to link: the own ones, then the copies.
 
-    With `--new-since`, a linked manifest of the repository counts as an own one if the change touches it.
+    With `--new-since`, a linked manifest of the repository counts as the team's own if the change touches it.
     Without `with_copies`, the paths of `others` are not read. `registry` has the checks that will run.
     """
     request, sources = _own_or_deleted_manifests(request, note)
     if request.stand_in is not None:
         return request, sources
+    # Find the manifests, in this repository or in `others`, that references link with the team's own.
     own = list(map(Described, sources))
     repository = RepositoryManifests(request, own)
     copies, unread_paths = _named_copies(request, own) if with_copies else ([], [])
-    own_systems = [*own, *repository.older_own]
+    own_systems = [*own, *repository.own_in_base]
     candidates = list(first_of_each_name((*repository.siblings, *copies), (manifest.name for manifest in own_systems)))
     linked = joined_with(own_systems, candidates, Described.refers_to)
     changed = [manifest for manifest in linked if repository.is_touched(manifest)]
     if changed:
         request = replace(request, paths=(*(request.paths or (os.curdir,)), *(manifest.file for manifest in changed)))
         own += changed
+    # Read the unchanged ones as plain copies, and record the systems that are missing or broken.
     unchanged = [manifest for manifest in linked if manifest not in changed]
     others = _read_linked(unchanged, own, repository, request, registry)
     removed = tuple(repository.removed_systems([*own, *linked]))
-    known = {manifest.name for manifest in (*own, *linked, *repository.older_own)}
+    known = {manifest.name for manifest in (*own, *linked, *repository.own_in_base)}
     unlinked = (manifest for manifest in candidates if manifest not in linked and manifest in copies)
     unread = (*unread_paths, *others.unread, *_absent_systems(own, linked, known, request), *_broken_copies(unlinked))
-    used = _references_of([*own, *repository.older_own] if linked else [])
-    renamed = tuple(renamed_systems(repository.older_own, own, linked)) if linked else ()
+    used = _references_of([*own, *repository.own_in_base] if linked else [])
+    renamed = tuple(renamed_systems(repository.own_in_base, own, linked)) if linked else ()
     shares_repository = request.revision is not None and len(own) + len(repository.siblings) > 1
     has_teams = bool(copies or unread_paths) or shares_repository
     others = replace(others, unread=unread, removed=removed, used=used, has_teams=has_teams, renamed=renamed)
@@ -64,11 +66,11 @@ def read_with_others(
 
 
 def _own_or_deleted_manifests(request: Request, note: NoteCallback) -> tuple[Request, list[Source]]:
-    """Return what `own_manifests` does, also for a team that leaves: others may still need its deleted system."""
+    """Like `own_manifests`, but allow a change to delete the last manifest, because others may still use its system."""
     try:
         return own_manifests(request, note)
     except NoManifestError:
-        if not (RepositoryManifests(request, ()).older_own and other_paths(request, ())):
+        if not (RepositoryManifests(request, ()).own_in_base and other_paths(request, ())):
             raise
     return own_manifests(replace(request, allow_empty=True), note)
 
@@ -98,11 +100,11 @@ def _named_copies(request: Request, own: Sequence[Described]) -> tuple[list[Desc
     copies: list[Described] = []
     unread = []
     for path in {other.path: other for other in other_paths(request, sorted(files))}.values():
-        found = manifests_in(path)
-        if isinstance(found, Unread):
-            unread.append(replace(found, linked_to=files, is_path=True))  # any system may be in there
+        result = manifests_in(path)
+        if isinstance(result, Unread):
+            unread.append(replace(result, linked_to=files, is_path=True))  # any system may be in there
         else:
-            copies += one_of_each_system(map(Described, found))
+            copies += one_of_each_system(map(Described, result))
     return copies, unread
 
 
@@ -134,13 +136,14 @@ def _read_linked(
         is_sibling = manifest in repository.siblings
         reader = replace(for_siblings, tree=request.tree) if is_sibling else for_checkouts
         copy = plain_copy(manifest, reader, of_plugins)
-        if gap := copy if isinstance(copy, Unread) else missing_settings(manifest, of_plugins):
-            unread.append(_with_links(gap, manifest, [*own, *repository.older_own], linked))
+        gap = copy if isinstance(copy, Unread) else missing_settings(manifest, of_plugins)
+        if gap:
+            unread.append(_with_links(gap, manifest, [*own, *repository.own_in_base], linked))
         if isinstance(copy, Unread):
             continue
         copies.append(copy)
         read.append(OtherSystem(manifest.name) if is_sibling else describe_copy(manifest, request.today, catalogue))
-    return Others(tuple(copies), tuple(read), tuple(unread), replaced=repository.older_files_of(linked))
+    return Others(tuple(copies), tuple(read), tuple(unread), replaced=repository.base_files_of(linked))
 
 
 def _with_links(unread: Unread, manifest: Described, own: Sequence[Described], linked: Sequence[Described]) -> Unread:
@@ -185,14 +188,14 @@ def _is_drafted_broker(name: str, manifest: Described, request: Request) -> bool
     """Return whether only the deployment files of a live manifest show that the name means no other system."""
     if is_live(manifest.source):
         with suppress(UsageError):
-            # With its own imports: a comparison must read the older side first.
+            # With its own imports: a comparison must read the base revision first.
             joined, _ = join_with_files(manifest.loaded, replace(request, revision=None, imports=Imports()))
             return name not in link([joined]).absent
     return False
 
 
 def _broken_copies(unlinked: Iterable[Described]) -> Iterator[Unread]:
-    """Yield the broken ones among the copies that have no link: all without a name, and the first of the others."""
+    """Yield the invalid unlinked copies. Past `_VALIDATED_BYTES`, only those that seem broken are validated."""
     copies = list(unlinked)
     sizes = accumulate(len(copy.source.content) for copy in copies)
     for copy, size in zip(copies, sizes, strict=True):
@@ -202,9 +205,9 @@ def _broken_copies(unlinked: Iterable[Described]) -> Iterator[Unread]:
 
 
 def _with_authors(others: Others, manifests: Sequence[Described], repository: RepositoryManifests) -> Others:
-    """Return `others` with what the change touches, and with the manifest whose settings judge each other file."""
+    """Return `others` with the files that the change touches, and the manifest whose settings each other file gets."""
     touched = [manifest for manifest in manifests if repository.is_touched(manifest)]
-    deleted = [old for old in repository.older_own if all(old.file != manifest.file for manifest in manifests)]
+    deleted = [old for old in repository.own_in_base if all(old.file != manifest.file for manifest in manifests)]
     copies = {copy.name for copy in others.copies} | {system.stub.name for system in others.removed}
     settings_from: dict[str, str] = {}
     joined: set[str] = set()
@@ -212,7 +215,9 @@ def _with_authors(others: Others, manifests: Sequence[Described], repository: Re
         if author.file not in joined:
             files = [other.file for other in joined_with(repository.versions(author), manifests, Described.mentions)]
             settings_from |= dict.fromkeys(files, author.file)
-            joined.update(files, [author.file] if files else [])
+            if files:
+                joined.update(files)
+                joined.add(author.file)
     for old in (*deleted, *(Described(system.old) for system in others.removed)):
         joined.update(other.file for other in joined_with([old], manifests, Described.mentions))
     for manifest in touched:

@@ -26,8 +26,8 @@ class RepositoryManifests:
         self._changed = frozenset(request.revision.changed if request.revision else ())
 
     @cached_property
-    def _older(self) -> list[Described]:
-        """Return all manifests of the older revision."""
+    def _base_manifests(self) -> list[Described]:
+        """Return all manifests of the base revision."""
         return list(map(Described, self._old_manifests(below_places=False)))
 
     def _old_manifests(self, *, below_places: bool) -> Sequence[Source]:
@@ -39,10 +39,12 @@ class RepositoryManifests:
         return old_manifests(self._revision, places, self._request.exclude, (), below_places)
 
     @cached_property
-    def older_own(self) -> list[Described]:
+    def own_in_base(self) -> list[Described]:
         """Return the older versions of the own manifests that the change edits, moves or deletes."""
         files = {source.name for source in self._old_manifests(below_places=True)}
-        return [old for old in self._older if old.file in files and os.path.realpath(old.file) in self._changed]
+        return [
+            old for old in self._base_manifests if old.file in files and os.path.realpath(old.file) in self._changed
+        ]
 
     @cached_property
     def siblings(self) -> list[Described]:
@@ -53,7 +55,7 @@ class RepositoryManifests:
 
         siblings = [
             Described(Source(relative_path(old.file), old.source.content))
-            for old in self._older
+            for old in self._base_manifests
             if os.path.realpath(old.file) not in self._own_paths and os.path.realpath(old.file) not in self._changed
         ]
         tree = self._request.tree
@@ -79,24 +81,26 @@ class RepositoryManifests:
     def _touched_folders(self) -> set[str]:
         """Return for each changed file the nearest folder above it that has a manifest."""
         folders = {os.path.dirname(os.path.realpath(manifest.file)) for manifest in (*self._own, *self.siblings)}
-        nearest = (next((str(up) for up in Path(path).parents if str(up) in folders), "") for path in self._changed)
+        nearest = (
+            next((str(parent) for parent in Path(path).parents if str(parent) in folders), "") for path in self._changed
+        )
         return set(nearest)
 
     def versions(self, manifest: Described) -> list[Described]:
         """Return the manifest, and its older version if that differs."""
-        return [manifest, *(old for old in self.older_own if manifest.name == old.name or manifest.file == old.file)]
+        return [manifest, *(old for old in self.own_in_base if manifest.name == old.name or manifest.file == old.file)]
 
-    def older_files_of(self, manifests: Sequence[Described]) -> frozenset[str]:
-        """Return the older revision's files of the systems that enter the run as copies."""
+    def base_files_of(self, manifests: Sequence[Described]) -> frozenset[str]:
+        """Return the base revision's files of the systems that enter the run as copies."""
         names = {manifest.name for manifest in manifests}
-        return frozenset(old.file for old in self._older if old.name in names)
+        return frozenset(old.file for old in self._base_manifests if old.name in names)
 
     def removed_systems(self, manifests: Sequence[Described]) -> Iterator[RemovedSystem]:
         """Yield the own systems that the change removes or renames, if one of the manifests still refers to them."""
-        if not self.older_own or any(manifest.stated_name is None for manifest in self._own):
+        if not self.own_in_base or any(manifest.stated_name is None for manifest in self._own):
             return
         names = {manifest.name for manifest in (*self._own, *self.siblings)}
-        for old in self.older_own:
+        for old in self.own_in_base:
             if old.name not in names and any(manifest.refers_to(old.name) for manifest in manifests):
                 names.add(old.name)
                 text = f'archlint: 1\nsystem: {{name: "{old.name}"}}\n'

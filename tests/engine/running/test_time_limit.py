@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from archlint.engine.running.time_limit import WALL_TIME_FACTOR, TimedOut, Timers
+from archlint.engine.running.time_limit import REAL_TIME_FACTOR, TimedOut, Timers
 from tests.support.time_limits import run_with_time_limit
 
 
@@ -51,7 +51,7 @@ def test_a_pause_of_the_process_is_no_timeout(thread):
     limit = 0.2
     with subprocess.Popen([sys.executable, "-c", PAUSED, str(limit), thread]) as process:
         os.waitid(os.P_PID, process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
-        time.sleep(limit * (WALL_TIME_FACTOR + 1))
+        time.sleep(limit * (REAL_TIME_FACTOR + 1))
         process.send_signal(signal.SIGCONT)
     assert process.returncode == 0
 

@@ -181,7 +181,7 @@ class Authors:
         return finding
 
     def _at_own_edit(self, finding: ReportedFinding) -> ReportedFinding:
-        """Return an own finding that affects another system at its first edit. Its ignore belongs where it was."""
+        """Move a finding that affects another system to its first edit. Its ignore comment belongs at the old place."""
         edit = finding.edits[0]
         return replace(
             finding,

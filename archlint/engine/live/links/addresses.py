@@ -154,7 +154,7 @@ def _ports_of_service(service: Object | None, pod_ports: Ports) -> Ports:
 
 
 def _links_of_resource(user: Resource, resources: Mapping[tuple[str, str], Resource]) -> Iterator[AddressLink]:
-    """Yield a link for each address in a resource that takes its host from a managed store and states a port."""
+    """Yield a link for each address in a resource that takes its host from a managed store and declares a port."""
     if not any(map(_ADDRESS_OF_RESOURCE.search, user.body.templates())):
         return
     settings: dict[str, list[Value]] = {}
@@ -183,7 +183,7 @@ def _texts_in(value: ResourceValue, name: str) -> Iterator[tuple[str, Value]]:
 
 
 def _ports_of_store(store: Resource) -> Ports:
-    """Return the port that a managed store states, or else the usual ports of its engine."""
+    """Return the port that a managed store declares, or else the usual ports of its engine."""
     port = store.get("port")
     if port:
         return Ports(frozenset(filter(None, [port.integer()])), is_complete=True)
