@@ -188,7 +188,9 @@ def _qualified_name(component: Component) -> str:
 def _links(system: System, sound: bool) -> Iterator[Link]:
     """Yield the links along which the system's components can affect each other or those of other systems."""
     yield from _message_links(system)
-    for edge in (edge for edge in system.dependencies if edge.kind not in ("publish", "consume")):
+    for edge in system.dependencies:
+        if edge.kind in ("publish", "consume"):
+            continue
         reached = (*edge.targets, *filter(None, getattr(edge.item, "fallbacks", ())))
         if edge.kind == "failover_to":  # the two are alternatives for all callers
             reached += (edge.source,)

@@ -290,9 +290,11 @@ def _configured_severities(configuration: Configuration, registry: Registry) -> 
     Of equally long selectors, such as a code and a slug, the last wins: that of the extending file, or the later line.
     """
     entries = configuration.entries("severity")
+    if not entries:
+        return {}
     severities: dict[tuple[str, str], Severity] = {}
     rules = ((check, rule) for check in registry.checks for rule in ("", *check.rules))
-    for check, rule in rules if entries else ():
+    for check, rule in rules:
         longest = best_selector_weight(check, entries, rule)
         for selector, setting in entries.items():
             if longest is not None and selector_weight(check, selector, rule) == longest:

@@ -63,8 +63,9 @@ def compare_production(
         authors.undo_acceptances_of_others()
     # 3. In a merge, a finding is new only if no parent has it.
     other_parents = LazyRows(lambda: map(compare_with, revision.other_parents()))
-    for parent in other_parents if comparison.new or comparison.code_notes else ():
-        comparison.add_parent(parent)
+    if comparison.new or comparison.code_notes:
+        for parent in other_parents:
+            comparison.add_parent(parent)
     # 4. Move what is new in another system to the edit behind it. An ignore must stand there, so this comes before 5.
     report = authors.report() if authors else comparison.after.report
     # 5. Suppress what a baseline has, what the change accepts, and what is not new. The first that fits is reported.
@@ -74,10 +75,11 @@ def compare_production(
     if baselines:
         from archlint.engine.suppression.baseline_match import BaselineMatch
 
-        suppressors[:0] = (
+        baseline_matches = [
             BaselineMatch(baseline, report, request.tree, has_new_harm=comparison.has_new_harm)
             for baseline in baselines
-        )
+        ]
+        suppressors = [*baseline_matches, *suppressors]
     report = suppressed(report, suppressors)
     # 6. Say what is worse, fixed or needs a precaution. Each finding that counts gets its edits, and how to accept it.
     report = comparison.add_edits_and_summary(report, cautions_of(comparison))
@@ -108,9 +110,14 @@ def compare_production(
 def compare(
     revision: Difference, base_input: SideInput, head_input: SideInput, check_side: SideChecker, settings_of: SettingsOf
 ) -> Comparison:
-    """Run step 1 of `compare_production`. A merge repeats it for each parent, and a fixture needs no more."""
+    """Check both revisions, match their findings, and add the findings on the change itself.
+
+    This is step 1 of `compare_production`. A merge repeats it for each parent, and test fixtures need nothing more.
+    """
+    _, base_sources = base_input
+    request, _ = head_input
     sides = check_sides(base_input, head_input, check_side)
-    comparison = Comparison(revision, sides, head_input[0], settings_of)
+    comparison = Comparison(revision, sides, request, settings_of)
     # These findings need both reports. A manifest that is reported to hide a risk is not reported for that again.
     hiding_manifests = add_blind_spots(comparison)
     if any(edit.effect for edit in sides.edits.declared):
@@ -129,7 +136,7 @@ def compare(
         from archlint.engine.gate.teams.lost_publishers import lost_publishers
 
         comparison.add_findings(list(lost_publishers(comparison, sides.joined)))
-    if _needs_code_review(revision, base_input[1], head_input):
+    if _needs_code_review(revision, base_sources, head_input):
         from archlint.engine.gate.code.review import review_code
 
         review_code(comparison)

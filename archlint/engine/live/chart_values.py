@@ -46,7 +46,9 @@ def redundancy_instruction(mark: Part, slug: str, pods: int, setter: str) -> Ins
 def _chart_of(mark: Part, slug: str) -> ChartFacts | None:
     """Return the chart that the mark names, or None if the workload runs another technology, such as its proxy."""
     technology = Catalogue().technology(slug)
-    for chart in technology.charts if technology else ():
+    if not technology:
+        return None
+    for chart in technology.charts:
         if mark["name"].text() in chart.names and mark["publisher"].text() == chart.publisher:
             return chart
     return None

@@ -48,7 +48,8 @@ def import_comparable(
     if revision is None or not revision.commit:
         return read(sources, choice)
     if request.is_base:
-        values, var_files = (tuple(filter(revision.tree.has, files)) for files in (choice.values, choice.var_files))
+        values = tuple(filter(revision.tree.has, choice.values))
+        var_files = tuple(filter(revision.tree.has, choice.var_files))
         base_sources = []
         for source in sources:
             base_paths = [_path_at_revision(path, revision) for path in source.paths]

@@ -66,7 +66,9 @@ class FileIgnores:
         for path, origin in origins.items():
             yield from ((path[:2], place) for place in (origin, *origin.aliases))
         ways = self.draft.production.ways_through_calls()
-        for path in origins if ways else ():
+        if not ways:
+            return
+        for path in origins:
             if len(path) == 2 and path[0] in COMPONENT_SECTIONS:
                 way = ways.get(self.draft.addresses.get(str(path[1]), NOWHERE), ())
                 yield from ((path, call) for call in places_of_calls(way))

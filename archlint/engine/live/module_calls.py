@@ -108,7 +108,9 @@ def _assignments_to_change(block: Origin, steps: Sequence[FixStep]) -> list[Orig
     from archlint.importers.expanders.hcl.assignments import assignments_from
 
     first: dict[FixStep, Origin] = {}
-    for path, place in assignments_from(block) if steps else ():
+    if not steps:
+        return []
+    for path, place in assignments_from(block):
         for step in steps:
             if path[-len(step.path) :] == step.path:
                 first.setdefault(step, place)

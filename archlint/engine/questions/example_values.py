@@ -115,7 +115,9 @@ def _within_bounds(element: Element, field: str, example: str) -> str:
     """Return the example, or the nearest round number that the element's other fields allow."""
     lower: list[float] = []
     upper: list[float] = []
-    for fields in (fields for fields in _ASCENDING if field in fields):
+    for fields in _ASCENDING:
+        if field not in fields:
+            continue
         position = fields.index(field)
         lower += _numbers_of(element, fields[:position])
         upper += _numbers_of(element, fields[position + 1 :])

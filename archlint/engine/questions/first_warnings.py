@@ -66,7 +66,9 @@ def _sooner_stakes(
 ) -> dict[Path, Stake]:
     """Return the stakes whose safe answer gave one of these warnings, each with the value at which that begins."""
     starts: dict[Path, list[tuple[float, Raised]]] = {}
-    for raised in (raised for raised in findings if raised.severity > INFO):
+    for raised in findings:
+        if raised.severity <= INFO:
+            continue
         for path in answers_behind(raised, list(answers)):
             if start := _start_of(raised, path, quantity(answers[path].value), stakes[path]):
                 starts.setdefault(path, []).append((start, raised))

@@ -349,7 +349,9 @@ def _short_route(value: _ValueWithOrigin, finding: Finding) -> str:
     system, origin = value
     route = _value_route(system, origin)
     element_path = concrete_path(finding.at, "")
-    for holder in (element_path, _holder_path(element_path)) if system is finding.at.system else ():
+    if system is not finding.at.system:
+        return route
+    for holder in (element_path, _holder_path(element_path)):
         if holder and origin.path[: len(holder)] == holder:
             return route.removeprefix(f"{format_route(holder, system.document.data, system.ordinals)}.")
     return route

@@ -98,9 +98,8 @@ def _is_unchanged(saved: _SavedContainer) -> bool:
         return bool(current == saved.held)
     if isinstance(current, dict) and list(current) != list(saved.held):
         return False
-    before, after = (
-        contents.values() if isinstance(contents, dict) else contents for contents in (saved.held, current)
-    )
+    before = saved.held.values() if isinstance(saved.held, dict) else saved.held
+    after = current.values() if isinstance(current, dict) else current
     return len(current) == len(saved.held) and all(map(operator.is_, before, after))
 
 

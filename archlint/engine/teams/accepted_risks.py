@@ -57,7 +57,9 @@ def _accepted_in_exports(sources: Iterable[Source]) -> Iterator[AcceptedRisk]:
             continue
         document = load_copy(source).document
         entries = document.extensions.get((ACCEPTED,))
-        for entry in entries if isinstance(entries, list) else ():
+        if not isinstance(entries, list):
+            continue
+        for entry in entries:
             if isinstance(entry, dict) and "check" in entry and "system" in entry:
                 texts = (without_credentials(str(entry.get(key, ""))) for key in _TEXT_KEYS)
                 check, system, path, risk, by, owner, reason, until = texts

@@ -15,7 +15,7 @@ from archlint.engine.caching.encoding import from_json_data
 from archlint.engine.caching.neighbourhoods import find_neighbourhoods, full_neighbourhood
 from archlint.engine.caching.outlines import outline_of
 from archlint.engine.caching.parts import ReportPart
-from archlint.engine.caching.run import _Run
+from archlint.engine.caching.run import _PartitionedRun
 from archlint.engine.registration import load_registry
 from archlint.engine.session import Request, check_sources, settings_finder
 from archlint.files.discovery import Source
@@ -131,7 +131,9 @@ def consumes_anything(data: dict) -> bool:
 def differing(sources: list[Source]) -> list[str]:
     request = Request(today=TODAY)
     registry = load_registry(deferred=True)
-    run, whole = (_Run(sources, request, settings_finder(request, registry), registry, bool) for _ in range(2))
+    run, whole = (
+        _PartitionedRun(sources, request, settings_finder(request, registry), registry, bool) for _ in range(2)
+    )
     whole._neighbourhoods = [full_neighbourhood(len(sources))] * len(sources)
     expected = whole._check_batch(range(len(sources)))
     tied = whole._tied_groups({at: from_json_data(ReportPart, part) for at, part in enumerate(expected)})

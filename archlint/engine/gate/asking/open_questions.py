@@ -19,7 +19,9 @@ if TYPE_CHECKING:
 def open_questions(change: JudgedChange, other_parents: Sequence[JudgedChange]) -> tuple[FileVerdict, ...]:
     """Return a verdict for each file whose edits raise questions. In a merge, all parents must raise them."""
     asked = _ask(change)
-    for parent in other_parents if asked else ():
+    if not asked:
+        return ()
+    for parent in other_parents:
         of_parent = _ask(parent)
         asked = {field: entry for field, entry in asked.items() if field in of_parent}
     by_file: dict[str, list[Question]] = {}

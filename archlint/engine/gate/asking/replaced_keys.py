@@ -69,7 +69,7 @@ def _question(value: Field, today: datetime.date) -> Question:
     assert system is not None
     answers = (answer for answer in ordinary_answers() if answer.field.endswith(_KEY_STATISTICS))
     codes = {code for answer in answers for code in answer.codes}
-    question = question_at(system, value.path, field_questions()[route_pattern(value.path)], 2, codes)
+    question = question_at(system, value.path, field_questions()[route_pattern(value.path)], reach=2, codes=codes)
     (origin,) = measured_origin_lines([ChangedField(route_steps(question.path), value, value, None, None)], today)
     doubt = (
         f"`{value.path[-1]}: {value.text}` described the old key. "

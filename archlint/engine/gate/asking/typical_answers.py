@@ -80,6 +80,7 @@ class TypicalAnswers:
         }
 
     def _is_new(self, path: Path) -> bool:
+        """Return whether the path lies inside something that the change adds or replaces."""
         route = route_steps(format_route(path, self._system.document.data))
         return any(route[:length] in self._new_routes for length in range(len(route)))
 
@@ -88,5 +89,6 @@ class TypicalAnswers:
         return replace(document, data=rewritten(document.data or {}, rollbacks))
 
     def _edit_near(self, path: Path) -> ChangedField:
+        """Return the edit that touches the innermost element around this path."""
         owners = (path[:length] for length in range(len(path), 0, -1))
         return next(self._edits_by_path[owner] for owner in owners if owner in self._edits_by_path)

@@ -34,7 +34,9 @@ class ChangedKey(NamedTuple):
 
 
 def key_precautions(pair: Pair) -> Iterator[ChangedKey]:
-    for change in pair.revisions.changes if pair.revisions else ():
+    if not pair.revisions:
+        return
+    for change in pair.revisions.changes:
         if change.before is None or change.after is None or change.is_renamed:
             continue
         if _body(change.before).value != _body(change.after).value:

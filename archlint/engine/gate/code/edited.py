@@ -59,7 +59,7 @@ def edited_values(all_touched: Sequence[Touched], base: Citing, manifests: Citin
 def _values_citing(
     touched: Touched, places: Sequence[NewPlace], base: Citing, manifests: CitingManifests
 ) -> Iterator[EditedValue]:
-    """Yield the fields that cited this code, and that the manifest still has. Deleting the origin changes nothing."""
+    """Yield each field that cited the edited code and still exists, even if the change deletes its origin."""
     for old in fields_citing(touched.value, base.version):
         new = newer_field(old, manifests.comparison.sides.edits.pairing)
         if new is None:
@@ -99,7 +99,7 @@ def _confirms(value: CitedValue, head: Citing, touched: Touched, *, is_recited: 
     edited = touched.followed.new
     if edited is not None and located.new.overlaps(edited):
         return True
-    # The fingerprint of deleted code also fits a twin elsewhere in the file.
+    # The fingerprint of deleted code may match identical code elsewhere, so also require history or the exact line.
     written = head.locator.written(value)
     has_history = isinstance(written, Written) and bool(written.commit)
     is_same_code = located.new.signature == touched.followed.old.signature

@@ -43,6 +43,7 @@ def wrong_new_origins(
 
 
 def _mistake_in(value: CitedValue, head: Citing) -> CodeNoteKind | None:
+    """Return the kind of note that a new citation needs, or None if nothing is known to be wrong with it."""
     written = head.locator.written(value)
     if not isinstance(written, Lost):
         # `archlint import` writes comments for numbers that it has computed.
@@ -56,7 +57,9 @@ def dropped_origins(base: Citing, manifests: CitingManifests, reported: Containe
     """Yield a note for each value that stays, and no longer has an origin."""
     pairing = manifests.comparison.sides.edits.pairing
     values = base.locator.values if base.version.name in pairing.old else ()
-    for value in (value for value in values if value not in reported):
+    for value in values:
+        if value in reported:
+            continue
         for old in fields_citing(value, base.version):
             new = newer_field(old, pairing)
             if new is None or not has_same_value(old, new) or new.version.is_drafted(new.path):

@@ -40,6 +40,7 @@ def newer_field(old: Field, pairing: Pairing) -> Field | None:
         return None
     before = pairing.old_field(part)
     after: Field | None = pairing.new_field(new_part)
+    # Walk down both revisions in parallel, because list items may have been reordered.
     for step in old.path[len(before.path) :]:
         if after is None:
             break

@@ -160,7 +160,7 @@ class JudgedChange:
 
 
 def _has_same_effect(advised: AdvisedValue, location: Spot, data: object) -> bool:
-    """Return whether an advised value gives a field of the base revision what an edit writes at this location."""
+    """Return whether writing `data` at this base location sets any field to the value that the fix advised."""
     from archlint.engine.running.advised_values import UnfitValueError, fields_of
 
     if advised.file != location.version.document.name:
@@ -181,7 +181,7 @@ def _single_values(path: FieldPath, data: object) -> set[tuple[FieldPath, str]]:
 
 
 def _distance(edit: JudgedEdit, route: Route) -> tuple[bool, bool]:
-    """Return a sort key: first the edits of the route's own part or of a flow that enters there; safeguards last."""
+    """Return a sort key: edits of the route's part or of a flow that enters it first, with weakenings last on a tie."""
     entry = value_at(edit.change.location.version.merged, (*edit.change.location.path[:2], "entry"))
     is_near = edit.change.route[:2] == route[:2] or (entry,) == route[1:2]
     return not is_near, edit.has_effect("weakened")

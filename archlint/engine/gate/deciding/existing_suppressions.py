@@ -120,8 +120,9 @@ def _adds_reason(change: Comparison, name: str, reason: str | None) -> bool:
     if reason is None or not is_filled_in(reason):
         return False
     file = change.file(name)
-    old, new = (sum("archlint:" in line and reason in line for line in lines) for lines in (file.old, file.new))
-    return new > old
+    count_before = sum("archlint:" in line and reason in line for line in file.old)
+    count_after = sum("archlint:" in line and reason in line for line in file.new)
+    return count_after > count_before
 
 
 def follow_older_acceptances(comparison: Comparison) -> None:

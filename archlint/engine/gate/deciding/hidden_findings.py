@@ -99,13 +99,14 @@ def _removed_facts(comparison: Comparison) -> Iterator[tuple[str, str, str, Less
 
 def _hidden_findings(comparison: Comparison, with_old_demands: Side) -> list[ReportedFinding]:
     """Return the warnings and errors that vanish, or become info, without the facts that the change removes."""
-    # An edited manifest has lost its comments, so what these accepted before is known from the base revision.
+    # A rewritten manifest has lost its ignore comments, so take the suppressed findings from the base revision.
     accepted = {finding.fingerprint for finding in comparison.before.report.findings if finding.suppressed}
     matching = Matching(with_old_demands, comparison.after)
     mild = (finding.fingerprint for finding in comparison.after.report.findings if finding.severity < Severity.WARNING)
+    downgraded = filter(None, map(matching.old.get, mild))
     hidden = distinct_findings(
         finding
-        for finding in (*matching.gone, *filter(None, map(matching.old.get, mild)))
+        for finding in (*matching.gone, *downgraded)
         if finding.harm and finding.severity >= Severity.WARNING and finding.fingerprint not in accepted
     )
     retired = with_old_demands.orphans - comparison.after.orphans

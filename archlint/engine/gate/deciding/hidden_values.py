@@ -36,7 +36,9 @@ def _newly_hidden(old: Value, new: Value) -> Iterator[Origin]:
         yield old.origin
     for key, value in old.items():
         yield from _newly_hidden(value, new if new.is_hidden else new.get(key))
-    for old_item in old.blocks() if old.part.is_list else ():
+    if not old.part.is_list:
+        return
+    for old_item in old.blocks():
         for new_item in _counterparts(old_item, new):
             yield from _newly_hidden(old_item, new_item)
 

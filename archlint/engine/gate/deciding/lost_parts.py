@@ -31,10 +31,8 @@ class LostParts:
         self._pair = pair
         self._file = file
         self._changed = changed
-        self._before, self._after = (
-            (draft.inventory if draft and pair.revisions else None) or Contents()
-            for draft in (pair.old_draft, pair.new_draft)
-        )
+        self._before = (pair.old_draft.inventory if pair.old_draft and pair.revisions else None) or Contents()
+        self._after = (pair.new_draft.inventory if pair.new_draft and pair.revisions else None) or Contents()
 
     @cached_property
     def lost(self) -> list[Entry]:
@@ -49,7 +47,8 @@ class LostParts:
         ]
         if not self.vanished or self._loses_only_plain_objects:
             return unread
-        read_before, read = ({entry.path for entry in side.of("deploys")} for side in (self._before, self._after))
+        read_before = {entry.path for entry in self._before.of("deploys")}
+        read = {entry.path for entry in self._after.of("deploys")}
         aside = [
             entry
             for entry in self._newly_aside
@@ -172,7 +171,7 @@ class LostParts:
         return [entry for entry in aside if (entry.path, entry.role, entry.environment) not in known and self.vanished]
 
     def _is_unexpectedly_aside(self, aside: Entry) -> bool:
-        """Return whether a part is set aside although it did not name its other environment before.
+        """Return whether a skipped part showed no sign of belonging to another environment before the change.
 
         It is False for `wiki-dev`, which is set aside only once `wiki` exists.
         """
@@ -186,7 +185,7 @@ class LostParts:
         return self._is_named_more(aside) or not _count_word(name, "\n".join(self._file(aside.path).old))
 
     def _was_named_for(self, aside: Entry) -> bool:
-        """Return whether everything that vanishes has the name of the entry's environment in its name."""
+        """Return whether every vanished component was already named after the skipped entry's environment."""
         name = aside.environment
         return (
             bool(name)
@@ -222,7 +221,7 @@ class LostParts:
                 yield entry
 
     def _aside_in_place(self) -> list[Entry]:
-        """Return entries for the files that are still read, but whose components are now set aside or in a `count`."""
+        """Return entries for files that are still read, but whose components are now skipped or can't be resolved."""
         revisions = self._pair.revisions
         assert revisions is not None
         files = self._vanished_files

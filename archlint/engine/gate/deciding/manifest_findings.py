@@ -93,12 +93,16 @@ class ManifestFindings:
         messages: dict[ListedEdit, list[str]] = {}
         hiding: dict[ListedEdit, list[JudgedEdit]] = {}
         with_old_values = comparison.sides.after_with_old_values
-        for finding in self._comparison.new_only_in(with_old_values) if with_old_values else ():
+        if not with_old_values:
+            return
+        for finding in comparison.new_only_in(with_old_values):
             edits = comparison.edits_that_remove_finding(finding)
             listed, _ = comparison.edit_list.grouped(edits)[0]
             messages.setdefault(listed, []).append(finding.message)
             hiding.setdefault(listed, []).extend(edits)
-        for listed, origins in self._origin_lines(hiding) if hiding else ():
+        if not hiding:
+            return
+        for listed, origins in self._origin_lines(hiding):
             if listed.file not in reported:
                 at = line_origin(comparison, listed.file, listed.line)
                 subject = LessStated(at, tuple(messages[listed]), listed.text, origins)

@@ -280,25 +280,29 @@ class Comparison(JudgedChange):
 
     def _fixed_findings(self, revealed: Sequence[ReportedFinding]) -> Iterator[ReportedFinding]:
         """Yield the repaired old findings whose risk hasn't only taken another form."""
-        # What leaves the old export of a renamed system comes to its new one.
+        # The findings in a renamed system's old export only move to its new one, so they aren't fixed.
         renamed = {name for names in self.request.others.renamed for name in names}
         gone = (old for old in self.matching.gone if old.system not in renamed and not self.differs_only_by_form(old))
-        if not (repaired := list(filter(self.repairs.is_fixed, gone))):
+        repaired = list(filter(self.repairs.is_fixed, gone))
+        if not repaired:
             return
         from archlint.engine.gate.deciding.strain import Strain
 
         # Suppressing a new finding doesn't repair the old one that it replaces.
         accepted = (finding for finding in self.after.report.findings if finding.suppressed and self.is_new(finding))
         listed = (finding for finding in revealed if (reason := self._reason(finding)) and not reason.is_rest_of_fixed)
-        added = [*self.new, *accepted, *listed]
-        added_at = self._by_component(added)
+        new_findings = [*self.new, *accepted, *listed]
+        new_by_component = self._by_component(new_findings)
         # A finding on the change itself says by its traits whether it is a weakening.
-        risks = [finding for finding in added if finding.code not in self.codes_of_changes]
+        risks = [finding for finding in new_findings if finding.code not in self.codes_of_changes]
         strain_in = cache(lambda system: Strain(self.edits(system), risks))
         for old in repaired:
             pair = self.matching.pair_of(old)
             strain = strain_in(pair.name)
-            nearby = (*added_at[pair.name, old.component], *added_at[pair.name, pair.renamed(old.component)])
+            nearby = (
+                *new_by_component[pair.name, old.component],
+                *new_by_component[pair.name, pair.renamed(old.component)],
+            )
             is_replaced = any(new.severity >= old.severity and not strain.separates(new, old) for new in nearby)
             if not is_replaced and not strain.hides(old, pair):
                 yield old

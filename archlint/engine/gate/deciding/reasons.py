@@ -122,7 +122,7 @@ def _follows_from_other_guess(finding: ReportedFinding, change: JudgedChange) ->
 
 
 def _is_left_by_repair(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether the finding is what remains of a worse finding on its component that the change has eased."""
+    """Return whether the finding is the remainder of a worse one on its component that the change partly fixed."""
     if change.matching.has_blocking_new_harm(finding):
         return False
     base_findings = change.matching.old_findings_of(finding.system, finding.component) if finding.component else []
@@ -275,7 +275,7 @@ def _only_has_new_caller(finding: ReportedFinding, change: JudgedChange) -> bool
 
 
 def _already_lacked_practice(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether a practice that a workload always lacked matters only for more instances or a declared use."""
+    """Return whether a workload always lacked this practice, and only more instances or a declared use expose that."""
     pair = change.matching.pair(finding.system)
     route = route_steps(finding.path)
     is_of_workload = route[0] == COMPONENT and set(route[2:]).isdisjoint(EDGE_KEYS)
@@ -293,6 +293,7 @@ def _already_lacked_practice(finding: ReportedFinding, change: JudgedChange) -> 
 
 
 def _adds_instances(field: ChangedField, workload: Route) -> bool:
+    """Return whether the edit raises the replica or node count of a workload that was already running."""
     if field.route[:2] != workload[:2] or field.route[2:3] not in (("replicas",), ("nodes",)):
         return False
     old = field.old.value if field.old else None

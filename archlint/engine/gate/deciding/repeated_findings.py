@@ -74,7 +74,7 @@ def _repeated_weakenings(
 
 
 def _may_repeat(finding: ReportedFinding) -> bool:
-    """Return whether the finding is a weakening that gives way to another finding. One that risks data never does."""
+    """Return whether the finding is a weakening that can be dropped as a duplicate. One that risks data can't."""
     return Trait.WEAKENING in finding.traits and finding.harm < LOSS_OF_DATA
 
 

@@ -63,7 +63,10 @@ class AccompanyingEdits:
                 if _mentions_any(setting, *hosts) or not _mentions_any(setting, *unrelated)
             ]
         # A queue or proxy configures the links to it. A service's own settings are about the calls that it makes.
-        for host in (host for host in hosts if version.kinds.get(host, ("",))[0] in ("brokers", "networks")):
+        for host in hosts:
+            section, _ = version.kinds.get(host, ("", ""))
+            if section not in ("brokers", "networks"):
+                continue
             settings += self._settings_of(host)
         yield from (setting.origin.file.name for setting in settings if setting.bears_on(owner.keys))
 

@@ -37,7 +37,9 @@ def filled_blanks(changes: Sequence[ChangedField], pairing: Pairing) -> Iterator
     for change in newly_set_fields(changes):
         if not (_names_new_part(change, pairing) or _replaces_a_number(change)):
             yield from _blanks_in(change)
-    for link in (change for change in changes if _confirms_link(change, pairing)):
+    for link in changes:
+        if not _confirms_link(link, pairing):
+            continue
         yield link
         yield from _blanks_in(link)
 
@@ -51,7 +53,9 @@ def newly_declared_links(pair: Pair) -> Iterator[ChangedField]:
         return
     imported = (link for link in _links_of(pair.old) if link.is_imported)
     base_links = {pair.moved(route_steps(route_of(link))): link for link in imported}
-    for link in (link for link in _links_of(pair.new) if not link.is_imported):
+    for link in _links_of(pair.new):
+        if link.is_imported:
+            continue
         route = route_steps(route_of(link))
         if route in base_links:
             for key, old in field_at(pair.old, base_links[route].path).inner.items():
@@ -134,6 +138,7 @@ def newly_set_fields(changes: Sequence[ChangedField]) -> Iterator[ChangedField]:
 
 
 def _is_newly_set(change: ChangedField) -> bool:
+    """Return whether the edit sets a field of an existing element that was unset, or only assumed by an importer."""
     if change.new is None or change.old_location is None or change.old_location.path[-1] == NEW_ITEM:
         return False
     owner = owner_of(change.new.path)
@@ -151,6 +156,7 @@ def _is_assumed_by_importer(field: Field) -> bool:
 
 
 def _changes_identity(change: ChangedField) -> bool:
+    """Return whether the edit turns its element into something else, as a new technology or target does."""
     if change.route[-1] not in _IDENTITY_KEYS or change.old_location is None or not change.has_other_value:
         return False
     if change.old is None:
@@ -197,6 +203,7 @@ def _blanks_in(change: ChangedField) -> Iterator[ChangedField]:
 
 
 def _was_set_by_settings(change: ChangedField) -> bool:
+    """Return whether the element's `settings` already gave this newly set field a value in the base revision."""
     assert change.old_location is not None
     owner = owner_of(change.old_location.path)
     element = element_at(change.old_location.version, owner.path)

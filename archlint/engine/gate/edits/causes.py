@@ -135,6 +135,7 @@ class Edits:
             return edit
         route = max(self._routes_by_edit[edit], key=partial(common_prefix_length, route_steps(finding.path)))
         path = _dotted(route)
+        # If the edit is named after a manifest key, extend that name to the key's full path.
         if edit.name in route:
             return replace(edit, full_name=_dotted(route[: route.index(edit.name) + 1]))
         # A deployment file has its own key for the field. With an old value, that key says enough.
@@ -291,6 +292,7 @@ class Edits:
         has_name = ((file, value) for file, value in values if value.new in names)
         in_block = ((file, value) for file, value in values if file == finding.file and value.line in block)
         public = _printed_by(finding)
+        # Each guess only counts if it matches no more than `limit` lines.
         for candidates, limit in ((had_value, 1), (had_name, _MAX_SHOWN), (has_name, 1), (in_block, 1), (values, 1)):
             edits = self._one_per_line(
                 self._edit_for_value(file, value, public) for file, value in islice(candidates, _MAX_CANDIDATES)
@@ -369,6 +371,7 @@ class Edits:
             old_file, old_line = old_place
             if old_line not in self._file(old_file).old_secrets:
                 old_values = stated_on(self._file(old_file).old, old_line)
+        # Find the edit's line in the head, and the keys on it whose values were changed or deleted.
         is_written = new_place is not None and new_place[1] in self._file(new_place[0]).replaced
         if not is_written and (deletion := line_of_deletion(field, self._file)):
             if self._is_deleted_block(old_values.get(HEADING), *deletion):

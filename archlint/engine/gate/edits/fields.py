@@ -65,7 +65,8 @@ class ChangedField:
 
     def leaves(self) -> Iterator[ChangedField]:
         """Yield a change for each single value of an added or removed mapping. A whole element stays one change."""
-        old, new = (field.inner if field else {} for field in (self.old, self.new))
+        old = self.old.inner if self.old else {}
+        new = self.new.inner if self.new else {}
         if self.either.is_whole or not (old or new):
             yield self
             return
@@ -236,7 +237,8 @@ class _SystemDiffer:
             yield ChangedField(change.route, old, new, change.old_location, change.new_location, has_other_value=False)
 
     def compare_mappings(self, change: ChangedField, old: Field | None, new: Field | None) -> Iterator[ChangedField]:
-        before, after = (field.inner if field else {} for field in (old, new))
+        before = old.inner if old else {}
+        after = new.inner if new else {}
         before = before | _dropped_empty_lists(old, new)
         for key in after | before:
             if key == TOPICS and len(change.route) == 2:  # they are parts of their own
@@ -311,9 +313,8 @@ def _only_changes_notation(settings: ChangedField, key: str) -> bool:
     """Return whether an added or removed setting is equivalent to fields that the other revision sets directly."""
     if settings.route[-1] != SETTINGS or settings.old_location is None or settings.new_location is None:
         return False
-    old, new = (
-        element_at(location.version, location.path[:-1]) for location in (settings.old_location, settings.new_location)
-    )
+    old = element_at(settings.old_location.version, settings.old_location.path[:-1])
+    new = element_at(settings.new_location.version, settings.new_location.path[:-1])
     if old is None or new is None:
         return False
     from archlint.analysis.limits.configured_fields import states_equal_fields

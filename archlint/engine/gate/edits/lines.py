@@ -177,7 +177,8 @@ class ChangedFile:
         # Equal ends are left out: the search for equal blocks is slow on long files.
         start = common_prefix_length(self.old, self.new)
         end = common_prefix_length(self.old[start:][::-1], self.new[start:][::-1])
-        old, new = (lines[start : len(lines) - end] for lines in (self.old, self.new))
+        old = self.old[start : len(self.old) - end]
+        new = self.new[start : len(self.new) - end]
         first = start + 1
         blocks = SequenceMatcher(None, old, new).get_opcodes()
         return [

@@ -173,7 +173,9 @@ class EditList:
     def _moved_work_edits(self, pair: Pair) -> Iterator[ListedEdit]:
         """Yield an edit for each component whose work all moves to one it isn't paired with, as in a merge."""
         moved_work = self._edits.moved_work
-        for old, new, field in moved_work.replacements() if moved_work else ():
+        if not moved_work:
+            return
+        for old, new, field in moved_work.replacements():
             version = field.version
             if version is not pair.new:
                 continue
@@ -214,7 +216,8 @@ def _edit_of_from_field(pair: Pair) -> ListedEdit | None:
     new = manifest.data or {}
     if old.get(FROM) == new.get(FROM) or (reads_files(new) and not is_detached(old)):
         return None
-    before, after = (without_credentials(as_text(data[FROM])) if FROM in data else None for data in (old, new))
+    before = without_credentials(as_text(old[FROM])) if FROM in old else None
+    after = without_credentials(as_text(new[FROM])) if FROM in new else None
     line = manifest.spans.place_of((FROM,), "key").line
     kind = _kind(before, after, "changed")
     edit = ListedEdit(kind, pair.name, FROM, "system", "the system", FROM, before, after, manifest.name, line)
@@ -279,12 +282,18 @@ def _section_key(owner: Owner) -> str:
 
 def _default_behind(change: ChangedField) -> tuple[str | int, ...] | None:
     """Return the path under `defaults` behind an edit, or None if either revision sets the field directly."""
-    paths = [(field.path, field.version.written_path(field.path)) for field in (change.old, change.new) if field]
-    return paths[0][1] if all(path != written for path, written in paths) else None
+    fields = [field for field in (change.old, change.new) if field]
+    default_paths = []
+    for field in fields:
+        written_path = field.version.written_path(field.path)
+        if written_path == field.path:
+            return None
+        default_paths.append(written_path)
+    return default_paths[0]
 
 
 def _display_value(field: Field) -> str:
-    """Return a value for a report: without secrets, and cut to a line. A whole thing has only its own facts."""
+    """Return a value for a report, redacted and shortened. A whole element is shown without its links and topics."""
     data = field.data
     is_drafted = field.version.is_drafted(field.path)
     if SETTINGS in field.path[2:-1] and (is_drafted or names_a_secret(str(field.path[-1]))):

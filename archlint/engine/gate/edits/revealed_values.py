@@ -125,13 +125,13 @@ def _fills_gap(old: str, new: str, value: str) -> bool:
     """
     if old == UNKNOWN_TEXT:
         return old != new
-    old_words = set(pairwise(["", *_WORD.findall(old)]))
-    gaps = {key for key, word in old_words if UNKNOWN_TEXT in word}
-    written = [pair for pair in pairwise(["", *_WORD.findall(new)]) if pair not in old_words]
-    if keys := {key for key, word in written if word == value}:
-        return keys <= gaps
+    old_word_pairs = set(pairwise(["", *_WORD.findall(old)]))
+    keys_of_unknowns = {key for key, word in old_word_pairs if UNKNOWN_TEXT in word}
+    new_word_pairs = [pair for pair in pairwise(["", *_WORD.findall(new)]) if pair not in old_word_pairs]
+    if keys := {key for key, word in new_word_pairs if word == value}:
+        return keys <= keys_of_unknowns
     # The field spells the value in its own way. Then nothing but the gaps may have changed.
-    return old != new and bool(gaps) and _only_gaps_differ(old, new)
+    return old != new and bool(keys_of_unknowns) and _only_gaps_differ(old, new)
 
 
 def _only_gaps_differ(old: str, new: str) -> bool:

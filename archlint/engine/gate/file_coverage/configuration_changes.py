@@ -138,7 +138,8 @@ def _new_waiver(check: Check, compared: Compared, request: Request) -> Suppresse
     if not request.allow_new_ignores:
         return None
     for name in compared.after.report.scope.own_sites:
-        old, new = (side.versions.get(name) for side in (compared.before, compared.after))
+        old = compared.before.versions.get(name)
+        new = compared.after.versions.get(name)
         if new is None or name not in compared.after.report.scope.systems:
             continue
         for waiver in added_waivers(old, new, request.today):

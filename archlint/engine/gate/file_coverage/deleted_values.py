@@ -83,7 +83,9 @@ def _deleted_values(files: Mapping[str, ChangedFile]) -> Iterator[_DeletedValue]
         new_texts_by_hunk: dict[range, set[str]] = {}
         for line, hunk in file.replaced.items():
             new_texts_by_hunk.setdefault(hunk, set()).update(*stated_on(file.new, line).items())
-        for line in file.deleted if file.new else ():
+        if not file.new:  # the whole file is deleted
+            continue
+        for line in file.deleted:
             new_texts = new_texts_by_hunk.get(file.hunk_at(line), set())
             for key, text in stated_on(file.old, line).items():
                 is_kept = (key, text) in written or key in new_texts or text in new_texts

@@ -95,7 +95,9 @@ def _easings_of_check(old: Check, new: Check, before: Settings, after: Settings)
     lowered = _lowered_severity(old, new, "", before, after)
     if lowered is not None:
         yield Easing(f"downgrades {{}} to {lowered.label}", old, code)
-    for rule in (rule for rule in old.rules if before.selects(code, rule)):
+    for rule in old.rules:
+        if not before.selects(code, rule):
+            continue
         if not after.selects(code, rule):
             yield Easing("disables {}", old, f"{code}/{rule}")
             continue

@@ -31,7 +31,8 @@ def undecided_files(
             if any(is_excluded_part(part, exclude) for part in doubt.parts):
                 continue
             source_path = os.path.realpath(doubt.file)
-            for path in [source_path] if source_path in verdicts else verdicts:
+            suspects = [source_path] if source_path in verdicts else list(verdicts)
+            for path in suspects:
                 earlier = undecided.get(path, verdicts[path])
                 if verdicts[path].status == "compared":
                     undecided[path] = _with_steps_of(earlier, replace(doubt, file=earlier.file))
@@ -97,7 +98,9 @@ def _changes_of_undecided_resources(comparison: Compared) -> Iterator[FileVerdic
     report = comparison.report
     codes = report.codes_visiting(*CHANGE_SUBJECTS)
     doubted = [finding for finding in report.unsuppressed if finding.is_doubted and finding.code in codes]
-    for draft in comparison.after.drafts.values() if doubted else ():
+    if not doubted:
+        return
+    for draft in comparison.after.drafts.values():
         guesses = draft.production.guesses()
         for finding in doubted:
             if finding.address and guesses.get(finding.address) is Guess.UNDECIDED:

@@ -52,7 +52,9 @@ def unread_files(
 
     exclusion = TrackedExclusion(request.exclude)
     folders = [place if os.path.isdir(place) else os.path.dirname(place) or os.curdir for place in request.places]
-    for path in revision.changed if revision.commit else ():
+    if not revision.commit:
+        return
+    for path in revision.changed:
         if path.endswith(_PROSE) or exclusion.leaves_out_path_or_parent(path):
             continue
         folder = os.path.dirname(path)

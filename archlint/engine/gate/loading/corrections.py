@@ -46,7 +46,8 @@ def is_valid_alone(new: Source, catalogue: Catalogue, today: date, text: str) ->
 
 def corrected(old: Source, new: Source, error_lines: Set[int], is_valid: Callable[[str], bool]) -> bytes | None:
     """Return the base manifest with the fewest edits that make it valid, or None if the head version is invalid too."""
-    old_lines, new_lines = (decode(source.content)[0].replace("\r\n", "\n").splitlines(True) for source in (old, new))
+    old_lines = decode(old.content)[0].replace("\r\n", "\n").splitlines(True)
+    new_lines = decode(new.content)[0].replace("\r\n", "\n").splitlines(True)
     if not is_valid("".join(new_lines)):
         return None
     hunks = _pieces(old_lines, new_lines)
@@ -75,7 +76,8 @@ def _split(hunk: _DiffPiece) -> Iterator[_DiffPiece]:
     """Split a hunk into word-level pieces, none of which spans more than one line."""
     old = _WORD.findall(hunk.old)
     new = _WORD.findall(hunk.new)
-    for piece in _pieces(old, new) if len(old) + len(new) <= _MAX_WORDS else [hunk]:
+    pieces = _pieces(old, new) if len(old) + len(new) <= _MAX_WORDS else [hunk]
+    for piece in pieces:
         lines = zip_longest(piece.old.splitlines(True), piece.new.splitlines(True), fillvalue="")
         yield from (_DiffPiece(old_line, new_line) for old_line, new_line in lines)
 

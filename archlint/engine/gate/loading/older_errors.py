@@ -45,7 +45,8 @@ def with_older_errors_corrected(
         return None
     from archlint.engine.gate.loading.corrections import corrected, is_valid_alone
 
-    old, new = ({source.name: source for source in side.sources} for side in (before, after))
+    old = {source.name: source for source in before.sources}
+    new = {source.name: source for source in after.sources}
     catalogue = load_catalogue(request)
     contents = {}
     for name, lines in repaired.items():

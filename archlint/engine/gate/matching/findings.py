@@ -135,7 +135,8 @@ class Matching:
                 findings = [finding for place in places for finding in by_identity.get(identity(risk, place), ())]
                 findings = findings if len(findings) == 1 else []
             for finding in findings:
-                inherited.setdefault(finding.fingerprint, (finding, []))[1].append(before)
+                _, predecessors = inherited.setdefault(finding.fingerprint, (finding, []))
+                predecessors.append(before)
         for finding, predecessors in inherited.values():
             self._inherit(finding, predecessors)
 

@@ -142,8 +142,10 @@ class Likeness:
         pairs: dict[Part, Part],
         new_part: Callable[[Part], Part],
     ) -> None:
-        self._old = _RevisionParts(sides[0], unpaired[0], new_part)
-        self._new = _RevisionParts(sides[1], unpaired[1], lambda part: part)
+        base_parts, head_parts = sides
+        removed, added = unpaired
+        self._old = _RevisionParts(base_parts, removed, new_part)
+        self._new = _RevisionParts(head_parts, added, lambda part: part)
         self._pairs = pairs
 
     def pair(self) -> set[Part]:
@@ -185,8 +187,9 @@ class Likeness:
         return {old: new for old, new in followed.items() if new in self._new.unpaired}
 
     def _unique(self, key: _Key) -> dict[Part, Part]:
-        """Return the pairs of one kind whose key no other part has. A key of None pairs nothing."""
-        old, new = (_by_key(side, key) for side in (self._old, self._new))
+        """Pair the removed and added parts that are the only ones with their kind and `key`. None pairs nothing."""
+        old = _by_key(self._old, key)
+        new = _by_key(self._new, key)
         return {parts[0]: new[name][0] for name, parts in old.items() if len(parts) == len(new.get(name, ())) == 1}
 
     def _lookalikes(self, key: _Key) -> dict[Part, Part]:

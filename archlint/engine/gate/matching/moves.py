@@ -156,7 +156,9 @@ class Moves:
     def _follow_new_stores(self) -> None:
         """Follow the work of a split service to new targets, while the rest of the service keeps the old ones."""
         for link in self._unexplained():
-            for old in self.links.old if self.is_added(link.target) else ():
+            if not self.is_added(link.target):
+                continue
+            for old in self.links.old:
                 if old.key == link.key and self._has_other_ends(old, link) and self._admit(old, [link]):
                     self._add_takers(old, link)
 
@@ -194,7 +196,10 @@ class Moves:
         if part.broker:
             return "brokers"
         located = self._pairing.new_parts.get(part) or self._pairing.old_parts.get(self.old_parts.get(part, part))
-        return str(located[1][0]) if located else ""
+        if not located:
+            return ""
+        _, path = located
+        return str(path[0])
 
     def is_added(self, part: Part) -> bool:
         return part in self._pairing.new_parts and part not in self.old_parts

@@ -22,7 +22,8 @@ class Callers:
         self._links: dict[Part, list[tuple[Part, Field]]] = {}
         for caller, (version, path) in parts.items():
             field = field_at(version, path)
-            for link in (field,) if caller.namespace == "flows" else _links_in(field):
+            links = (field,) if caller.namespace == "flows" else _links_in(field)
+            for link in links:
                 for target in _targets_of(link):
                     self._links.setdefault(target, []).append((caller, link))
 

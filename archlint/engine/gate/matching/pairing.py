@@ -205,6 +205,7 @@ class Pairing:
             return f"{self.renamed_others[old.system]}/{old.name}"
         new = self.new_part(old)
         if old.system == version.name and old not in self.old_parts and old.broker not in self.old_parts:
+            # The text names no known part, so only update its system prefix, if it has one.
             return text if new.system == old.system or old.name == text else f"{new.system}/{new.name}"
         names_own_system = old.system == version.name and old.name != text
         return new.name if new.system == new_system and not names_own_system else f"{new.system}/{new.name}"
@@ -238,7 +239,13 @@ class Pairing:
             if before is not None and before.is_list:
                 items = self.paired_items(before, after, new.system)
                 item = next((item for item in items if item.old and item.old_step == step), None)
-                before, after, step = (item.old, item.new, item.step) if item else (None, None, step)
+                if item:
+                    before = item.old
+                    after = item.new
+                    step = item.step
+                else:
+                    before = None
+                    after = None
             else:
                 before = before.inner.get(step) if before else None
                 after = after.inner.get(step) if after else None

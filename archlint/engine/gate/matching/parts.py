@@ -65,7 +65,9 @@ def _parts_with_paths(version: Version) -> Iterator[tuple[Part, Path]]:
         namespace = COMPONENT if section in COMPONENT_SECTIONS else section
         for name, fields in mappings_in(version.merged[section]):
             yield Part(version.name, namespace, name), (section, name)
-            for topic, _ in mappings_in(fields.get(TOPICS)) if section == "brokers" else ():
+            if section != "brokers":
+                continue
+            for topic, _ in mappings_in(fields.get(TOPICS)):
                 yield Part(version.name, namespace, f"{name}/{topic}"), (section, name, TOPICS, topic)
 
 

@@ -85,7 +85,9 @@ class Spreads:
         Their flows were already at risk, so a partial fix passes, such as a second replica in the same zone.
         """
         outage = self._after.outage_of(finding) if self._ended_outages else None
-        for lost in outage.lost if outage else ():
+        if not outage:
+            return
+        for lost in outage.lost:
             yield from self._ended_outages.get(Part(lost.system.name, COMPONENT, lost.name), ())
 
     @cached_property

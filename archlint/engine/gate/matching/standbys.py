@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 def own_predecessors(
     finding: ReportedFinding, base_findings: Sequence[ReportedFinding], pairing: Pairing
 ) -> list[ReportedFinding]:
-    """Return the old findings of the same rule on the same workload. A successor has none, because it was idle."""
+    """Return the base findings of the same rule on the same workload, or none if it has just taken over the traffic."""
     traffic = pairing.traffic.get(finding.system)
     if traffic is None or any(switch.new.address == finding.address for switch in traffic.switches):
         return []

@@ -54,10 +54,12 @@ def check_deployments(
     """
     revision = request.revision
     assert revision is not None
+    # 1. Compare the first environment again if the two revisions chose different ones by default.
     pairs = pair_productions(default, revision)
     displaced = [pair for pair in pairs if pair.is_first]
     first = compare(sources, displaced) if displaced else default
     verdicts = ChangedFileVerdicts(revision, default, [first], request).verdicts() if pairs else {}
+    # 2. Compare the other environments that the change touches, and the systems that it deletes.
     further = [pair for pair in pairs if not pair.is_first and is_touched(pair, revision, verdicts)]
     compare_one = partial(_compare_one, compare, sources)
     if request.spares_productions:
@@ -67,6 +69,7 @@ def check_deployments(
         others = _compare_further(further, compare_one, None)
     if request.stand_in is None:
         others += _deleted_systems(vanished_manifests(revision, sources, request, first.report), revision, compare)
+    # 3. Merge the comparisons that have no manifest errors. A removed environment only reports what is lost.
     failed = [pair for pair, other in others if not _has_verdict(other)]
     others = [(pair, other) for pair, other in others if pair not in failed]
     comparisons = [first, *(other for _, other in others)]

@@ -58,7 +58,7 @@ def _findings_of_first(
 ) -> Iterator[tuple[str, ReportedFinding]]:
     """Yield the findings of the first production's report, each with the name of the production that it is about.
 
-    The first draft also has what only a second production deploys, and the checks of objects see its twins.
+    The first draft may include files that only another environment deploys, so its findings can belong to that one.
     """
     for finding in report.findings:
         if finding.suppressed is not None:

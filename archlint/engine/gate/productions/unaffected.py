@@ -73,7 +73,10 @@ class UnaffectedProductions:
         return {path for path in self._edited_files & self._compared if not may_accept_findings(path, self._revision)}
 
     def _is_about_edits(self, surveyed: Surveyed, first: Side) -> bool:
-        """Return whether an edited file may reach what is not surveyed, or get another verdict than the first has."""
+        """Return whether an edited file may affect this environment in a way that its survey doesn't show.
+
+        That includes getting a different verdict than in the first environment.
+        """
         contents = surveyed.contents
         rendered = set() if surveyed.has_other_formats else self._idle_files
         if not (self._edited_files - rendered).isdisjoint(contents.inputs):

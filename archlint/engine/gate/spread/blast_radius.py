@@ -87,11 +87,11 @@ class BlastRadius:
         if subject is None or not self.flows:
             return []
         if outage := self.outage_of(finding):
-            return self._of_outage(outage)
+            return self._impacts_of_outage(outage)
         if loses_data(finding):
-            return self._of_data_loss(subject)
+            return self._impacts_of_data_loss(subject)
         if Trait.IRREVERSIBLE in finding.traits:
-            return self._of_writes(subject)
+            return self._impacts_of_writes(subject)
         needing = self._reach.needing(subject)
         counted = self._counted_by_limit(head_finding, subject)
         impacts = [FlowImpact(counted, counted, blocks=exceeds_a_limit(finding))]
@@ -108,7 +108,7 @@ class BlastRadius:
             return self._reach.needing_reads(subject)
         return self._reach.needing(subject)
 
-    def _of_outage(self, outage: ReportedOutage) -> list[FlowImpact]:
+    def _impacts_of_outage(self, outage: ReportedOutage) -> list[FlowImpact]:
         """Return the flows that the outage takes down, then those whose queued work it holds up."""
         waiting = self._reach.waiting_for(outage.lost)
         stopped = waiting
@@ -124,17 +124,17 @@ class BlastRadius:
             FlowImpact(needing & ~waiting, needing | stopped, blocks=True, matters_to=outage.breaks_later_work_of),
         ]
 
-    def _of_data_loss(self, subject: Element) -> list[FlowImpact]:
+    def _impacts_of_data_loss(self, subject: Element) -> list[FlowImpact]:
         """Return the flows that write the data at risk. A former reader, or one without `access`, doesn't block."""
         if not isinstance(subject, Datastore | Cache):
-            return self._of_writes(subject)
+            return self._impacts_of_writes(subject)
         # A flow that already read the data was exposed to its loss, but a new reader puts no more data at risk.
         using = self._reach.using(subject)
         writing = self._write_reach.accessing(subject, "write")
         may_write = writing | self._write_reach.accessing(subject, None)
         return [FlowImpact(writing, using, blocks=True), FlowImpact(may_write, may_write, blocks=False)]
 
-    def _of_writes(self, subject: Element) -> list[FlowImpact]:
+    def _impacts_of_writes(self, subject: Element) -> list[FlowImpact]:
         """Return the flows whose writes or messages are lost or duplicated, then those that get there by a read."""
         working = self._working_with(subject)
         writing = self._write_reach.using(subject)

@@ -109,7 +109,9 @@ class ChangeAcceptances:
     def _acceptances_of(self, finding: ReportedFinding) -> Iterator[_NewAcceptance]:
         """Yield the new ignores and waivers of the finding's check that are on its line or name its subject."""
         may_be_named = finding.code in self._codes or finding.elsewhere or takes_no_comment(finding)
-        for acceptance in self._acceptances if may_be_named else ():
+        if not may_be_named:
+            return
+        for acceptance in self._acceptances:
             is_on_line = not finding.is_removed and (finding.file, finding.place.line) in acceptance.lines
             if finding.names.isdisjoint(acceptance.checks):
                 continue

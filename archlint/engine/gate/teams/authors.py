@@ -79,7 +79,7 @@ class Authors:
         return [ways_between(workspace.systems[author], subject) for author in self._authors]
 
     def _newly_stops_an_author(self, finding: ReportedFinding) -> bool:
-        """Return whether an old finding on an outage in another system now names a changed system, and did not before.
+        """Return whether an existing outage finding in another system now also affects a system that the change edits.
 
         To their team it is no worse. But the change has added the dependency.
         """

@@ -122,5 +122,6 @@ def _is_cut_of(edit: JudgedEdit, components: Container[str]) -> bool:
 
 
 def _is_lowered(change: ChangedField) -> bool:
-    old, new = (field.value if field else None for field in (change.old, change.new))
+    old = change.old.value if change.old else None
+    new = change.new.value if change.new else None
     return isinstance(old, int | float) and (not isinstance(new, int | float) or new < old)

@@ -176,7 +176,9 @@ def _texts_in(value: ResourceValue, name: str) -> Iterator[tuple[str, Value]]:
     """Yield each string in a resource's body with its key. A `value` gets the `name` next to it as its key."""
     if text := value.template():
         yield name, Value(text, value.origin)
-    for block in value.blocks() if value.part.is_list or value.part.is_mapping else ():
+    if not value.part.is_list and not value.part.is_mapping:
+        return
+    for block in value.blocks():
         for key, inner in block.items():
             label = block.get("name").text() if key.lower() == "value" else None
             yield from _texts_in(inner, label or key)

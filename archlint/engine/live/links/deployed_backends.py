@@ -123,7 +123,9 @@ def _behind_target_groups(backends: Mapping[Address, Backend], production: Produ
     """Yield the backends that are cloud resources, each with its load balancer target groups."""
     groups = {resource.id: resource.address for resource in production.resources if resource.type == _TARGET_GROUP}
     members = []
-    for resource in production.resources if groups else ():
+    if not groups:
+        return
+    for resource in production.resources:
         if backend := backends.get(resource.address):
             selectors = frozenset(groups[target] for target in resource.body.targets() if target in groups)
             members.append(replace(backend, selectors=selectors))

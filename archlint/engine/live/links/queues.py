@@ -173,7 +173,9 @@ def _drafted_names(system: System, draft: DraftedSystem) -> Iterator[QueueNames]
         if _holds_jobs(topic):
             continue
         readers = list(_consumers_of(topic, draft))
-        for writer in (writer for writer in _writers_of(topic, draft) if writer not in readers):
+        for writer in _writers_of(topic, draft):
+            if writer in readers:
+                continue
             used.setdefault((writer, "publishes"), set()).add(_short_name(topic))
         for reader in readers:
             used.setdefault((reader, "consumes"), set()).add(_short_name(topic))

@@ -247,7 +247,7 @@ def test_the_repair_of_a_live_manifest_is_compared(archlint, assert_passes, gate
     assert "from 99.9% to 99.5%" in report_of(archlint, *SINCE)
 
 
-@follows("uncompared._without_older_system")
+@follows("uncompared._without_base_system")
 def test_a_repair_that_needs_new_files(incomplete, assert_passes):
     commit({"k8s/web.yaml": WEB, "archlint.yaml": LIVE.replace("k8s", "missing")})
     change = {"archlint.yaml": LIVE.replace("k8s", "deploy"), "k8s/web.yaml": None, "deploy/web.yaml": WEB}
@@ -261,7 +261,7 @@ def test_a_repair_that_needs_new_files(incomplete, assert_passes):
 
 
 @pytest.mark.needs("sh")
-@follows("missing_history._not_judged")
+@follows("missing_history._unchecked_verdict")
 def test_a_file_under_a_git_filter(archlint, incomplete, assert_passes, gate):
     git("config", "filter.turn.clean", "tr a-z n-za-m")
     commit({"k8s/web.yaml": WEB, ".gitattributes": "*.tf filter=turn\n", "main.tf": DATABASE, "a.tf": "locals {}\n"})
@@ -276,7 +276,7 @@ def test_a_file_under_a_git_filter(archlint, incomplete, assert_passes, gate):
     assert not_judged(gate.report) == ["a.tf"]
 
 
-@follows("missing_history._not_judged")
+@follows("missing_history._unchecked_verdict")
 def test_an_ignored_file(incomplete, assert_passes):
     commit({"k8s/web.yaml": WEB, "k8s/kustomization.yaml": "resources: [web.yaml]\n", ".gitignore": "web.yaml\n"})
     incomplete(*FILES, step="commit it")
