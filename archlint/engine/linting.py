@@ -79,7 +79,7 @@ def check_linked(
     With `only`, just the systems of these files are checked; the others are context. A `trial` does not check the
     objects and resources of deployment files.
     """
-    checked = linked.judged(settings_of, registry)
+    checked = linked.as_checked(settings_of, registry)
     analyses = linked.analyses
     systems = [system for system in analyses.systems.values() if only is None or system.document.name in only]
     analyses_without = partial(analyses_without_figures, analyses)
@@ -107,11 +107,11 @@ def check_linked(
         if trial is None:
             report = report.with_notes(_notes_on_blocks(linked, registry))
             report = report.with_notes(_notes_on_swallowed_answers(linked))
-            own = [system for system in systems if not system.is_other]
-            ceilings = [ceiling for system in own for ceiling in uncompared_ceilings(system, analyses)]
-            unknown = [entry for system in own for entry in unknown_limits(system, analyses)]
+            own_systems = [system for system in systems if not system.is_other]
+            ceilings = [ceiling for system in own_systems for ceiling in uncompared_ceilings(system, analyses)]
+            unknown = [entry for system in own_systems for entry in unknown_limits(system, analyses)]
             report = replace(report, uncompared_ceilings=tuple(ceilings), unknown_limits=tuple(unknown))
-            report = replace(report, dated_facts=linked.dated_facts(own, settings_of))
+            report = replace(report, dated_facts=linked.dated_facts(own_systems, settings_of))
         file_outcomes = {system: Outcomes() if trial else system.check_files() for system in live_systems}
     with stage("identify"):  # before they move: twins are numbered in the order of the draft
         report = linked.drafts.add_sites(report)
@@ -172,8 +172,8 @@ def _without_unknowns_of_others(outcomes: Outcomes, systems: Sequence[System]) -
         return outcomes
     unknown = Outcomes().unknown
     for group, elements in outcomes.unknown.items():
-        if own := [element for element in elements if not element.system.is_other]:
-            unknown[group] = own
+        if own_elements := [element for element in elements if not element.system.is_other]:
+            unknown[group] = own_elements
     return replace(outcomes, unknown=unknown)
 
 
@@ -188,7 +188,7 @@ def _live_systems(
 
 
 def _add_questions(report: Report, outcomes: Outcomes, linked: Linked, settings_of: SettingsOf) -> Report:
-    """Return the report with the questions for fields that checks need and the manifests do not state."""
+    """Return the report with the questions for fields that checks need and the manifests do not set."""
     analyses = linked.analyses
     documents = {file.document.name: file.document for file in linked.files}
     trials = partial(answer_trials, report, documents.__getitem__, analyses.knowledge, settings_of)
@@ -199,7 +199,7 @@ def _add_questions(report: Report, outcomes: Outcomes, linked: Linked, settings_
 
 
 def _gap_finder(outcomes: Outcomes, linked: Linked, settings_of: SettingsOf) -> Callable[[str], Gaps]:
-    """Return a function that finds the unstated fields of a system, given its name."""
+    """Return a function that finds the unset fields of a system, given its name."""
     analyses = linked.analyses
     unknown = cache(lambda: group_by_system(outcomes.unknown))
     uncalled = [raised.finding.at for raised in outcomes.raised if Trait.UNUSED_COMPONENT in raised.check.traits]

@@ -62,7 +62,7 @@ class FixTrials:
     def run(self, system: System, values: Sequence[AdvisedValue]) -> list[ReportedFinding] | None:
         """Return the warnings and errors that these values add or make worse, the most urgent first.
 
-        Return None if the budget is spent. Raises UnfitValueError if the values cannot be stated in a manifest.
+        Return None if the budget is spent. Raises UnfitValueError if the values cannot be set in a manifest.
         """
         if not self._budget.spend(self._size):
             return None
@@ -105,7 +105,7 @@ class FixTrials:
 
 
 def _is_worse(finding: ReportedFinding, before: ReportedFinding) -> bool:
-    """Return whether the gate would call the finding worse. It will judge the change that follows the Fix."""
+    """Return whether the gate would call the finding worse, because the gate will check the applied fix."""
     from archlint.engine.gate.matching.risks import is_worse_for_gate
 
     return is_worse_for_gate(finding, before)

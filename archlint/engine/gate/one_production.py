@@ -46,14 +46,14 @@ def compare_production(
     settings_of: SettingsOf,
     baselines: Sequence[Baseline],
 ) -> Compared:
-    """Compare one production with the older revision, and return a report in which only new findings count."""
+    """Compare one production with the base revision, and return a report in which only new findings count."""
     revision = request.revision
     assert revision is not None
 
-    def compare_with(older: Revision) -> Comparison:
-        debug(_COMPARING, older.revision, older.commit[:12], len(older.changed))
-        new_side = replace(request, revision=older, before=older.tree), sources
-        return compare(older, older_side_input(older, sources, request), new_side, check_side, settings_of)
+    def compare_with(base: Revision) -> Comparison:
+        debug(_COMPARING, base.revision, base.commit[:12], len(base.changed))
+        head_input = replace(request, revision=base, before=base.tree), sources
+        return compare(base, older_side_input(base, sources, request), head_input, check_side, settings_of)
 
     # 1. Check both revisions, match their findings, and add the findings on the change itself.
     comparison = compare_with(revision)
@@ -63,8 +63,9 @@ def compare_production(
         authors.undo_acceptances_of_others()
     # 3. In a merge, a finding is new only if no parent has it.
     other_parents = LazyRows(lambda: map(compare_with, revision.other_parents()))
-    for parent in other_parents if comparison.new or comparison.code_notes else ():
-        comparison.add_parent(parent)
+    if comparison.new or comparison.code_notes:
+        for parent in other_parents:
+            comparison.add_parent(parent)
     # 4. Move what is new in another system to the edit behind it. An ignore must stand there, so this comes before 5.
     report = authors.report() if authors else comparison.after.report
     # 5. Suppress what a baseline has, what the change accepts, and what is not new. The first that fits is reported.
@@ -74,10 +75,11 @@ def compare_production(
     if baselines:
         from archlint.engine.suppression.baseline_match import BaselineMatch
 
-        suppressors[:0] = (
+        baseline_matches = [
             BaselineMatch(baseline, report, request.tree, has_new_harm=comparison.has_new_harm)
             for baseline in baselines
-        )
+        ]
+        suppressors = [*baseline_matches, *suppressors]
     report = suppressed(report, suppressors)
     # 6. Say what is worse, fixed or needs a precaution. Each finding that counts gets its edits, and how to accept it.
     report = comparison.add_edits_and_summary(report, cautions_of(comparison))
@@ -92,8 +94,8 @@ def compare_production(
 
         unanswered = open_questions(comparison, other_parents)
         report = without_doubtful_fixes(report, unanswered)
-    # 8. Name the checks that failed on the older side, the notes that are old, and the systems that were not read.
-    report = mark_older_notes(_with_older_faults(report, comparison), comparison)
+    # 8. Name the checks that failed on the base, the notes that are old, and the systems that were not read.
+    report = mark_older_notes(_with_base_faults(report, comparison), comparison)
     needed = _needed_systems(comparison, request.others)
     systems = tuple(comparison.matching.pair(system_of(draft)) for draft in comparison.after.drafts.values())
     if any(draft.layers.declared_links for draft in comparison.after.drafts.values()):
@@ -106,14 +108,19 @@ def compare_production(
 
 
 def compare(
-    revision: Difference, old_side: SideInput, new_side: SideInput, check_side: SideChecker, settings_of: SettingsOf
+    revision: Difference, base_input: SideInput, head_input: SideInput, check_side: SideChecker, settings_of: SettingsOf
 ) -> Comparison:
-    """Run step 1 of `compare_production`. A merge repeats it for each parent, and a fixture needs no more."""
-    sides = check_sides(old_side, new_side, check_side)
-    comparison = Comparison(revision, sides, new_side[0], settings_of)
+    """Check both revisions, match their findings, and add the findings on the change itself.
+
+    This is step 1 of `compare_production`. A merge repeats it for each parent, and test fixtures need nothing more.
+    """
+    _, base_sources = base_input
+    request, _ = head_input
+    sides = check_sides(base_input, head_input, check_side)
+    comparison = Comparison(revision, sides, request, settings_of)
     # These findings need both reports. A manifest that is reported to hide a risk is not reported for that again.
     hiding_manifests = add_blind_spots(comparison)
-    if any(edit.effect for edit in sides.edits.stated):
+    if any(edit.effect for edit in sides.edits.declared):
         from archlint.engine.gate.deciding.manifest_findings import ManifestFindings
 
         comparison.add_findings(ManifestFindings(comparison).findings(hiding_manifests))
@@ -129,7 +136,7 @@ def compare(
         from archlint.engine.gate.teams.lost_publishers import lost_publishers
 
         comparison.add_findings(list(lost_publishers(comparison, sides.joined)))
-    if _needs_code_review(revision, old_side[1], new_side):
+    if _needs_code_review(revision, base_sources, head_input):
         from archlint.engine.gate.code.review import review_code
 
         review_code(comparison)
@@ -143,12 +150,12 @@ def compare(
     return comparison
 
 
-def _needs_code_review(revision: Difference, old: Sequence[Source], new_side: SideInput) -> bool:
+def _needs_code_review(revision: Difference, old: Sequence[Source], head_input: SideInput) -> bool:
     """Return whether the change edits a manifest that cites code, or that code."""
-    request, new = new_side
+    request, new = head_input
     if not all(pair.is_first for pair in request.productions):
         return False  # all productions run the same code
-    # The older side also has the manifests outside this run. They still exist, under names that the run doesn't read.
+    # The base also has manifests outside this run. Those still exist, so they don't count as deleted.
     names = {source.name for source in new}
     replaced = [source for source in old if source.name in names or not revision.now.has(source.name)]
     edited = set(replaced).symmetric_difference(new) if revision.changed else ()
@@ -156,7 +163,7 @@ def _needs_code_review(revision: Difference, old: Sequence[Source], new_side: Si
 
 
 def _needed_systems(comparison: Comparison, others: Others) -> tuple[Unread, ...]:
-    """Return the systems that were not read, and without which the change cannot be judged."""
+    """Return the systems that were not read, but are needed to check the change."""
     linked = [unread for unread in others.unread if not unread.linked_to.isdisjoint(others.touched)]
     if not linked:
         return ()
@@ -175,21 +182,26 @@ def _authors_of(comparison: Comparison, request: Request) -> Authors | None:
 
 
 def older_side_input(revision: Revision, sources: Sequence[Source], request: Request) -> SideInput:
-    """Return the request and the manifests for the old side of a comparison."""
+    """Return the request and the manifests for checking the base revision, given those for the head."""
     if revision.commit and request.stand_in is None:
-        names = [source.name for source in sources if not source.is_other]
-        older = old_manifests(revision, request.places, request.exclude, names)
-        sources = [*(source for source in older if source.name not in request.others.replaced), *request.others.copies]
-    if further_manifests := {name for pair in request.productions if not pair.is_first for name in pair.manifests}:
+        own_names = [source.name for source in sources if not source.is_other]
+        committed = old_manifests(revision, request.places, request.exclude, own_names)
+        base_manifests = [source for source in committed if source.name not in request.others.replaced]
+        sources = [*base_manifests, *request.others.copies]
+    further_manifests: set[str] = set()
+    for pair in request.productions:
+        if not pair.is_first:
+            further_manifests.update(pair.manifests)
+    if further_manifests:
         sources = [source for source in sources if source.name in further_manifests]
-    # What if: an assumption is about the working tree, and what it brings up is new.
+    # `--set` and `--scale-load` only apply to the head, so the findings that they cause count as new.
     plain_request = replace(request, overrides=(), scale_load=None)
     return replace(plain_request, revision=revision, tree=revision.tree, allow_empty=True), sources
 
 
-def _with_older_faults(report: Report, comparison: Comparison) -> Report:
-    """Return the report with the faults that only the older side has, each with the revision's name in its message."""
+def _with_base_faults(report: Report, comparison: Comparison) -> Report:
+    """Return the report with the faults that only the base has, each prefixed with the revision's name."""
     known = {(fault.kind, fault.name) for fault in report.faults}
-    older = (fault for fault in comparison.before.report.faults if (fault.kind, fault.name) not in known)
-    faults = (replace(fault, message=f"at {comparison.revision.name}: {fault.message}") for fault in older)
+    base_faults = (fault for fault in comparison.before.report.faults if (fault.kind, fault.name) not in known)
+    faults = (replace(fault, message=f"at {comparison.revision.name}: {fault.message}") for fault in base_faults)
     return replace(report, faults=(*report.faults, *faults))

@@ -44,9 +44,9 @@ _ASCENDING = (
 """Fields of one element whose values normally ascend. A topic has the `nodes` of its broker."""
 
 
-def unit_of(figure: str) -> str:
-    """Return the canonical unit of a figure as a manifest has it: "s" for 5m, "" for a count."""
-    return next((unit for ending, unit in _UNITS_BY_ENDING.items() if figure.endswith(ending)), "")
+def unit_of(value: str) -> str:
+    """Return the canonical unit of a manifest value: "s" for 5m, "" for a count."""
+    return next((unit for ending, unit in _UNITS_BY_ENDING.items() if value.endswith(ending)), "")
 
 
 def example_at(system: System, path: Path, example: str) -> str:
@@ -115,7 +115,9 @@ def _within_bounds(element: Element, field: str, example: str) -> str:
     """Return the example, or the nearest round number that the element's other fields allow."""
     lower: list[float] = []
     upper: list[float] = []
-    for fields in (fields for fields in _ASCENDING if field in fields):
+    for fields in _ASCENDING:
+        if field not in fields:
+            continue
         position = fields.index(field)
         lower += _numbers_of(element, fields[:position])
         upper += _numbers_of(element, fields[position + 1 :])
@@ -140,7 +142,7 @@ def _as_list(names: list[str]) -> str:
 
 
 def _known_zones(system: System) -> list[str]:
-    """Return the longest list of zones that a component or a region states."""
+    """Return the longest list of zones that a component or a region declares."""
     lists = [list(zones(component)) for component in system.components.values()]
     lists += [list(stated(region, "zones") or ()) for region in _regions(system).values()]
     return max((names for names in lists if names != _ZONES_OF_TRIAL), key=len, default=[])

@@ -1,4 +1,4 @@
-"""Asks for the plan or size of a component, where a stated figure fits only some of them."""
+"""Asks for the plan or size of a component, where a declared value fits only some of them."""
 
 from __future__ import annotations
 
@@ -22,23 +22,23 @@ _SYMBOLS = {"bytes": "B", "seconds": "s", "per_second": "/s", "bytes_per_second"
 
 
 def questions_on_plans(system: System, analyses: Analyses, checks: Sequence[Check]) -> list[Question]:
-    """Return a question for each component whose plan decides whether a figure fits, the largest excess first.
+    """Return a question for each component whose plan decides whether a value fits, the largest excess first.
 
-    Leave out a question if none of the `checks` would judge its answer.
+    Leave out a question if none of the `checks` would use its answer.
     """
     components = filter(may_have_limits, system.components.values())
     breaches = [breach for component in components for breach in _beyond_some_plan(component, analyses)]
     worst: dict[Component, Breach] = {}
     for breach in sorted(breaches, key=lambda breach: (-breach.exposure, -breach.measured.value)):
         holder = breach.subject.plan_holder
-        if tier_in(holder, breach.subject.technology) is None:  # else it states a plan that the catalogue does not have
+        if tier_in(holder, breach.subject.technology) is None:  # otherwise its plan is set, but not in the catalogue
             worst.setdefault(holder, breach)
     questions = (_question(component, breach, checks) for component, breach in worst.items())
     return [question for question in questions if question.codes]
 
 
 def _beyond_some_plan(component: Component, analyses: Analyses) -> list[Breach]:
-    """Return the figures that only some plans allow at peak, or else in a surge."""
+    """Return the values that only some plans allow at peak, or else in a surge."""
     comparison = analyses.measures.compare(component)
     if comparison is None:
         return []
@@ -54,17 +54,17 @@ def _question(component: Component, breach: Breach, checks: Sequence[Check]) -> 
     example = _usual_plan(breach)
     text = f"which {technology.name} {plans.key.replace('_', ' ')} does {{name}} use?"
     kind = f"plan {technology.slug}"
-    found = "provider console or invoice"
-    words = FieldQuestion(kind, text, found, example, stake, 3, 4, "provider")
+    where_to_find = "provider console or invoice"
+    words = FieldQuestion(kind, text, where_to_find, example, stake, harm=3, when=4, who="provider")
     path = (*component.path, "settings", plans.key)
     codes = [check.code for check in checks if check.limit_kind == _KIND_OF_LEVEL[breach.level]]
     # Only the checks of partitions compare these limits in a surge.
     codes = codes or [check.code for check in checks if Trait.PARTITION_LOAD in check.traits]
-    return replace(question_at(component.system, path, words, 2, codes), at_stake=stake, in_short=stake)
+    return replace(question_at(component.system, path, words, reach=2, codes=codes), at_stake=stake, in_short=stake)
 
 
 def _usual_plan(breach: Breach) -> str:
-    """Return the plan that a team with this figure is likely to have: one in which it fits, or else the next larger."""
+    """Return the plan that a team with this value is likely to have: one in which it fits, or else the next larger."""
     if breach.larger_plan is not None:
         return str(breach.larger_plan.condition.tier)
     names = breach.subject.technology.plans.names
@@ -73,11 +73,11 @@ def _usual_plan(breach: Breach) -> str:
 
 
 def _stake(breach: Breach) -> str:
-    """Return a sentence with the figure, and the limit of the largest plan that is too small for it."""
+    """Return a sentence with the value, and the limit of the largest plan that is too small for it."""
     limit = breach.bound.limit
     unit = _SYMBOLS.get(limit.bounds.dimension, "") if limit.bounds else ""
     allowed = "lower (and unpublished)" if limit.is_set_by_account else show(breach.bound.usable, unit)
     needed = show(breach.measured.value, unit)
-    what = limit.id.replace("_", " ")
+    limit_name = limit.id.replace("_", " ")
     name = breach.subject.component.label
-    return f"'{name}' needs {needed}, but the {what} limit on the {limit.condition.tier} plan is {allowed}."
+    return f"'{name}' needs {needed}, but the {limit_name} limit on the {limit.condition.tier} plan is {allowed}."

@@ -24,7 +24,7 @@ class Raised:
     """A finding, the check that raised it, and the subject that it visited (`finding.at` may be another element).
 
     `unproven` holds the fields that a strict run missed. `reach` and `dependants` say how much depends on the place
-    (priority.py). `origins` has the route of each figure that the finding uses, and where that figure comes from.
+    (priority.py). `origins` has the route of each value that the finding uses, and where that value comes from.
     """
 
     check: Check
@@ -55,7 +55,7 @@ class Outcomes:
     """The results of checks: findings, faults, and the subjects that could not be evaluated.
 
     `unknown` has these subjects by code and missing fields. `subsumed` are findings that others replace
-    (subsumption.py), and findings of rules that are not selected. `asked` are the questions of plug-ins.
+    (subsumption.py), and findings of rules that are not selected. `asked` are the questions of plugins.
     """
 
     raised: list[Raised] = field(default_factory=list)
@@ -81,19 +81,20 @@ class Outcomes:
         """Return how many pairs of check and subject could not be evaluated because fields are missing."""
         return sum(len(elements) for elements in self.unknown.values())
 
-    def count(self, subjects: Sequence[Element], unjudged: Sequence[Element], fired: Sequence[Element]) -> None:
-        """Add one check's results to `fired_in` and `clear_in`. A subject in neither `unjudged` nor `fired` is clear.
+    def count(self, subjects: Sequence[Element], skipped: Sequence[Element], fired: Sequence[Element]) -> None:
+        """Add one check's results to `fired_in` and `clear_in`. A subject in neither `skipped` nor `fired` is clear.
 
         `subjects` must be in the order of their systems.
         """
+        # If all subjects are in one system, the lengths are enough.
         system = subjects[0].system
         if system is subjects[-1].system:
             self.fired_in[system] += len(fired)
-            self.clear_in[system] += len(subjects) - len(unjudged) - len(fired)
-        elif len(unjudged) < len(subjects):
+            self.clear_in[system] += len(subjects) - len(skipped) - len(fired)
+        elif len(skipped) < len(subjects):
             self.fired_in.update(map(system_of, fired))
             self.clear_in.update(map(system_of, subjects))
-            self.clear_in.subtract(Counter(map(system_of, chain(unjudged, fired))))
+            self.clear_in.subtract(Counter(map(system_of, chain(skipped, fired))))
 
     def add(self, other: Outcomes) -> None:
         """Add the findings, faults and counts of `other` to these outcomes."""

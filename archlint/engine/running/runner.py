@@ -1,7 +1,7 @@
 """Runs all checks, on systems and on deployment files. Four outcomes: not applicable, clear, fired, not evaluated.
 
-Checks of plug-ins run after the built-in ones, one at a time. If a check changes the model, the change is rolled back
-before the next check runs. Each plug-in has separate analyses, so that no other check sees figures computed from a
+Checks of plugins run after the built-in ones, one at a time. If a check changes the model, the change is rolled back
+before the next check runs. Each plugin has separate analyses, so that no other check sees values computed from a
 changed model. Only the load of a second run (`partial_loads.py`) is shared.
 """
 
@@ -51,7 +51,7 @@ def run_checks(
     """Call every check on every subject of its kind, and return the outcomes.
 
     A check that raises, changes the model or takes longer than `timeout` seconds (0: no limit) is a fault, and the
-    other checks still run. `distributions` names the plug-in of each check, by code. `only` filters the subjects of the
+    other checks still run. `distributions` names the plugin of each check, by code. `only` filters the subjects of the
     systems. With `files`, their subjects are visited in place of the systems. That is a separate call because systems
     are checked several times, with and without their defaults, and files only once.
     """
@@ -59,7 +59,7 @@ def run_checks(
         checks = [check for check in checks if not is_file_subject(check.subject)]
     else:
         checks = [files.adapt(check) for check in checks if files.by_kind.get(check.subject)]
-    return _CheckRunner(tuple(systems), analyses, options or {}, timeout, distributions or {}, files, only).of(checks)
+    return _CheckRunner(tuple(systems), analyses, options or {}, timeout, distributions or {}, files, only).run(checks)
 
 
 class _CheckRunner:
@@ -91,7 +91,7 @@ class _CheckRunner:
         self._mentions: set[str] = set()
         self._timers = Timers()
 
-    def of(self, checks: Iterable[Check]) -> Outcomes:
+    def run(self, checks: Iterable[Check]) -> Outcomes:
         """Run the checks and return the outcomes. Checks of `Evaluation` run last; an unknown subject is a fault."""
         ordinary_checks: list[Check] = []
         evaluation_checks: list[Check] = []
@@ -100,22 +100,27 @@ class _CheckRunner:
             if self.files is None and check.subject != EVALUATION and not is_subject(check.subject):
                 hint = "; write `Change[Object]` or `Change[Resource]`" if "Change" in check.subject else ""
                 self._record_fault(check, f"visits `{check.subject}`, which is not a valid subject{hint}")
+            elif check.subject == EVALUATION:
+                evaluation_checks.append(check)
             else:
-                (evaluation_checks if check.subject == EVALUATION else ordinary_checks).append(check)
+                ordinary_checks.append(check)
         self._run_all(ordinary_checks)
         if evaluation_checks:
             self._run_all(evaluation_checks)
         return self.outcomes
 
     def _run_all(self, checks: list[Check]) -> None:
-        """Run the built-in checks, then each check of a plug-in."""
+        """Run the built-in checks, then each check of a plugin."""
         built_in: list[Check] = []
-        of_plugins: list[Check] = []
+        plugin_checks: list[Check] = []
         for check in checks:
-            (built_in if is_built_in(check) else of_plugins).append(check)
+            if is_built_in(check):
+                built_in.append(check)
+            else:
+                plugin_checks.append(check)
         with remembering(), self._timers:
             self._run_built_in_checks(built_in)
-        for check in of_plugins:
+        for check in plugin_checks:
             # It may change the model, and set signal handlers of its own.
             with not_remembering(), self._timers:
                 self._run_plugin_check(check)
@@ -175,7 +180,7 @@ class _CheckRunner:
             self._record_fault(check, visit.failure)
 
     def _run_plugin_check(self, check: Check) -> None:
-        """Run one check of a plug-in. If it changes the model, roll the change back and record a fault."""
+        """Run one check of a plugin. If it changes the model, roll the change back and record a fault."""
         if check.needs or check.states:
             from archlint.engine.running.declared_fields import reason_never_run
 
@@ -198,7 +203,7 @@ class _CheckRunner:
             self._discard_analyses(check)
 
     def _analyses_for(self, check: Check) -> Analyses:
-        """Return the analyses for the check of a plug-in. All checks of one distribution share them."""
+        """Return the analyses for the check of a plugin. All checks of one distribution share them."""
         owner = self._plugin_of(check)
         if owner not in self._plugin_analyses:
             analyses = _fresh_analyses(self._analyses)

@@ -1,4 +1,4 @@
-"""Decides which ignores and waivers count: all, or with `--new-since` only those that the older revision has too.
+"""Decides which ignores and waivers count: all, or with `--new-since` only those that the base revision has too.
 
 With `--allow-new-ignores`, a new one counts if it is exact: it is for one place, and has a reason.
 """
@@ -34,7 +34,7 @@ def admit_all(identity: tuple[str, ...]) -> Standing:
 
 
 class Admission:
-    """Records the ignores and waivers of the older revision, then decides which of the newer revision count."""
+    """Records the ignores and waivers of the base revision, then decides which of the head revision count."""
 
     def __init__(self, allows_new: bool) -> None:
         self._allows_new = allows_new
@@ -42,12 +42,12 @@ class Admission:
         self._new: set[tuple[str, ...]] = set()
 
     def learn(self, identity: tuple[str, ...]) -> Standing:
-        """Record an ignore or a waiver of the older revision, and return "old"."""
+        """Record an ignore or a waiver of the base revision, and return "old"."""
         self._old.add(identity[:-1])
         return "old"
 
-    def judge(self, identity: tuple[str, ...]) -> Standing:
-        """Return whether an ignore or a waiver of the newer revision is old, new, not allowed or not exact."""
+    def classify(self, identity: tuple[str, ...]) -> Standing:
+        """Return whether an ignore or a waiver of the head revision is old, new, not allowed or not exact."""
         if identity[:-1] in self._old:
             return "old"
         self._new.add(identity[:-1])
@@ -56,18 +56,26 @@ class Admission:
         return "new" if identity[-1] == EXACT else "not-exact"
 
     def follow(self, moved: Callable[[str, Route], tuple[str, Route]]) -> bool:
-        """Count as old what only goes with a renamed or moved subject. Return whether any such was judged as new.
+        """Count ignores and waivers that only moved with their subject as old. Return whether any had counted as new.
 
-        `moved` returns the system and the route that an older route has now.
+        `moved` maps a system and route in the base to those in the head.
         """
-        followed = set()
-        for kind, system, route, *rest in self._old if self._new else ():
+        if not self._new:
+            return False
+        at_new_places = set()
+        for kind, system, route, *rest in self._old:
             place = system, route_steps(route)
-            if (new_place := moved(*place)) != place:
-                followed.add((kind, new_place, *rest))
-        found = {new for new in self._new if (new[0], (new[1], route_steps(new[2])), *new[3:]) in followed}
-        self._old |= found
-        return bool(found)
+            new_place = moved(*place)
+            if new_place != place:
+                at_new_places.add((kind, new_place, *rest))
+        only_moved = set()
+        for identity in self._new:
+            kind, system, route, *rest = identity
+            place = system, route_steps(route)
+            if (kind, place, *rest) in at_new_places:
+                only_moved.add(identity)
+        self._old |= only_moved
+        return bool(only_moved)
 
 
 def not_counted_row(label: str, standing: Standing) -> EvidenceRow:

@@ -1,4 +1,4 @@
-"""Compares a baseline with a run, and brings it up to date. Only what the run has judged can change."""
+"""Compares a baseline with a run, and brings it up to date. Only entries that the run has checked can change."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ class Comparison:
 
     `missing` are findings without an entry. `outgrown` are findings that are worse than their entry. `stale` are
     entries whose finding is gone. `unjudged` are the other entries without a finding, each with what the run did not
-    judge. `errors` are manifest errors, which no baseline accepts.
+    check. `errors` are manifest errors, which no baseline accepts.
     """
 
     report: Report
@@ -63,7 +63,7 @@ def compare(baseline: Baseline, report: Report, search: Search | None = None) ->
     absences = Absences(baseline, report, search or Search())
     match = absences.match
     absent = [entry for entry in baseline.entries.values() if entry.identity not in match.used]
-    parts = {entry: absences.unjudged_part(entry) for entry in absent}
+    parts = {entry: absences.unchecked_part(entry) for entry in absent}
     unaccepted = [finding for finding in _acceptable_findings(report) if match.suppress(finding) is None]
     return Comparison(
         report,
@@ -77,15 +77,15 @@ def compare(baseline: Baseline, report: Report, search: Search | None = None) ->
 
 
 def written(comparison: Comparison, reason: str | None = None) -> Update:
-    """Return the baseline with the entries that the run has judged replaced by its findings.
+    """Return the baseline with the run's findings in place of the entries that the run has checked.
 
     Existing reasons stay. `reason` is for the entries that have none.
     """
     match = comparison.match
     report = comparison.report
     entries = [_entry_for(finding, comparison, reason) for finding in _acceptable_findings(report)]
-    shown = {(finding.system, finding.fingerprint) for finding in report.findings}
-    hidden = (finding for finding in report.subsumed if (finding.system, finding.fingerprint) not in shown)
+    shown_keys = {(finding.system, finding.fingerprint) for finding in report.findings}
+    hidden = (finding for finding in report.subsumed if (finding.system, finding.fingerprint) not in shown_keys)
     entries += (_placed(entry, finding, comparison) for finding in hidden if (entry := match.entry_of(finding)))
     return _update(comparison, entries, added=len(comparison.missing))
 
@@ -98,7 +98,7 @@ def pruned(comparison: Comparison) -> Update:
 
 
 def _update(comparison: Comparison, entries: list[Entry], added: int) -> Update:
-    """Return the update to a baseline of these entries, and of those that the run did not judge."""
+    """Return the update that leaves these entries in the baseline, plus those that the run did not check."""
     before = comparison.baseline
     after = baseline_of([*comparison.unjudged, *entries], before.file)
     differing = sum(before.entries.get(identity) != entry for identity, entry in after.entries.items())
@@ -119,7 +119,7 @@ def _entry_for(finding: ReportedFinding, comparison: Comparison, reason: str | N
     old_reasons = (entry.reason for entry in (old, *match.entries_of(finding)) if entry and entry.reason)
     reason = next(old_reasons, reason)
     system = comparison.report.deciding_system(finding)
-    if old and comparison.absences.may_look_milder(old, system) and not old.accepted.outgrown_by(finding):
+    if old and comparison.absences.may_seem_milder(old, system) and not old.accepted.outgrown_by(finding):
         return _placed(replace(old, reason=reason), finding, comparison)
     entry = Entry(
         fingerprint=finding.fingerprint,

@@ -20,12 +20,12 @@ if TYPE_CHECKING:
 
 
 def report_new_work(
-    newer: Citing, manifests: CitingManifests, reported: Sequence[Touched | Unfollowed]
+    head: Citing, manifests: CitingManifests, reported: Sequence[Touched | Unfollowed]
 ) -> Iterator[ReportedFinding | CodeNote]:
     """Yield a finding for each unsafe payment, and a note for other work. `reported` is the cited code that changes."""
     comparison = manifests.comparison
     names = [source.name for source in comparison.after.written if not source.is_other]
-    works = manifests.change.new_work(newer.locator, names, comparison.request.exclude)
+    works = manifests.change.new_work(head.locator, names, comparison.request.exclude)
     if not works:
         return
     spans = list(_newly_cited_spans(manifests))
@@ -38,9 +38,9 @@ def report_new_work(
         work for work in works if work.kind is WorkKind.UNSAFE_PAYMENT and not _is_covered(work, cited, manifests)
     ]
     for work in unsafe:
-        citation = f"{path_from_manifest(work.file.path, newer.locator)}:{work.line + 1}"
+        citation = f"{path_from_manifest(work.file.path, head.locator)}:{work.line + 1}"
         subject = UncitedPayment(manifests.origin_at(work.file.path, work.line + 1), citation)
-        yield from findings_on(comparison, (subject,), newer.version.name, newer.version.document.name, citation)
+        yield from findings_on(comparison, (subject,), head.version.name, head.version.document.name, citation)
     # A payment is a write too, and each line is named once.
     named = {(work.file, work.line) for work in unsafe}
     for work in works:
@@ -51,9 +51,9 @@ def report_new_work(
 
 
 def _newly_cited_spans(manifests: CitingManifests) -> Iterator[CodeSpan]:
-    """Yield the code of each citation that the change adds. An older one says nothing about a retry around its code."""
-    for newer in manifests.newer.values():
-        for located in map(newer.locator.locate, filter(manifests.is_new, newer.locator.values)):
+    """Yield the code of each added citation. An existing citation doesn't cover a new retry around its code."""
+    for head in manifests.head.values():
+        for located in map(head.locator.locate, filter(manifests.is_new, head.locator.values)):
             if isinstance(located, Followed) and located.new is not None:
                 yield located.new
 
@@ -78,10 +78,12 @@ def _is_imported_schedule(work: Work, manifests: CitingManifests) -> bool:
 
 def _is_covered(payment: Work, cited: Sequence[Work], manifests: CitingManifests) -> bool:
     """Return whether the manifest describes the payment's retry, or an importer has read the payment itself."""
-    if any(work.kind is WorkKind.RETRY and work.file is payment.file and payment.line in work.lines for work in cited):
-        return True
+    for work in cited:
+        if work.kind is WorkKind.RETRY and work.file is payment.file and payment.line in work.lines:
+            return True
     findings = manifests.comparison.after.report.with_subsumed
-    file = manifests.shown(payment.file.path)
-    places = [(finding.file, finding.place.line) for finding in findings]
-    places += ((other.file, other.place.line) for finding in findings for other in finding.related)
-    return any(name == file and line - 1 in payment.lines for name, line in places)
+    payment_file = manifests.shown(payment.file.path)
+    reported_lines = [(finding.file, finding.place.line) for finding in findings]
+    reported_lines += ((related.file, related.place.line) for finding in findings for related in finding.related)
+    # Findings count lines from 1, and `Work` from 0.
+    return any(file == payment_file and line - 1 in payment.lines for file, line in reported_lines)

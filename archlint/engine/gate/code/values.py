@@ -1,4 +1,4 @@
-"""Finds the fields that a citation covers in the older revision, and what they are in the newer."""
+"""Finds the fields that a citation covers in the base revision, and their counterparts in the head."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ if TYPE_CHECKING:
 
 
 def fields_citing(value: CitedValue, version: Version) -> list[Field]:
-    """Return the fields that a citation covers. Those that deployment files set are compared with these instead."""
+    """Return the fields that a citation covers, except single values that come from deployment files."""
     paths = values_named(value.route, value.holder, version.merged)
     fields = (field_at(version, path) for path in paths)
     return [field for field in fields if field.is_whole or not version.is_drafted(field.path)]
 
 
 def newer_field(old: Field, pairing: Pairing) -> Field | None:
-    """Return what an older field is in the newer revision, across renames and moves. None means that it is gone."""
+    """Return what a base field is in the head revision, across renames and moves. None means that it is gone."""
     system = old.version.name
     part = part_at(system, route_steps(format_route(old.path, old.version.merged)))
     if part is None or part not in pairing.old_parts:  # in a section such as `system`, or in an unchanged manifest
@@ -40,6 +40,7 @@ def newer_field(old: Field, pairing: Pairing) -> Field | None:
         return None
     before = pairing.old_field(part)
     after: Field | None = pairing.new_field(new_part)
+    # Walk down both revisions in parallel, because list items may have been reordered.
     for step in old.path[len(before.path) :]:
         if after is None:
             break

@@ -1,4 +1,4 @@
-"""Follows the older ignores and waivers through a change that widens them, moves them, or leaves them unused."""
+"""Follows the existing ignores and waivers through a change that widens them, moves them, or leaves them unused."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 def narrow_shared_acceptances(comparison: Comparison) -> None:
-    """Show the new findings that are accepted only by an ignore or a waiver for another production or place."""
+    """Unsuppress the new findings whose ignore or waiver was written for another environment or place."""
     report = comparison.after.report
     if any(finding.suppressed for finding in report.findings):
         comparison.set_findings(_narrowed_if_new(finding, comparison) for finding in report.findings)
@@ -30,12 +30,12 @@ def narrow_shared_acceptances(comparison: Comparison) -> None:
 
 
 def _narrowed_if_new(finding: ReportedFinding, comparison: Comparison) -> ReportedFinding:
-    narrowed = _without_shared_acceptance(_without_older_ignore(finding, comparison), comparison)
+    narrowed = _without_shared_acceptance(_without_existing_ignore(finding, comparison), comparison)
     return narrowed if narrowed is not finding and comparison.is_new(narrowed) else finding
 
 
-def _without_older_ignore(finding: ReportedFinding, change: Comparison) -> ReportedFinding:
-    """Return the finding unsuppressed if the change adds it as a further place to what an older ignore accepts."""
+def _without_existing_ignore(finding: ReportedFinding, change: Comparison) -> ReportedFinding:
+    """Return the finding unsuppressed if it is only covered by an existing ignore that was meant for another risk."""
     accepted = finding.suppressed
     if accepted is None or accepted.by != "inline" or accepted.is_new:
         return finding
@@ -76,10 +76,12 @@ def _joins_a_line(finding: ReportedFinding, change: Comparison) -> bool:
 
 
 def _new_reason_at(finding: ReportedFinding, change: Comparison) -> str:
-    """Return the reason of an ignore that the change may add, and adds, at the finding's line; else ""."""
+    """Return the reason of the ignore that the change adds at the finding's line, or "" if there is none."""
     from archlint.engine.suppression.ignore_syntax import written_ignores
 
-    for ignore in written_ignores(change.file(finding.file).new) if change.request.allow_new_ignores else ():
+    if not change.request.allow_new_ignores:
+        return ""
+    for ignore in written_ignores(change.file(finding.file).new):
         is_here = ignore.acts_on == finding.place.line and ignore.is_for(finding)
         if is_here and _adds_reason(change, finding.file, ignore.reason):
             return without_credentials(ignore.reason)
@@ -118,12 +120,13 @@ def _adds_reason(change: Comparison, name: str, reason: str | None) -> bool:
     if reason is None or not is_filled_in(reason):
         return False
     file = change.file(name)
-    old, new = (sum("archlint:" in line and reason in line for line in lines) for lines in (file.old, file.new))
-    return new > old
+    count_before = sum("archlint:" in line and reason in line for line in file.old)
+    count_after = sum("archlint:" in line and reason in line for line in file.new)
+    return count_after > count_before
 
 
 def follow_older_acceptances(comparison: Comparison) -> None:
-    """Count an ignore that only moves as old. One that the change leaves unused is information, as is a waiver."""
+    """Keep moved ignores from counting as new, and downgrade findings on newly unused ignores and waivers to info."""
     matching = comparison.matching_as_written
     if comparison.after.report.newly_accepted:
         comparison.set_findings(_as_accepted_before(finding, matching) for finding in comparison.after.report.findings)
@@ -149,7 +152,7 @@ def _keep_displaced_acceptances(comparison: Comparison) -> None:
 
 
 def _accepted_at_other_component(finding: ReportedFinding, matching: Matching) -> ReportedFinding | None:
-    """Return the accepted older finding on the same failure domain, if it was reported at another component."""
+    """Return the accepted base finding on the same failure domain, if it was reported at another component."""
     old = matching.old.get(finding.fingerprint) if Trait.FAILURE_DOMAIN in finding.traits else None
     return old if old is not None and old.suppressed is not None and old.component != finding.component else None
 
@@ -161,7 +164,7 @@ def _newly_unused(findings: Iterable[ReportedFinding], matching: Matching) -> li
 
 
 def _as_accepted_before(finding: ReportedFinding, matching: Matching) -> ReportedFinding:
-    """Return the finding without `is_new` on an ignore that accepts it as before, only on another line."""
+    """Return the finding with its base suppression if its ignore comment has only moved to another line."""
     old = matching.old.get(finding.fingerprint)
     if finding.suppressed is None or old is None or is_worse_for_gate(finding, old):
         return finding
@@ -171,22 +174,24 @@ def _as_accepted_before(finding: ReportedFinding, matching: Matching) -> Reporte
     return replace(finding, suppressed=old.suppressed) if is_same and finding.suppressed.by == "inline" else finding
 
 
-def _with_unused_as_info(report: Report, older: Report, matching: Matching) -> Report:
+def _with_unused_as_info(report: Report, base_report: Report, matching: Matching) -> Report:
     """Return the report with each newly unused ignore or waiver as information, if the change ends its finding."""
     unused = _newly_unused(report.findings, matching)
     if not unused:
         return report
     displaced = filter(None, (_accepted_at_other_component(finding, matching) for finding in report.findings))
-    names = {name for old in (*_no_longer_accepted(older, matching), *displaced) for name in (*old.names, old.key)}
+    names = {
+        name for old in (*_no_longer_accepted(base_report, matching), *displaced) for name in (*old.names, old.key)
+    }
     lowered = {id(finding) for finding in unused if accepted_name(finding) in names}
     findings = (replace(finding, severity=INFO) if id(finding) in lowered else finding for finding in report.findings)
     return replace(report, findings=tuple(findings))
 
 
-def _no_longer_accepted(older: Report, matching: Matching) -> Iterator[ReportedFinding]:
+def _no_longer_accepted(base_report: Report, matching: Matching) -> Iterator[ReportedFinding]:
     """Yield the accepted findings that are gone, or whose subject has another name or manifest now."""
-    accepted = (old for old in older.findings if old.suppressed and old.suppressed.by in ("inline", "waiver"))
-    for old in (*accepted, *older.subsumed):
+    accepted = (old for old in base_report.findings if old.suppressed and old.suppressed.by in ("inline", "waiver"))
+    for old in (*accepted, *base_report.subsumed):
         place = old.system, route_steps(old.path)
         if matching.is_gone(old) or matching.has_moved(old) or matching.pairing.moved(*place) != place:
             yield old

@@ -41,7 +41,7 @@ class Repairs:
         self._matching = matching
         self._edits = edits
         self._parts = parts
-        # Before repeated weakenings are dropped from the report.
+        # Collect these now, because repeated weakenings are later dropped from the report.
         weakened_in_files = _weakened_components(self._sides.after.report.findings)
         self._weakened = cache(lambda: weakened_in_files | weakened_in_manifests())
         self._retirement = cache(lambda system: Retirement(self._matching.pair(system), self._edits(system).fields))
@@ -51,18 +51,18 @@ class Repairs:
         if not self.is_cleared(old) or self._matching.has_joined_other_outage(old):
             return False
         if old.code in MANIFEST_ERRORS:
-            # The older files with the newer manifest may have errors that no commit had.
+            # The base files with the head manifest may have errors that no commit had.
             return any(old.fingerprint == real.fingerprint for real in self._sides.before.report.findings)
-        return not (self._is_gone_with_retired_work(old) or self._rests_on_older_guess(old))
+        return not (self._is_gone_with_retired_work(old) or self._rests_on_base_guess(old))
 
-    def _rests_on_older_guess(self, old: ReportedFinding) -> bool:
-        """Return whether the older revision has the finding only by its own guess of where flows start."""
+    def _rests_on_base_guess(self, old: ReportedFinding) -> bool:
+        """Return whether the base revision has the finding only by its own guess of where flows start."""
         side = self._sides.before_with_new_entries
         return side is not None and all(old.fingerprint != other.fingerprint for other in side.report.findings)
 
     def is_cleared(self, old: ReportedFinding) -> bool:
         """Return whether an old finding is gone, its check ran again, and no weaker safeguard may be the reason."""
-        # A finding on how much is known goes when one more value is stated, even a bad one.
+        # A finding on the manifest's completeness disappears when any further value is set, even a bad one.
         if not self._matching.is_gone(old) or old.code in self._sides.before.report.codes_visiting(EVALUATION):
             return False
         if old.code in MANIFEST_ERRORS:
@@ -73,7 +73,7 @@ class Repairs:
         return not self._may_follow_from_weakening(old)
 
     def _was_checked_again(self, old: ReportedFinding, system: str) -> bool:
-        """Return whether the finding's check could evaluate as much in the newer revision as in the older."""
+        """Return whether the finding's check could evaluate as much in the head as in the base."""
         report = self._sides.after.report
         if system not in report.scope.systems or old.fingerprint in self._gone_with_removed_demands:
             return False
@@ -81,9 +81,9 @@ class Repairs:
             return False
         if old.fingerprint in self.gone_with_deleted_or_eased:
             return False
-        if any((other.system, other.component) == (old.system, old.component) for other in self.no_longer_judged):
+        if any((other.system, other.component) == (old.system, old.component) for other in self.no_longer_checked):
             return False
-        # A sum over all components, such as the cost, falls when one of them loses its figure.
+        # A sum over all components, such as the cost, falls when one component's value is removed.
         if old.path.startswith("system.") and any(name == system for _, name, _ in report.scope.undecided([old.code])):
             return False
         has_new_errors = len(report.source_errors) > len(self._sides.before.report.source_errors)
@@ -106,9 +106,11 @@ class Repairs:
         """Return whether the finding comes back if all edits are rolled back, except those of these components."""
         pair = self._matching.pair_of(old)
         edits = self._edits(pair.name)
-        kept = {(COMPONENT, name.partition("/")[0]) for name in components}
-        others = [field for route, field in edits.fields.items() if route[:2] not in kept]
-        return bool(others and edits.reverting.has_risk_without(others, old.code, risk_of(old, pair)))
+        kept_routes = {(COMPONENT, name.partition("/")[0]) for name in components}
+        fields_to_revert = [field for route, field in edits.fields.items() if route[:2] not in kept_routes]
+        return bool(
+            fields_to_revert and edits.reverting.has_risk_without(fields_to_revert, old.code, risk_of(old, pair))
+        )
 
     def _is_gone_with_retired_work(self, old: ReportedFinding) -> bool:
         """Return whether an old finding is gone only because the change deletes work or switches it off."""
@@ -135,26 +137,28 @@ class Repairs:
     def gone_with_deleted_or_eased(self) -> dict[str, ReportedFinding]:
         """Return the old findings that are gone only with a deleted or eased value, by fingerprint.
 
-        Each is given as the newer revision has it with the old values.
+        Each is given as the head revision has it with the old values.
         """
         with_old_values = self._sides.after_with_old_values
         if with_old_values is None or not self._matching.gone:
             return {}
         matching = Matching(self._sides.before_with_new_facts, with_old_values)
-        newer = with_old_values.report.with_subsumed
-        kept = {old.fingerprint: finding for finding in newer if (old := matching.old.get(finding.fingerprint))}
+        trial_findings = with_old_values.report.with_subsumed
+        restored = {
+            old.fingerprint: finding for finding in trial_findings if (old := matching.old.get(finding.fingerprint))
+        }
         # If the old values do not fit the new manifest, nothing shows that a finding is gone without them.
-        untried = self._sides.after.report.scope.systems - with_old_values.report.scope.systems
+        invalid_systems = self._sides.after.report.scope.systems - with_old_values.report.scope.systems
         return {
-            old.fingerprint: kept.get(old.fingerprint, old)
+            old.fingerprint: restored.get(old.fingerprint, old)
             for old in self._matching.gone
-            if old.fingerprint in kept or self._matching.pair_of(old).name in untried
+            if old.fingerprint in restored or self._matching.pair_of(old).name in invalid_systems
         }
 
     @cached_property
-    def no_longer_judged(self) -> list[ReportedFinding]:
+    def no_longer_checked(self) -> list[ReportedFinding]:
         """Return the old findings that are gone only because their check now misses a value."""
-        return list(_no_longer_judged(self._matching, self._sides.after.report, self._edits))
+        return list(_findings_missing_a_value(self._matching, self._sides.after.report, self._edits))
 
 
 def _weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, str]]:
@@ -167,7 +171,9 @@ def _weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, 
     return {(finding.system, finding.component) for finding in weakenings if Trait.LOWERED_LIMIT not in finding.traits}
 
 
-def _no_longer_judged(matching: Matching, report: Report, edits: Callable[[str], Edits]) -> Iterator[ReportedFinding]:
+def _findings_missing_a_value(
+    matching: Matching, report: Report, edits: Callable[[str], Edits]
+) -> Iterator[ReportedFinding]:
     """Yield the old findings that are gone only because the change removes a value that their check needs."""
 
     # A check of many limits nearly always misses some value. That counts only if the change has taken one away.
@@ -195,7 +201,8 @@ def _no_longer_judged(matching: Matching, report: Report, edits: Callable[[str],
             continue
         needs = _missing_fields_at(report, finding)
         misses_own_field = any(route[-len(need) :] == need for need in needs)
-        is_of_object = finding.address is not None  # its check misses only values that decide, and no draft has them
+        # A check of deployed objects only reports missing values that decide its result, and drafts don't list them.
+        is_of_object = finding.address is not None
         if (
             is_of_object
             or misses_own_field
@@ -243,10 +250,17 @@ def _may_affect_check(lost: Route, finding_route: Route, needs: set[Route]) -> b
 
 
 def _lost_values(fields: Mapping[Route, ChangedField]) -> list[Route]:
-    """Return the routes of the fields that lose their value in the change.
-
-    A removed call or component does not count, nor does `replicas` that becomes `replicas.min`.
-    """
-    stated = [route for route, field in fields.items() if field.new and field.new.is_known]
-    lost = (route for route, field in fields.items() if field.old and (field.old.text != THERE or route[0] == "flows"))
-    return [route for route in lost if not any(overlap(route, other) for other in stated)]
+    """Return the routes of the fields that lose their value in the change."""
+    routes_with_value = [route for route, field in fields.items() if field.new and field.new.is_known]
+    lost = []
+    for route, field in fields.items():
+        if not field.old:
+            continue
+        # A removed flow counts as a lost value, but a removed call or component doesn't.
+        is_whole_element = field.old.text == THERE
+        if is_whole_element and route[0] != "flows":
+            continue
+        # The value may only have changed its form, as when `replicas` becomes `replicas.min`.
+        if not any(overlap(route, other) for other in routes_with_value):
+            lost.append(route)
+    return lost

@@ -32,12 +32,12 @@ def add_blind_spots(comparison: Comparison) -> set[str]:
 
     Return the manifests whose removed facts hide a finding.
     """
-    less_stated = list(_less_stated(comparison))
+    removed_facts = list(_removed_facts(comparison))
     findings: list[ReportedFinding] = []
-    for manifest, system, file, subject in (*_lost_parts(comparison), *less_stated):
+    for manifest, system, file, subject in (*_lost_parts(comparison), *removed_facts):
         findings += findings_on(comparison, (subject,), system, manifest, file)
     comparison.add_findings(findings)
-    return {manifest for manifest, *_ in less_stated}
+    return {manifest for manifest, *_ in removed_facts}
 
 
 def findings_on(
@@ -83,7 +83,7 @@ def _changed_file_in(part: str, changed: Sequence[str]) -> str:
     return min(inside, key=lambda name: os.path.basename(name).startswith("."), default=part)
 
 
-def _less_stated(comparison: Comparison) -> Iterator[tuple[str, str, str, LessStated]]:
+def _removed_facts(comparison: Comparison) -> Iterator[tuple[str, str, str, LessStated]]:
     """Yield the manifest, system, file and subject for each live manifest whose removed facts hide findings."""
     if (with_old_demands := comparison.sides.after_with_old_demands) is None:
         return
@@ -99,13 +99,14 @@ def _less_stated(comparison: Comparison) -> Iterator[tuple[str, str, str, LessSt
 
 def _hidden_findings(comparison: Comparison, with_old_demands: Side) -> list[ReportedFinding]:
     """Return the warnings and errors that vanish, or become info, without the facts that the change removes."""
-    # An edited manifest has lost its comments, so what these accepted before is known from the older revision.
+    # A rewritten manifest has lost its ignore comments, so take the suppressed findings from the base revision.
     accepted = {finding.fingerprint for finding in comparison.before.report.findings if finding.suppressed}
     matching = Matching(with_old_demands, comparison.after)
     mild = (finding.fingerprint for finding in comparison.after.report.findings if finding.severity < Severity.WARNING)
+    downgraded = filter(None, map(matching.old.get, mild))
     hidden = distinct_findings(
         finding
-        for finding in (*matching.gone, *filter(None, map(matching.old.get, mild)))
+        for finding in (*matching.gone, *downgraded)
         if finding.harm and finding.severity >= Severity.WARNING and finding.fingerprint not in accepted
     )
     retired = with_old_demands.orphans - comparison.after.orphans
@@ -124,7 +125,7 @@ def unquoted_origin(name: str, line: int) -> Origin:
 
 
 def line_origin(comparison: Comparison, name: str, line: int) -> Origin:
-    """Return the start of a line in the newer state of a file."""
+    """Return the start of a line in the head version of a file."""
     file = comparison.file(name)
     start = sum(len(text) + 1 for text in file.new[: line - 1])
     return Origin(_UnparsedFile(name, "\n".join(file.new)), start, start)

@@ -26,6 +26,7 @@ def newly_hidden_fields(pair: Pair, fields: Mapping[Route, ChangedField]) -> lis
 
 
 def _newly_hidden(old: Value, new: Value) -> Iterator[Origin]:
+    """Yield the base location of each nested value that was known, and that can no longer be resolved."""
     if not new or old.part.value == new.part.value:
         return
     # JSON text with a reference is hidden as a whole, but its other values are known.
@@ -35,7 +36,9 @@ def _newly_hidden(old: Value, new: Value) -> Iterator[Origin]:
         yield old.origin
     for key, value in old.items():
         yield from _newly_hidden(value, new if new.is_hidden else new.get(key))
-    for old_item in old.blocks() if old.part.is_list else ():
+    if not old.part.is_list:
+        return
+    for old_item in old.blocks():
         for new_item in _counterparts(old_item, new):
             yield from _newly_hidden(old_item, new_item)
 

@@ -36,7 +36,7 @@ def name_in(part: Component | Flow, pair: Pair) -> str:
 
 
 def component_now(old: Component, pair: Pair, systems: Mapping[str, System]) -> Component | None:
-    """Return what an older component or topic is among the newer systems, or None if it is removed."""
+    """Return what a base component or topic is among the head systems, or None if it is removed."""
     part = pair.pairing.new_part(Part(old.system.name, COMPONENT, old.name))
     system = systems.get(part.system)
     return system.components.get(part.name) if system else None
@@ -45,7 +45,7 @@ def component_now(old: Component, pair: Pair, systems: Mapping[str, System]) -> 
 def findings_at_link(
     comparison: Comparison, pair: Pair, link: Publish | Consume, effect: str, topic: str, other_ends: str
 ) -> Iterator[ReportedFinding]:
-    """Yield the findings at the edit that ends an older link. `other_ends` names who still uses the topic."""
+    """Yield the findings at the edit that ends a base link. `other_ends` names who still uses the topic."""
     manifest = (pair.new or link.system).document.name
     holder = str(link.path[1])
     subject = EditedField(
@@ -61,9 +61,9 @@ def findings_at_link(
     route = route_of(link)
     moved = pair.moved(route_steps(route))
     for finding in findings_on(comparison, (subject,), pair.name, manifest, topic):
-        # Without an edit of the link, its holder has stopped.
-        own_edits = comparison.edits(pair.name)
-        edits = own_edits.at_routes([moved], finding) or own_edits.at_routes([moved[:2]], finding)
+        # If the link itself isn't edited, its component was stopped, so show that component's edits.
+        system_edits = comparison.edits(pair.name)
+        edits = system_edits.at_routes([moved], finding) or system_edits.at_routes([moved[:2]], finding)
         declared_at = pair.new.line_of(link.path) if pair.new else None
         places = [*((edit.file, edit.line) for edit in edits), declared_at or (manifest, 1)]
         line = next((line for file, line in places if file == manifest), 1)

@@ -31,10 +31,8 @@ class LostParts:
         self._pair = pair
         self._file = file
         self._changed = changed
-        self._before, self._after = (
-            (draft.inventory if draft and pair.revisions else None) or Contents()
-            for draft in (pair.old_draft, pair.new_draft)
-        )
+        self._before = (pair.old_draft.inventory if pair.old_draft and pair.revisions else None) or Contents()
+        self._after = (pair.new_draft.inventory if pair.new_draft and pair.revisions else None) or Contents()
 
     @cached_property
     def lost(self) -> list[Entry]:
@@ -49,7 +47,8 @@ class LostParts:
         ]
         if not self.vanished or self._loses_only_plain_objects:
             return unread
-        read_before, read = ({entry.path for entry in side.of("deploys")} for side in (self._before, self._after))
+        read_before = {entry.path for entry in self._before.of("deploys")}
+        read = {entry.path for entry in self._after.of("deploys")}
         aside = [
             entry
             for entry in self._newly_aside
@@ -60,7 +59,7 @@ class LostParts:
 
     @cached_property
     def regained(self) -> list[Entry]:
-        """Return the parts that were unread in the older revision only."""
+        """Return the parts that were unread in the base revision only."""
         return _unread_only_in(self._before, self._after)
 
     def follows_from_lost(self, edit: Edit) -> bool:
@@ -99,12 +98,12 @@ class LostParts:
 
     @cached_property
     def vanished(self) -> dict[str, Address]:
-        """Return the components that only the old side has, by name; without any, such objects and resources."""
+        """Return the addresses of the vanished components by name, or failing that, of other vanished objects."""
         return self._vanished_components or {str(address): address for address in self._vanished_files}
 
     @cached_property
     def _vanished_components(self) -> dict[str, Address]:
-        """Return the addresses of the components that only the old side has, by name."""
+        """Return the addresses of the components that only the base revision has, by name."""
         old = self._pair.old_draft
         new = self._pair.new_draft
         if old is None or new is None:
@@ -115,7 +114,7 @@ class LostParts:
 
     @cached_property
     def _vanished_files(self) -> dict[Address, str]:
-        """Return the old file of each object and resource that only the old side has, by address."""
+        """Return the old file of each object and resource that only the base revision has, by address."""
         changes = self._pair.revisions.changes if self._pair.revisions else ()
         vanished = (change.before for change in changes if change.before and not change.after)
         return {subject.address: subject.origin.file.name for subject in vanished}
@@ -166,13 +165,13 @@ class LostParts:
 
     @cached_property
     def _newly_aside(self) -> list[Entry]:
-        """Return the entries that only the newer inventory sets aside; none if nothing has vanished."""
+        """Return the entries that only the head inventory sets aside; none if nothing has vanished."""
         known = {(entry.path, entry.role, entry.environment) for entry in self._before.entries}
         aside = (entry for entry in self._after.entries if entry.role not in _HARMLESS_ROLES)
         return [entry for entry in aside if (entry.path, entry.role, entry.environment) not in known and self.vanished]
 
     def _is_unexpectedly_aside(self, aside: Entry) -> bool:
-        """Return whether a part is set aside although it did not name its other environment before.
+        """Return whether a skipped part showed no sign of belonging to another environment before the change.
 
         It is False for `wiki-dev`, which is set aside only once `wiki` exists.
         """
@@ -186,7 +185,7 @@ class LostParts:
         return self._is_named_more(aside) or not _count_word(name, "\n".join(self._file(aside.path).old))
 
     def _was_named_for(self, aside: Entry) -> bool:
-        """Return whether everything that vanishes has the name of the entry's environment in its name."""
+        """Return whether every vanished component was already named after the skipped entry's environment."""
         name = aside.environment
         return (
             bool(name)
@@ -200,43 +199,54 @@ class LostParts:
         return _count_word(aside.environment, "\n".join(file.new)) > _count_word(aside.environment, "\n".join(file.old))
 
     def _moved_aside(self) -> Iterator[Entry]:
-        """Yield the parts of other environments, examples and tests into which files of production have moved.
-
-        A file does not count if production has a copy too, as when a base is copied into each overlay.
-        """
-        files = map(self._file, dict.fromkeys(self._vanished_files.values()))
-        read = self._pair.new_draft.drawn_from if self._pair.new_draft else ()
-        names = {shown_path(path) for path in read}.intersection(self._changed)
-        still_read = [file for file in map(self._file, names) if not file.old]
-        deleted = [file for file in files if file.old and not file.new and not _has_moved(file, still_read)]
-        for entry in self._after.entries if deleted else ():
-            inside = (self._file(name) for name in self._changed if f"{name}/".startswith(f"{entry.path}/"))
-            added = [file for file in inside if not file.old] if entry.role not in _HARMLESS_ROLES else []
+        """Yield the parts for other environments, examples and tests into which production files have moved."""
+        read_paths = self._pair.new_draft.drawn_from if self._pair.new_draft else ()
+        changed_inputs = {shown_path(path) for path in read_paths}.intersection(self._changed)
+        added_to_production = [file for file in map(self._file, changed_inputs) if not file.old]
+        deleted = []
+        for name in dict.fromkeys(self._vanished_files.values()):
+            file = self._file(name)
+            is_deleted = file.old and not file.new
+            # Production may have a copy too, as when a Kustomize base is copied into each overlay.
+            if is_deleted and not _has_moved(file, added_to_production):
+                deleted.append(file)
+        if not deleted:
+            return
+        for entry in self._after.entries:
+            if entry.role in _HARMLESS_ROLES:
+                continue
+            changed_files = [self._file(name) for name in self._changed if f"{name}/".startswith(f"{entry.path}/")]
+            added = [file for file in changed_files if not file.old]
             if any(_has_moved(file, added) for file in deleted):
                 yield entry
 
     def _aside_in_place(self) -> list[Entry]:
-        """Return entries for the files that are still read, but whose components are now set aside or in a `count`."""
+        """Return entries for files that are still read, but whose components are now skipped or can't be resolved."""
         revisions = self._pair.revisions
         assert revisions is not None
         files = self._vanished_files
         vanished_files = {address: files[address] for address in self._vanished_components.values() if address in files}
         unseen = {subject.address for subject in revisions.deleted if revisions.is_out_of_sight(subject)}
-        hidden = [
+        hiding_files = [
             file
             for address, file in vanished_files.items()
             if address in unseen and revisions.after.hides(revisions.moved(address))
         ]
-        fresh = [
+        newly_skipped = [
             entry
             for entry in self._newly_aside
-            if entry.environment and (hidden or entry.path in vanished_files.values())
+            if entry.environment and (hiding_files or entry.path in vanished_files.values())
         ]
-        named = (entry for entry in self._after.entries if entry.environment and entry.path in vanished_files.values())
-        if unexpected := [*filter(self._is_unexpectedly_aside, fresh), *filter(self._is_named_more, named)]:
+        with_environment = (
+            entry for entry in self._after.entries if entry.environment and entry.path in vanished_files.values()
+        )
+        if unexpected := [
+            *filter(self._is_unexpectedly_aside, newly_skipped),
+            *filter(self._is_named_more, with_environment),
+        ]:
             return list(map(_with_reason, unexpected))
-        unknown = () if fresh else dict.fromkeys(hidden)
-        return [Entry(name, "unread", reason="archlint can't tell what it deploys") for name in unknown]
+        unresolved_files = () if newly_skipped else dict.fromkeys(hiding_files)
+        return [Entry(name, "unread", reason="archlint can't tell what it deploys") for name in unresolved_files]
 
 
 def _parts_around(file: str, parts: Iterable[Entry]) -> list[Entry]:
@@ -264,11 +274,19 @@ def _count_word(name: str, text: str) -> int:
 
 def _unread_only_in(side: Contents, other: Contents) -> list[Entry]:
     """Return the unread parts of `side` that `other` does not have, not even in another file."""
-    known = {(entry.path, entry.form, entry.is_refused) for entry in other.of("unread")}
-    stayed = {(entry.path, entry.reason) for entry in side.entries}
-    moved = {_key_without_path(entry) for entry in other.of("unread") if (entry.path, entry.reason) not in stayed}
-    unread = (entry for entry in side.of("unread") if (entry.path, entry.form, entry.is_refused) not in known)
-    return [entry for entry in unread if _key_without_path(entry) not in moved]
+    entries_in_side = {(entry.path, entry.reason) for entry in side.entries}
+    unread_in_other = set()
+    possibly_moved = set()
+    for entry in other.of("unread"):
+        unread_in_other.add((entry.path, entry.form, entry.is_refused))
+        if (entry.path, entry.reason) not in entries_in_side:
+            possibly_moved.add(_key_without_path(entry))
+    only_in_side = []
+    for entry in side.of("unread"):
+        is_in_both = (entry.path, entry.form, entry.is_refused) in unread_in_other
+        if not is_in_both and _key_without_path(entry) not in possibly_moved:
+            only_in_side.append(entry)
+    return only_in_side
 
 
 def _key_without_path(entry: Entry) -> tuple[str, str]:

@@ -4,8 +4,8 @@ A report has the sentence of the reason, in JSON as `suppressed.reason`. Its row
 
 To add a reason, write such a function and give it a row. Add the same row, in the same place, to the table in
 docs/reference/gate-rules.md. tests/engine/gate/deciding/test_reasons.py compares the two, and takes your case.
-`change.matching.pair(finding.system)` has both versions of the system. Read a fact that excuses a finding in the older
-one, or a change can excuse itself.
+`change.matching.pair(finding.system)` has both versions of the system. Read a fact that excuses a finding from the base
+version, or a change can excuse itself.
 
 Two rules need more than one comparison, and so have no row: a new production inherits the findings of the first
 (productions/merging.py), and a change that harms another team is new despite any reason (teams/authors.py).
@@ -60,7 +60,7 @@ class Reason:
 
 
 def _existed_before(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether the older revision, as it was written, had the finding and it is no worse now."""
+    """Return whether the base revision, as it was written, had the finding and it is no worse now."""
     return change.matching_as_written.existed_before(finding) and not change.matching.newly_affected(finding)
 
 
@@ -85,7 +85,7 @@ def _is_in_first_manifest(finding: ReportedFinding, change: JudgedChange) -> boo
 
 
 def _follows_from_new_facts(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether the older files would have had the finding with the facts that the change adds."""
+    """Return whether the base files would have had the finding with the facts that the change adds."""
     is_adopted = change.matching_as_written.pair(finding.system).old_draft is None
     # A mistake in the manifest itself is new, unless the whole manifest is.
     is_old = change.matching.existed_before(finding) and (bool(finding.harm) or is_adopted)
@@ -116,31 +116,33 @@ def _is_harm_of_new_system(finding: ReportedFinding, change: JudgedChange) -> bo
 
 
 def _follows_from_other_guess(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether the older revision has the finding too, if its flows start where the newer one guesses."""
+    """Return whether the base has the finding too when it is given the entry points guessed for the head."""
     matching = change.matching_with_new_entries
     return matching is not None and matching.existed_before(finding)
 
 
 def _is_left_by_repair(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether the finding is what remains of a worse finding on its component that the change has eased."""
+    """Return whether the finding is the remainder of a worse one on its component that the change partly fixed."""
     if change.matching.has_blocking_new_harm(finding):
         return False
-    older = change.matching.old_findings_of(finding.system, finding.component) if finding.component else []
+    base_findings = change.matching.old_findings_of(finding.system, finding.component) if finding.component else []
     is_matched = finding.fingerprint in change.matching.old
-    # 1. A limit that was passed is now only near.
-    if same_limit := [before for before in older if is_same_limit(finding, before)]:
+    # 1. An exceeded limit is now only close to being reached.
+    if same_limit := [before for before in base_findings if is_same_limit(finding, before)]:
         return not is_matched and all(has_more_room(finding, old) for old in same_limit)
     # 2. An overloaded component gets more capacity, and now lacks only a margin.
-    overloads = (before for before in older if is_margin_of(finding, before) and not is_matched)
+    overloads = (before for before in base_findings if is_margin_of(finding, before) and not is_matched)
     if any(change.repairs.is_cleared(before) or change.matching.has_eased(before) for before in overloads):
         return True
-    # 3. A second instance makes a warning of what was information for one.
-    if is_matched and any(is_milder_for_one_instance(finding, old) and change.repairs.is_cleared(old) for old in older):
+    # 3. Adding a second instance turns an info finding into a warning.
+    if is_matched and any(
+        is_milder_for_one_instance(finding, old) and change.repairs.is_cleared(old) for old in base_findings
+    ):
         return True
-    # 4. A fixed finding was hiding it. No risk can have hidden what is wrong with the manifest itself.
+    # 4. A fixed finding was hiding it. That never applies to a mistake in the manifest itself.
     if finding.mistake or not finding.harm or (finding.exposure is not None and is_matched):
         return False
-    return any(_was_masked_by(before, finding, change) for before in older if change.repairs.is_cleared(before))
+    return any(_was_masked_by(before, finding, change) for before in base_findings if change.repairs.is_cleared(before))
 
 
 def _was_masked_by(fixed: ReportedFinding, finding: ReportedFinding, change: JudgedChange) -> bool:
@@ -173,13 +175,15 @@ def _is_imported(finding: ReportedFinding, change: JudgedChange) -> bool:
 
 
 def _was_undecided(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether the finding existed on a resource of which it was not known whether it is deployed."""
+    """Return whether the base revision had the finding on a resource that may or may not have been deployed."""
     pair = change.matching.pair(finding.system)
     if (stand_in := pair.decided.get(finding.component)) is None:
         return False
-    older = change.matching.old_findings_of(finding.system, pair.renamed(stand_in))
+    base_findings = change.matching.old_findings_of(finding.system, pair.renamed(stand_in))
     # Such a resource gets milder findings, so only exposures are compared.
-    return any(old.selector == finding.selector and not has_worsened(finding.exposure, old.exposure) for old in older)
+    return any(
+        old.selector == finding.selector and not has_worsened(finding.exposure, old.exposure) for old in base_findings
+    )
 
 
 def _follows_from_lost_part(finding: ReportedFinding, change: JudgedChange) -> bool:
@@ -191,7 +195,7 @@ def _follows_from_lost_part(finding: ReportedFinding, change: JudgedChange) -> b
 
 
 def _was_unread(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether the finding comes only from values in a part that the older revision could not read."""
+    """Return whether the finding comes only from values in a part that the base revision could not read."""
     parts = change.parts(finding.system)
     if not parts.regained:
         return False
@@ -242,7 +246,7 @@ def _is_unchanged(address: Address | None, revisions: Revisions) -> bool:
 def _is_unused(finding: ReportedFinding, change: JudgedChange) -> bool:
     """Return whether the finding says that nothing uses a component, or is on an unchanged one that nothing uses now.
 
-    The risks of an added component are new at once: its first use would find them old.
+    An added component isn't excused, because its risks would no longer count as new when it is first used.
     """
     if Trait.UNUSED_COMPONENT in finding.traits:
         return True
@@ -271,7 +275,7 @@ def _only_has_new_caller(finding: ReportedFinding, change: JudgedChange) -> bool
 
 
 def _already_lacked_practice(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether a practice that a workload always lacked matters only for more instances or a declared use."""
+    """Return whether a workload always lacked this practice, and only more instances or a declared use expose that."""
     pair = change.matching.pair(finding.system)
     route = route_steps(finding.path)
     is_of_workload = route[0] == COMPONENT and set(route[2:]).isdisjoint(EDGE_KEYS)
@@ -289,6 +293,7 @@ def _already_lacked_practice(finding: ReportedFinding, change: JudgedChange) -> 
 
 
 def _adds_instances(field: ChangedField, workload: Route) -> bool:
+    """Return whether the edit raises the replica or node count of a workload that was already running."""
     if field.route[:2] != workload[:2] or field.route[2:3] not in (("replicas",), ("nodes",)):
         return False
     old = field.old.value if field.old else None
@@ -305,15 +310,15 @@ def _declares_use(field: ChangedField) -> bool:
 
 
 def _is_like_siblings(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether an added component only skips a practice that two or more older ones of its kind skip too."""
+    """Return whether an added component only skips a practice that at least two existing ones of its kind skip too."""
     pair = change.matching.pair(finding.system)
     if Trait.WHOLE_HOST in finding.traits and (before := change.matching.old.get(finding.fingerprint)):
-        # All siblings on a host share one finding. An added component is one field, so this edit is of an older one.
+        # Siblings on a host share one finding. An added component is a single edit, so it can't match this field.
         field = route_steps(finding.path)[2:]
-        edits_older = any(route[2:] == field for route in change.edits(finding.system).fields)
+        edits_existing = any(route[2:] == field for route in change.edits(finding.system).fields)
         return (
             is_practice(finding)
-            and not edits_older
+            and not edits_existing
             and _MIN_SIBLINGS <= (before.exposure or 1) < (finding.exposure or 1)
         )
     if not is_practice(finding) or not pair.is_added(finding.component):

@@ -31,16 +31,16 @@ _COLLECTIONS = frozenset({*EDGE_KEYS, SETTINGS, "operations", "guards"})
 
 @dataclass(frozen=True, slots=True)
 class ChangedField:
-    """The old and the new value at a route, which has the newer names. A side that does not state it has None.
+    """The old and new value at a route, which uses the head's names. A value that isn't set is None.
 
-    The spots say where the value is or would be. A side without its system, or without its broker, has none.
+    The locations say where the value is or would be. They are None in a revision that lacks its system or broker.
     """
 
     route: Route
     old: Field | None
     new: Field | None
-    old_spot: Spot | None
-    new_spot: Spot | None
+    old_location: Spot | None
+    new_location: Spot | None
     has_other_value: bool = True
     """False if only the origin of the value has changed."""
 
@@ -52,32 +52,33 @@ class ChangedField:
         return field
 
     @property
-    def spot(self) -> Spot:
-        """Return where the value is in the newer revision, or in the older if its system is gone."""
-        spot = self.new_spot or self.old_spot
-        assert spot is not None
-        return spot
+    def location(self) -> Spot:
+        """Return the value's location in the head, or in the base if its system is gone."""
+        location = self.new_location or self.old_location
+        assert location is not None
+        return location
 
     def inside(self, key: str, old: Field | None, new: Field | None) -> ChangedField:
         """Return the pair of values under a key of this one."""
-        old_spot = _spot_below(self.old_spot, old, key)
-        return ChangedField((*self.route, key), old, new, old_spot, _spot_below(self.new_spot, new, key))
+        old_location = _location_below(self.old_location, old, key)
+        return ChangedField((*self.route, key), old, new, old_location, _location_below(self.new_location, new, key))
 
     def leaves(self) -> Iterator[ChangedField]:
-        """Yield a change for each single value of a mapping that comes or goes. A whole thing stays one change."""
-        old, new = (field.inner if field else {} for field in (self.old, self.new))
+        """Yield a change for each single value of an added or removed mapping. A whole element stays one change."""
+        old = self.old.inner if self.old else {}
+        new = self.new.inner if self.new else {}
         if self.either.is_whole or not (old or new):
             yield self
             return
         if self.old and self.new:  # one of them is a single value, such as `none`
             old_single = None if old else self.old
             new_single = None if new else self.new
-            yield ChangedField(self.route, old_single, new_single, self.old_spot, self.new_spot)
+            yield ChangedField(self.route, old_single, new_single, self.old_location, self.new_location)
         for key in old | new:
             yield from self.inside(key, old.get(key), new.get(key)).leaves()
 
 
-def _spot_below(outer: Spot | None, field: Field | None, key: str | int) -> Spot | None:
+def _location_below(outer: Spot | None, field: Field | None, key: str | int) -> Spot | None:
     if outer is None:
         return None
     # The single value of `replicas: 3` stands for each key of its long form.
@@ -85,7 +86,7 @@ def _spot_below(outer: Spot | None, field: Field | None, key: str | int) -> Spot
     return Spot(outer.version, field.path if field and has_own_path else (*outer.path, key))
 
 
-def _spot_of_item(items: Spot | None, item: Field | None) -> Spot | None:
+def _location_of_item(items: Spot | None, item: Field | None) -> Spot | None:
     if items is None:
         return None
     return Spot(items.version, item.path if item else (*items.path, NEW_ITEM))
@@ -93,58 +94,74 @@ def _spot_of_item(items: Spot | None, item: Field | None) -> Spot | None:
 
 def differences(pair: Pair) -> list[ChangedField]:
     """Return what differs in a system, each at the outermost place. A part that comes or goes is one change."""
-    walk = _Walk(pair)
+    walk = _SystemDiffer(pair)
     return [*walk.sections(), *walk.parts(), *walk.removed_parts()]
 
 
 def differences_from(takeover: Takeover, pair: Pair) -> list[ChangedField]:
-    """Return what a component or link states otherwise than the older one whose work it does, apart from links."""
+    """Return the fields, apart from links, in which a component or link differs from the one whose work it takes."""
     old = takeover.old
     new = takeover.new
     whole = ChangedField(takeover.route, old, new, Spot(old.version, old.path), Spot(new.version, new.path))
     keys = (takeover.only_keys or frozenset(old.inner | new.inner)) - LINKING_KEYS
-    changes = _Walk(pair).compare_mappings(whole, old, new)
+    changes = _SystemDiffer(pair).compare_mappings(whole, old, new)
     return [change for change in changes if change.route[len(takeover.route)] in keys]
 
 
 def single_values(pair: Pair, changes: Iterable[ChangedField]) -> dict[Route, ChangedField]:
-    """Return the differences as single values, by route. Of a new system, only those of the parts that move into it."""
-    leaves = [leaf for change in changes if change.has_other_value for leaf in change.leaves()]
+    """Split the changes into single values, and return those by route."""
+    leaves: list[ChangedField] = []
+    for change in changes:
+        if change.has_other_value:
+            leaves += change.leaves()
     if pair.old is None or pair.new is None:
-        leaves = [leaf for leaf in leaves if leaf.old_spot and leaf.new_spot]
-    whole = {leaf.route for leaf in leaves if leaf.either.is_whole}
-    outermost = (leaf for leaf in leaves if leaf.route[2:3] != (TOPICS,) or leaf.route[:2] not in whole)
-    # A field says more than the setting that states it, so it comes first.
-    return {leaf.route: leaf for leaf in sorted(outermost, key=lambda leaf: SETTINGS in leaf.route)}
+        # In an added or removed system, only parts that move between systems have two values to compare.
+        leaves = [leaf for leaf in leaves if leaf.old_location and leaf.new_location]
+    whole_elements = {leaf.route for leaf in leaves if leaf.either.is_whole}
+    outermost = []
+    for leaf in leaves:
+        # The change that adds or removes a whole broker already covers its topics.
+        is_covered_topic = leaf.route[2:3] == (TOPICS,) and leaf.route[:2] in whole_elements
+        if not is_covered_topic:
+            outermost.append(leaf)
+    # A field is more informative than the setting behind it, so settings come last.
+    outermost.sort(key=lambda leaf: SETTINGS in leaf.route)
+    return {leaf.route: leaf for leaf in outermost}
 
 
 def rollback_of(change: ChangedField, pair: Pair) -> Rewrite:
-    """Return what gives the newer revision its old value again, with the names that it has now."""
+    """Return the rewrite that restores the base value in the head, with its references updated for renames."""
     old = change.old
     new = change.new
-    spot = change.new_spot
-    assert spot is not None
+    location = change.new_location
+    assert location is not None
     if old is None:
-        return Rewrite(spot, ABSENT)
+        return Rewrite(location, ABSENT)
     data = pair.pairing.translated(old.data, change.route[-1], old.version, pair.name)
     has_other_origin = new is not None and new.origin is not None and _origin_text(new) != _origin_text(old)
-    return Rewrite(spot, data, (_origin_text(old) or "read") if has_other_origin else "")
+    return Rewrite(location, data, (_origin_text(old) or "read") if has_other_origin else "")
 
 
 def line_of_deletion(change: ChangedField, file: Callable[[str], ChangedFile]) -> tuple[str, int] | None:
-    """Return the file and line at which the old value's line is deleted or replaced, or None if it stays.
-
-    Many lines may be replaced at once. So if a manifest writes the line of the field's owner anew, that line counts.
-    """
-    old = change.old.version.line_of(change.old.path) if change.old else None
-    if change.old is None or old is None or (line := file(old[0]).deleted.get(old[1])) is None:
+    """Return the file and line at which the old value's line is deleted or replaced, or None if it stays."""
+    if change.old is None:
         return None
-    spot = change.new_spot
-    is_stated_field = not change.old.is_whole and not change.old.version.is_drafted(change.old.path)
-    owner = spot.version.line_of(spot.path) if spot and is_stated_field else None
-    if owner is not None and (owner[0] != old[0] or owner[1] in file(owner[0]).replaced):
-        return owner
-    return old[0], line
+    old_place = change.old.version.line_of(change.old.path)
+    if old_place is None:
+        return None
+    old_file, old_line = old_place
+    deleted_at = file(old_file).deleted.get(old_line)
+    if deleted_at is None:
+        return None
+    # A hunk may replace many lines, so the line of the field's owner is more exact if that was moved or rewritten.
+    location = change.new_location
+    is_manifest_field = not change.old.is_whole and not change.old.version.is_drafted(change.old.path)
+    owner_place = location.version.line_of(location.path) if location and is_manifest_field else None
+    if owner_place is not None:
+        owner_file, owner_line = owner_place
+        if owner_file != old_file or owner_line in file(owner_file).replaced:
+            return owner_place
+    return old_file, deleted_at
 
 
 def overlap(route: Route, other: Route) -> bool:
@@ -152,7 +169,7 @@ def overlap(route: Route, other: Route) -> bool:
     return route[: len(other)] == other[: len(route)]
 
 
-class _Walk:
+class _SystemDiffer:
     """Walks both versions of a system in parallel."""
 
     def __init__(self, pair: Pair) -> None:
@@ -168,8 +185,8 @@ class _Walk:
             sides = (self._old, self._new)
             old, new = (field_at(side, (section,)) if side.merged.get(section, []) != [] else None for side in sides)
             if old or new:
-                spots = Spot(self._old, (section,)), Spot(self._new, (section,))
-                changes = self._compare(ChangedField((section,), old, new, *spots))
+                locations = Spot(self._old, (section,)), Spot(self._new, (section,))
+                changes = self._compare(ChangedField((section,), old, new, *locations))
                 yield from (change for change in changes if change.route != ("system", "name"))
 
     def parts(self) -> Iterator[ChangedField]:
@@ -179,49 +196,57 @@ class _Walk:
                 continue
             former = pairing.former.get(part)
             if former is None:
-                old_spot = Spot(self._old, path) if self._old else None
-                yield ChangedField(part.route, None, pairing.new_field(part), old_spot, Spot(version, path))
+                old_location = Spot(self._old, path) if self._old else None
+                yield ChangedField(part.route, None, pairing.new_field(part), old_location, Spot(version, path))
             elif not pairing.is_unchanged(former, part):
                 old = pairing.old_field(former)
                 new = pairing.new_field(part)
-                spots = Spot(old.version, old.path), Spot(version, path)
-                yield from self.compare_mappings(ChangedField(part.route, old, new, *spots), old, new)
+                locations = Spot(old.version, old.path), Spot(version, path)
+                yield from self.compare_mappings(ChangedField(part.route, old, new, *locations), old, new)
 
     def removed_parts(self) -> Iterator[ChangedField]:
         pairing = self._pairing
         for part, (version, path) in pairing.old_parts.items():
             if version is self._old and (now := pairing.new_part(part)) not in pairing.new_parts:
-                yield ChangedField(now.route, pairing.old_field(part), None, Spot(version, path), self._spot(now, path))
+                yield ChangedField(
+                    now.route, pairing.old_field(part), None, Spot(version, path), self._location_of_removed(now, path)
+                )
 
-    def _spot(self, removed: Part, old_path: Path) -> Spot | None:
+    def _location_of_removed(self, removed: Part, old_path: Path) -> Spot | None:
         """Return where a removed part would be now."""
         return Spot(self._new, (old_path[0], *removed.route[1:])) if self._new else None
 
     def _compare(self, change: ChangedField) -> Iterator[ChangedField]:
+        """Yield the differences between an old and a new value, descending into mappings and lists."""
         old = change.old
         new = change.new
         key = change.route[-1]
-        if old and new:
-            old, new = (old.as_mapping(key), new.as_mapping(key)) if old.is_mapping != new.is_mapping else (old, new)
+        if old and new and old.is_mapping != new.is_mapping:
+            # Expand a short form such as `replicas: 3`, so that it can be compared with the long form.
+            old = old.as_mapping(key)
+            new = new.as_mapping(key)
         sides = [field for field in (old, new) if field]
-        is_open = len(sides) == 2 or key in _COLLECTIONS
-        if is_open and all(field.is_mapping for field in sides):
+        compares_contents = len(sides) == 2 or key in _COLLECTIONS
+        if compares_contents and all(field.is_mapping for field in sides):
             yield from self.compare_mappings(change, old, new)
-        elif is_open and all(field.items for field in sides):
+        elif compares_contents and all(field.items for field in sides):
             yield from self._compare_items(change)
         elif old is None or new is None or not self._is_same(key, old, new):
             yield change
         elif _origin_text(old) != _origin_text(new) and new.origin is not None:
-            yield ChangedField(change.route, old, new, change.old_spot, change.new_spot, has_other_value=False)
+            yield ChangedField(change.route, old, new, change.old_location, change.new_location, has_other_value=False)
 
     def compare_mappings(self, change: ChangedField, old: Field | None, new: Field | None) -> Iterator[ChangedField]:
-        before, after = (field.inner if field else {} for field in (old, new))
+        before = old.inner if old else {}
+        after = new.inner if new else {}
         before = before | _dropped_empty_lists(old, new)
         for key in after | before:
             if key == TOPICS and len(change.route) == 2:  # they are parts of their own
                 continue
             is_on_one_side = (key in before) != (key in after)
-            if is_on_one_side and (_states_default(old if key in before else new, key) or _is_respelt(change, key)):
+            if is_on_one_side and (
+                _is_set_to_default(old if key in before else new, key) or _only_changes_notation(change, key)
+            ):
                 continue
             old_value = before.get(key)
             new_value = after.get(key)
@@ -232,14 +257,22 @@ class _Walk:
 
     def _compare_items(self, change: ChangedField) -> Iterator[ChangedField]:
         for item in self._pairing.paired_items(change.old, change.new, self._pair.name):
-            spots = _spot_of_item(change.old_spot, item.old), _spot_of_item(change.new_spot, item.new)
-            inner = ChangedField((*change.route, item.step), item.old, item.new, *spots)
-            yield from self.compare_mappings(inner, item.old, item.new) if item.old and item.new else (inner,)
+            locations = (
+                _location_of_item(change.old_location, item.old),
+                _location_of_item(change.new_location, item.new),
+            )
+            inner = ChangedField((*change.route, item.step), item.old, item.new, *locations)
+            if item.old and item.new:
+                yield from self.compare_mappings(inner, item.old, item.new)
+            else:
+                yield inner
 
     def _is_same(self, key: str, old: Field, new: Field) -> bool:
+        """Return whether two single values are equal, allowing for references to renamed parts."""
         if old.is_mapping or new.is_mapping or old.is_list or new.is_list:
             return False
         if old.value == new.value:
+            # In Python, 1 equals True.
             return isinstance(old.value, bool) == isinstance(new.value, bool)
         if key not in NAMESPACES:
             return False
@@ -259,27 +292,29 @@ def _origin_text(field: Field) -> str:
     return field.origin.text if field.origin else ""
 
 
-def _states_default(mapping: Field | None, key: str) -> bool:
-    """Return whether a key states what holds anyway, such as `required: true`."""
+def _is_set_to_default(mapping: Field | None, key: str) -> bool:
+    """Return whether a key is set to its default, such as `required: true`."""
     default = mapping.default_of_language(key) if mapping else None
     return mapping is not None and default is not None and mapping.inner[key].value == default
 
 
 def _has_other_settings(change: ChangedField) -> bool:
     """Return whether the settings of the component or topic around a change differ."""
+    # A component's path has 2 steps, and a topic's has 4.
     settings = [
-        [value_at(spot.version.merged, (*spot.path[:depth], SETTINGS)) for depth in (2, 4)]
-        for spot in (change.old_spot, change.new_spot)
-        if spot
+        [value_at(location.version.merged, (*location.path[:depth], SETTINGS)) for depth in (2, 4)]
+        for location in (change.old_location, change.new_location)
+        if location
     ]
     return settings[0] != settings[-1]
 
 
-def _is_respelt(settings: ChangedField, key: str) -> bool:
-    """Return whether a setting that only one side has states fields which are equal on both."""
-    if settings.route[-1] != SETTINGS or settings.old_spot is None or settings.new_spot is None:
+def _only_changes_notation(settings: ChangedField, key: str) -> bool:
+    """Return whether an added or removed setting is equivalent to fields that the other revision sets directly."""
+    if settings.route[-1] != SETTINGS or settings.old_location is None or settings.new_location is None:
         return False
-    old, new = (element_at(spot.version, spot.path[:-1]) for spot in (settings.old_spot, settings.new_spot))
+    old = element_at(settings.old_location.version, settings.old_location.path[:-1])
+    new = element_at(settings.new_location.version, settings.new_location.path[:-1])
     if old is None or new is None:
         return False
     from archlint.analysis.limits.configured_fields import states_equal_fields
@@ -288,7 +323,7 @@ def _is_respelt(settings: ChangedField, key: str) -> bool:
 
 
 def texts_in(version: Version) -> set[str]:
-    """Return the text of each single value that a version states."""
+    """Return the text of each single value in a version."""
     texts: set[str] = set()
     pending: list[object] = [version.data]
     for value in pending:

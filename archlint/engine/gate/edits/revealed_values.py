@@ -1,4 +1,4 @@
-"""Finds the values that a variable, a function or an absent ConfigMap hid, and that the newer revision states."""
+"""Finds the values that a variable, a function or an absent ConfigMap hid, and that the head sets explicitly."""
 
 from __future__ import annotations
 
@@ -25,20 +25,20 @@ _WORD = re.compile(r"[\w./%-]+")
 
 
 class RevealedValues:
-    """The values that were unknown in the older revision and are known in the newer."""
+    """The values that were unknown in the base and are known in the head."""
 
     def __init__(self, revisions: Revisions, file: Callable[[str], ChangedFile]) -> None:
         self._revisions = revisions
         self._file = file
 
-    def hid(self, origin: Origin, value: str, *, was_stated: bool) -> bool:
-        """Return whether the value at a place of the newer revision was unknown before. Its line may have others."""
+    def hid(self, origin: Origin, value: str, *, was_set: bool) -> bool:
+        """Return whether the value at this place in the head was hidden behind a variable or function in the base."""
         if self._only_edits_numbers(origin):
             return False
         for old, new in self._now_known:
             if _contains_origin(new, origin) and _fills_gap(_text_of(old), _text_of(new), value):
                 return True
-        if was_stated:
+        if was_set:
             return False
         # Production keeps little of some formats, such as Compose. Their lines show the variables.
         file = self._file(origin.file.name)
@@ -125,13 +125,13 @@ def _fills_gap(old: str, new: str, value: str) -> bool:
     """
     if old == UNKNOWN_TEXT:
         return old != new
-    old_words = set(pairwise(["", *_WORD.findall(old)]))
-    gaps = {key for key, word in old_words if UNKNOWN_TEXT in word}
-    written = [pair for pair in pairwise(["", *_WORD.findall(new)]) if pair not in old_words]
-    if keys := {key for key, word in written if word == value}:
-        return keys <= gaps
+    old_word_pairs = set(pairwise(["", *_WORD.findall(old)]))
+    keys_of_unknowns = {key for key, word in old_word_pairs if UNKNOWN_TEXT in word}
+    new_word_pairs = [pair for pair in pairwise(["", *_WORD.findall(new)]) if pair not in old_word_pairs]
+    if keys := {key for key, word in new_word_pairs if word == value}:
+        return keys <= keys_of_unknowns
     # The field spells the value in its own way. Then nothing but the gaps may have changed.
-    return old != new and bool(gaps) and _only_gaps_differ(old, new)
+    return old != new and bool(keys_of_unknowns) and _only_gaps_differ(old, new)
 
 
 def _only_gaps_differ(old: str, new: str) -> bool:

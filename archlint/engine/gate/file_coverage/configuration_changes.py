@@ -33,14 +33,14 @@ if TYPE_CHECKING:
 def with_policy_changes(
     report: Report, changed: Sequence[str], compared: Compared, request: Request, settings_of: SettingsOf
 ) -> Report:
-    """Return the report with each easing named, and with a warning for each check that may not be ignored.
+    """Return the report with a list of the relaxed checks, and a warning for each one that is mandatory.
 
     `changed` are the paths of the configurations and rule files that differ.
     """
     assert report.since is not None
     assert request.revision is not None
     manifests = [source.name for source in compared.after.sources if not source.is_other]
-    # A configuration whose plug-in is missing does not load, and then counts as unchanged.
+    # A configuration whose plugin is missing does not load, and then counts as unchanged.
     changed = list(dict.fromkeys((*changed, *edited_configurations(request.revision))))
     if not changed:
         return report
@@ -50,13 +50,13 @@ def with_policy_changes(
     required = {easing.check.code: easing for easing in reversed(easings) if _is_required(easing) and easing.check}
     warnings = [_warning(required[code], changed, compared, request) for code in sorted(required)]
     waived = {name for warning in warnings if warning.suppressed for name in (warning.code, warning.name)}
-    kept = (finding for finding in report.findings if not _is_about_unused_waiver(finding, waived))
+    remaining_findings = (finding for finding in report.findings if not _is_about_unused_waiver(finding, waived))
     since = replace(report.since, switched_off=tuple(_sentences(easings)))
     if missing := set(dropped).difference(entry.distribution for entry in find_entry_points()):
         reason = f"it removes {listed(sorted(missing))}, which isn't installed, so the lost checks are unknown"
         verdict = FileVerdict(shown_path(changed[0]), "not-judged", reason, "install the plugin to check this change")
         since = replace(since, files=(*since.files, verdict))
-    return replace(with_findings(report, (*kept, *warnings)), since=since)
+    return replace(with_findings(report, (*remaining_findings, *warnings)), since=since)
 
 
 def _is_required(easing: Easing) -> bool:
@@ -85,7 +85,7 @@ def _sentences(easings: Sequence[Easing]) -> Iterator[str]:
 
 
 def _easings_of_plugin(plugin: str, report: Report) -> Iterator[Easing]:
-    """Yield the easing for a plug-in that is no longer required, and one for each of its checks."""
+    """Yield the easing for a plugin that is no longer required, and one for each of its checks."""
     yield Easing(f"no longer requires the plugin '{plugin}'")
     for rule in report.rules:
         if rule.distribution == plugin and isinstance(check := rule.definition, Check):
@@ -127,7 +127,8 @@ def _edited_line(paths: Sequence[str], check: Check, request: Request) -> tuple[
         file = ChangedFile(name, request.revision)
         for line in sorted({*file.replaced, *file.deleted.values()}):
             text = "".join(file.new[line - 1 : line])
-            places.append((check.code not in text and check.name not in text, name, line))
+            is_unrelated = check.code not in text and check.name not in text
+            places.append((is_unrelated, name, line))
     _, name, line = min(places, key=lambda place: place[0], default=(True, shown_path(paths[0]), 1))
     return name, line
 
@@ -137,7 +138,8 @@ def _new_waiver(check: Check, compared: Compared, request: Request) -> Suppresse
     if not request.allow_new_ignores:
         return None
     for name in compared.after.report.scope.own_sites:
-        old, new = (side.versions.get(name) for side in (compared.before, compared.after))
+        old = compared.before.versions.get(name)
+        new = compared.after.versions.get(name)
         if new is None or name not in compared.after.report.scope.systems:
             continue
         for waiver in added_waivers(old, new, request.today):

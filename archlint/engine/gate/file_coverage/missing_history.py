@@ -1,4 +1,4 @@
-"""Handles deployment files whose older state git cannot give. Their findings are neither old nor new."""
+"""Handles deployment files whose base version git cannot give. Their findings are neither old nor new."""
 
 from __future__ import annotations
 
@@ -23,37 +23,41 @@ _FILTER_ADVICE = f"move what isn't secret to a file without a filter, or {_AUDIT
 
 
 def verdicts_without_old_state(
-    revision: Revision, older: Sequence[Side], verdicts: Mapping[str, FileVerdict]
+    revision: Revision, base_sides: Sequence[Side], verdicts: Mapping[str, FileVerdict]
 ) -> Iterator[tuple[str, FileVerdict]]:
-    """Yield the path and "not judged" for each deployment file that has no older state in git.
+    """Yield the path and "not checked" for each deployment file that has no base version in git.
 
     Such a file is filtered, ignored, or in a missing submodule. These verdicts replace the
     `verdicts` from the inventories.
     """
     for path, name in revision.filtered.items():
         if path in verdicts and verdicts[path].status in ("compared", "not-judged"):
-            yield _not_judged(
+            yield _unchecked_verdict(
                 path, f"git stores it through the '{name}' filter, so it can't be compared", _FILTER_ADVICE
             )
     for path in revision.moved_submodules:
-        if _may_deploy(path, revision, older):
+        if _may_deploy(path, revision, base_sides):
             yield path, moved_submodule_verdict(path)
-    # Any source may decide what a generator writes, but no document does.
+    # An ignored file may be generated from any changed file, unless the change only edits documentation.
     if not revision.changed or not all(path.endswith(word_list("ending of a document")) for path in revision.changed):
-        for path in _ignored_files(revision, older):
+        for path in _ignored_files(revision, base_sides):
             if not _is_private_input(path):
-                yield _not_judged(path, "git ignores it, so it can't be compared", f"commit it, or {_AUDIT_ADVICE}")
+                yield _unchecked_verdict(
+                    path, "git ignores it, so it can't be compared", f"commit it, or {_AUDIT_ADVICE}"
+                )
 
 
-def notes_on_private_inputs(revision: Revision, older: Iterable[Side]) -> Iterator[str]:
+def notes_on_private_inputs(revision: Revision, base_sides: Iterable[Side]) -> Iterator[str]:
     """Yield a note for each variable or secret file that is read, but that git ignores."""
-    for path in filter(_is_private_input, _ignored_files(revision, older)):
+    for path in filter(_is_private_input, _ignored_files(revision, base_sides)):
         yield f"git ignores {shown_path(path)}, so changes to it aren't detected"
 
 
-def _ignored_files(revision: Revision, older: Iterable[Side]) -> list[str]:
-    """Return the files that the older side had to read from today's disk, because git does not have them."""
-    drawn = {os.path.realpath(path) for side in older for draft in side.drafts.values() for path in draft.drawn_from}
+def _ignored_files(revision: Revision, base_sides: Iterable[Side]) -> list[str]:
+    """Return the files that the base revision had to read from today's disk, because git does not have them."""
+    drawn = {
+        os.path.realpath(path) for side in base_sides for draft in side.drafts.values() for path in draft.drawn_from
+    }
     # Leave out installed Terraform modules: their version identifies them.
     return sorted(path for path in drawn if revision.lacks(path) and ".terraform" not in Path(path).parts)
 
@@ -64,19 +68,19 @@ def _is_private_input(path: str) -> bool:
 
 
 def mark_uncompared(report: Report) -> Report:
-    """Return the report in which no finding in a file without an older state counts as old, revealed or fixed."""
+    """Return the report in which no finding in a file without a base version counts as old, revealed or fixed."""
     since = report.since
     assert since is not None
     reasons = {verdict.file: verdict.reason for verdict in since.files if not verdict.has_old_state}
 
-    def mark_not_judged(finding: ReportedFinding) -> ReportedFinding:
+    def mark_unchecked(finding: ReportedFinding) -> ReportedFinding:
         if finding.file not in reasons or finding.suppressed is None or finding.suppressed.by != "new-since":
             return finding
         return replace(finding, suppressed=Suppressed("new-since", f"not checked: {reasons[finding.file]}"))
 
     revealed = tuple(finding for finding in since.revealed if finding.file not in reasons)
     fixed = tuple(finding for finding in since.fixed if finding.file not in reasons)
-    findings = tuple(map(mark_not_judged, report.findings))
+    findings = tuple(map(mark_unchecked, report.findings))
     return replace(report, findings=findings, since=replace(since, revealed=revealed, fixed=fixed))
 
 
@@ -91,17 +95,17 @@ def without_excluded_files(report: Report, exclude: Sequence[Rules]) -> Report:
     return replace(report, since=replace(report.since, files=files))
 
 
-def _may_deploy(path: str, revision: Revision, older: Iterable[Side]) -> bool:
+def _may_deploy(path: str, revision: Revision, base_sides: Iterable[Side]) -> bool:
     """Return whether a missing path may hold deployment files: it is in a searched folder, or a part is unread."""
     if purpose_of(revision.from_root(path)) in ("examples", "tests", "development"):
         return False
-    inventories = [side.report.inventory for side in older if side.report.inventory]
+    inventories = [side.report.inventory for side in base_sides if side.report.inventory]
     is_searched = any(Path(path).is_relative_to(folder) for inventory in inventories for folder in inventory.searched)
     return is_searched or any(inventory.of("unread") for inventory in inventories)
 
 
-def _not_judged(path: str, reason: str, advice: str) -> tuple[str, FileVerdict]:
-    """Return the path, and the verdict "not judged" for a file that has no older state."""
+def _unchecked_verdict(path: str, reason: str, advice: str) -> tuple[str, FileVerdict]:
+    """Return the path, and the verdict "not checked" for a file that has no base version."""
     return path, FileVerdict(
         shown_path(path), "not-judged", reason, advice, has_old_state=False, parts=(part_id(path, "no-base-version"),)
     )

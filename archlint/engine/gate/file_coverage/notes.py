@@ -44,11 +44,11 @@ def gate_notes(
 def changed_policy(since: Revision, sources: Sequence[Source], request: Request) -> list[str]:
     """Return the paths of the configurations and rule files that differ. Their old versions check the change."""
     changed: list[str] = []
-    if (older := request.configurations) is not None:
-        today = older.at(since.newer.with_untracked)
+    if (base := request.configurations) is not None:
+        today = base.at(since.newer.with_untracked)
         manifests = (source.name for source in sources if not source.is_other)
-        pairs = [(today.of_run(), older.of_run())]
-        pairs += ((today.of_manifest(name), older.of_manifest(name)) for name in manifests)
+        pairs = [(today.of_run(), base.of_run())]
+        pairs += ((today.of_manifest(name), base.of_manifest(name)) for name in manifests)
         changed += (path for now, before in pairs for path in _changed_configuration_files(now, before))
     rules = (path for path in request.rules if not _is_installed(path, since, request))
     return list(dict.fromkeys((*changed, *_changed_files(since, rules))))
@@ -59,7 +59,7 @@ def _changed_files(since: Revision, paths: Iterable[str]) -> list[str]:
 
 
 def _is_installed(path: str, since: Revision, request: Request) -> bool:
-    """Return whether a plug-in ships the file, and no commit has it. Its environment may be inside the repository."""
+    """Return whether a plugin ships the file, and no commit has it. Its environment may be inside the repository."""
     files = request.configurations.of_run().files if request.configurations else ()
     folders = tuple(os.path.join(os.path.dirname(file.path), "") for file in files if file.plugin)
     return path.startswith(folders) and not since.is_file(path)
@@ -68,11 +68,11 @@ def _is_installed(path: str, since: Revision, request: Request) -> bool:
 def _changed_technologies(since: Revision, request: Request) -> Iterator[str]:
     """Yield a note if a custom technology file has changed.
 
-    Both sides use today's figures, so no finding shows such a change.
+    Both revisions are checked with the current values, so no finding shows such a change.
     """
     files = [str(file) for folder in request.technologies for file in sorted(folder.glob("*.yaml"))]
-    own = (file for file in files if not _is_installed(file, since, request))
-    changed = [shown_path(file) for file in own if _content(file, DISK) != _content(file, since)]
+    local_files = (file for file in files if not _is_installed(file, since, request))
+    changed = [shown_path(file) for file in local_files if _content(file, DISK) != _content(file, since)]
     if changed:
         yield f"{', '.join(changed)} changed since {since.name}, and the comparison uses the new values"
 
@@ -89,13 +89,16 @@ def vanished_manifests(
 
 
 def _changed_configuration_files(now: Configuration, before: Configuration) -> Iterator[str]:
-    """Yield the paths of the configuration files whose settings differ, or that only one side has."""
-    settings = [{file.path: file.data for file in side.files} for side in (now, before)]
-    shipped = {file.path for side in (now, before) for file in side.files if file.plugin}
-    for path in dict.fromkeys((*settings[0], *settings[1])):
-        # A plug-in comes and goes with the line that extends it.
-        is_only_on_one_side = path in shipped and not all(path in side for side in settings)
-        if settings[0].get(path) != settings[1].get(path) and not is_only_on_one_side:
+    """Yield the paths of the configuration files whose settings differ, or that only one revision has."""
+    head_settings = {file.path: file.data for file in now.files}
+    base_settings = {file.path: file.data for file in before.files}
+    plugin_paths = {file.path for file in (*now.files, *before.files) if file.plugin}
+    for path in head_settings | base_settings:
+        is_in_both = path in head_settings and path in base_settings
+        # A plugin's file is added or removed by an `extend` line, and the file with that line is reported instead.
+        if path in plugin_paths and not is_in_both:
+            continue
+        if head_settings.get(path) != base_settings.get(path):
             yield path
 
 
@@ -109,17 +112,17 @@ def _content(path: str, files: Files) -> bytes | None:
 
 
 def mark_older_notes(report: Report, change: JudgedChange) -> Report:
-    """Return the report with `since.older_notes` set to the notes that the older revision had too.
+    """Return the report with `since.older_notes` set to the notes that the base revision had too.
 
     A note counts as the same even if its line, its count, its file or the name of its component has changed.
     """
     assert report.since is not None
     before = change.before.report
-    older = (*before.note_records, *before.source_error_records)
-    old = set(map(_identity_in_file, older))
+    base_notes = (*before.note_records, *before.source_error_records)
+    old = set(map(_identity_in_file, base_notes))
     new = set(map(_identity_in_file, report.note_records))
     # Only a note that has left its place can have moved. The same note on a second file is new.
-    vanished = [note for note in older if _identity_in_file(note) not in new]
+    vanished = [note for note in base_notes if _identity_in_file(note) not in new]
     pairs = map(change.matching.pair, report.scope.systems)
     moved = {_identity(_renamed(note, pair.renamed)) for pair in pairs for note in vanished}
     repeated = frozenset(
@@ -141,6 +144,6 @@ def _identity_in_file(note: Note) -> Hashable:
 
 
 def _renamed(note: Note, rename: Callable[[str], str]) -> Note:
-    """Return a note of the older revision with today's component names in its path and subjects."""
+    """Return a note of the base revision with today's component names in its path and subjects."""
     subjects = None if note.subjects is None else tuple(map(rename, note.subjects))
     return replace(note, file=rename(note.file), subjects=subjects)

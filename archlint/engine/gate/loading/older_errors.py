@@ -20,7 +20,7 @@ BaseChecker = Callable[[Sequence["Source"]], "Side"]
 
 
 def repaired_manifests(before: Side, after: Side) -> dict[str, set[int]]:
-    """Return the manifests whose errors the change ends by editing them, each with the older lines of the errors."""
+    """Return the manifests whose errors the change ends by editing them, each with the base lines of the errors."""
     errors = _error_lines(before)
     if not errors:
         return {}
@@ -39,13 +39,14 @@ def repaired_without_system(before: Side, after: Side) -> list[str]:
 def with_older_errors_corrected(
     before: Side, after: Side, request: Request, check_base: BaseChecker
 ) -> tuple[Request, list[str]] | None:
-    """Return the request with an older revision whose manifests are corrected, and notes; None if none can be."""
+    """Return the request with a base revision whose manifests are corrected, and notes; None if none can be."""
     repaired = repaired_manifests(before, after)
     if not repaired or request.revision is None:
         return None
     from archlint.engine.gate.loading.corrections import corrected, is_valid_alone
 
-    old, new = ({source.name: source for source in side.sources} for side in (before, after))
+    old = {source.name: source for source in before.sources}
+    new = {source.name: source for source in after.sources}
     catalogue = load_catalogue(request)
     contents = {}
     for name, lines in repaired.items():
@@ -73,9 +74,9 @@ def _is_valid_in_base(name: str, before: Side, check_base: BaseChecker, text: st
 
 def _error_lines(side: Side) -> dict[str, set[int]]:
     """Return the lines with errors, for each manifest of the team that has any."""
-    own = {source.name for source in side.sources if not source.is_other}
+    own_manifests = {source.name for source in side.sources if not source.is_other}
     lines: dict[str, set[int]] = {}
     for finding in side.report.findings:
-        if finding.code in MANIFEST_ERRORS and finding.file in own:
+        if finding.code in MANIFEST_ERRORS and finding.file in own_manifests:
             lines.setdefault(finding.file, set()).add(finding.place.line)
     return lines

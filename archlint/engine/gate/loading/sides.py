@@ -47,7 +47,7 @@ class Side:
         self.written = sources
         self._analyses = analyses
         systems = analyses.systems.values() if analyses else ()
-        # With `--set`, they are not what the manifests state.
+        # With `--set`, the linked systems differ from the manifests, so they can't be reused.
         self._linked = {system.document.name: system for system in systems if not request.is_what_if}
         self.version_of = cache(self._read_version)
 
@@ -63,28 +63,30 @@ class Side:
             return self._analyses
         others = self.request.others
         near = others.joined | others.touched | self.drafts.keys()
-        # The change may have moved a manifest of the older side.
+        # The change may have moved a manifest of the base revision.
         changed = set(map(shown_path, self.request.revision.changed if self.request.revision else ()))
         sources = (source for source in self.sources if not near or source.name in near or source.name in changed)
         files = [load_document(self.version_of(source).document) for source in sources]
         return link_files(files, self.request, load_catalogue(self.request)).analyses
 
     def versions_unlike(self, other: Side, left_out: Container[str] = ()) -> dict[str, Version]:
-        """Return the versions of the own manifests that have a draft, or that the other side has not like this."""
-        same = set(other.sources)
-        own = (source for source in self.sources if not source.is_other and source.name not in left_out)
-        versions = self._by_name([source for source in own if source not in same or source.name in self.drafts])
-        versions.pop("", None)  # it does not parse
+        """Return the versions of the team's manifests that differ from `other` or have a draft, by system name."""
+        other_sources = set(other.sources)
+        candidates = (source for source in self.sources if not source.is_other and source.name not in left_out)
+        versions = self._by_name(
+            [source for source in candidates if source not in other_sources or source.name in self.drafts]
+        )
+        versions.pop("", None)  # a manifest that doesn't parse has no system name
         return versions
 
     def has_systems_of(self, after: Side) -> bool:
-        """Return whether this side has each manifest of the newer side, with the same text and the same draft."""
+        """Return whether this side has each manifest of the head revision, with the same text and the same draft."""
         drafts = {name: draft.document.data for name, draft in self.drafts.items()}
         has_same_drafts = all(drafts.get(name) == draft.document.data for name, draft in after.drafts.items())
         return has_same_drafts and set(after.written) <= set(self.written)
 
     def outside_of(self, after: Side) -> set[str]:
-        """Return the manifests that still exist, and that the newer side has not read. It reads only its own paths."""
+        """Return the manifests that still exist, but lie outside the paths that were read for the head."""
         sites = self.report.scope.sites
         read = {source.name for source in after.sources}
         read |= {site.manifest for system, site in sites.items() if system in after.report.scope.sites}
@@ -104,6 +106,7 @@ class Side:
         document = linked.document if linked else read(source.content, source.name)
         file = self._written_by_name.get(source.name)
         if file is not None and file != source:
+            # The source is a rewritten copy, so keep its data but use the line numbers of the real file.
             document = replace(read(file.content, file.name), data=document.data, layers=document.layers)
         return Version(document, draft, file is not None and not self.report.drafted, self._link)
 
@@ -147,7 +150,7 @@ class Side:
         return next((draft for draft in self.drafts.values() if system_of(draft) == system), None)
 
     def new_system_names(self, after: Side) -> dict[str, str]:
-        """Return the name that each drafted system of this side has on the newer side."""
+        """Return the name that each drafted system of this side has on the head revision."""
         old = {name: draft.document.data or {} for name, draft in self.drafts.items()}
         new = {name: draft.document.data or {} for name, draft in after.drafts.items()}
         names: dict[str, str] = {}

@@ -39,7 +39,7 @@ class Field:
     """A value at a path of a version, with the values inside it.
 
     `data` is the value as it is written. `spec` is the same with its units resolved, and `filled` also has what
-    settings state. Both are None in a manifest that is not valid.
+    settings imply. Both are None in an invalid manifest.
     """
 
     def __init__(self, version: Version, path: Path, data: Any, spec: Any, filled: Any) -> None:
@@ -65,13 +65,13 @@ class Field:
 
     @property
     def is_whole(self) -> bool:
-        """Return whether it is a thing of its own: a component, a topic, a flow or an item of a list."""
+        """Return whether it is a whole element: a component, a topic, a flow or a list item."""
         is_topic = len(self.path) == 4 and self.path[2] == "topics"
         return self.is_mapping and (len(self.path) == 2 or is_topic or isinstance(self.path[-1], int))
 
     @cached_property
     def inner(self) -> dict[str, Field]:
-        """Return the stated values of a mapping by key, without notes for people and empty lists."""
+        """Return a mapping's values by key, without `origins`, `description` and empty lists."""
         if not self.is_mapping:
             return {}
         inner = {key: self._child(key) for key in self.data if key not in _NOTES and self.data[key] != []}
@@ -111,7 +111,7 @@ class Field:
 
     @property
     def is_known(self) -> bool:
-        """Return whether the value is known. A draft states some hidden settings as `unknown`, to avoid defaults."""
+        """Return whether the value is known. A draft marks some hidden settings as `unknown`, to avoid defaults."""
         return bool(self.data != "unknown")
 
     @property
@@ -161,6 +161,7 @@ def element_at(version: Version, path: Path) -> Element | None:
     """Return the linked component or topic at exactly this path, or None."""
     if version.system is None or len(path) not in (2, 4):
         return None
+    # Every second step is a name: `brokers.events.topics.placed` gives `events/placed`.
     name = "/".join(map(str, path[1::2]))
     element = version.system.components.get(name) or version.system.topics.get(name)
     return element if element is not None and element.path == path else None
@@ -194,6 +195,7 @@ def _at(spec: Any, step: str | int) -> Any:
 
 
 def _resolved(key: str | int, value: Any) -> Hashable:
+    """Return a hashable form of a value that ignores rounding noise, and order where it has no meaning."""
     if isinstance(value, float):
         return float(f"{value:.{_SIGNIFICANT_DIGITS}g}")
     if isinstance(value, dict):

@@ -1,4 +1,4 @@
-"""Says what each system and each named part of the older revision is in the newer: renamed, moved, or as it was."""
+"""Maps each system and named part in the base to its counterpart in the head, following renames and moves."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ class Pairing:
         self.traffic: dict[str, TrafficChange] = {}
         """How the change moves traffic in each system, by its new name."""
         self.standbys: dict[Part, Part] = {}
-        """The older part of each service that remains after a successor has taken over its traffic."""
+        """The base part of each service that remains after a successor has taken over its traffic."""
         self._pair_parts()
         for old_name in self.old:
             self._follow_traffic(old_name)
@@ -62,7 +62,7 @@ class Pairing:
         return next((old for old, new in self.systems.items() if new == system), system)
 
     def _pair_drafts(self, old_name: str, name: str) -> DraftPair | None:
-        """Return the drafts of an older and a newer system, or None unless both have one."""
+        """Return a system's base and head drafts, or None unless both exist."""
         old = self.old.get(old_name)
         new = self.new.get(name)
         if old is None or new is None or old.draft is None or new.draft is None:
@@ -81,7 +81,7 @@ class Pairing:
 
     @cached_property
     def former(self) -> dict[Part, Part]:
-        """Return the older part of each newer part that has one."""
+        """Return the base part of each head part that has one."""
         pairs = ((self.new_part(old), old) for old in self.old_parts)
         return self.standbys | {new: old for new, old in pairs if new in self.new_parts}
 
@@ -95,7 +95,7 @@ class Pairing:
 
     @cached_property
     def may_move_work(self) -> bool:
-        """Return whether an edited manifest no longer has a part, or a reference of one. Most changes only add."""
+        """Return whether the change removes a part or a reference from a manifest. Most changes only add."""
         for old, (version, path) in self.old_parts.items():
             new = self.new_part(old)
             if not version.is_written or self.is_unchanged(old, new):
@@ -109,12 +109,12 @@ class Pairing:
                 return True
         return False
 
-    def is_stated(self, new: Part) -> bool:
-        """Return whether a changed manifest has a part of the newer revision, and no deployment file."""
-        return new in self.new_parts and _is_stated(new, self.new_parts)
+    def is_declared(self, new: Part) -> bool:
+        """Return whether a part of the head comes from a changed manifest rather than from deployment files."""
+        return new in self.new_parts and _is_declared(new, self.new_parts)
 
     def renames_in(self, old_system: str) -> Iterator[tuple[Part, Part]]:
-        """Yield each part of an older system that gets another name, with what it becomes."""
+        """Yield each part of a base system that gets another name, with what it becomes."""
         return ((old, new) for old, new in self._renamed.items() if old.system == old_system and old.name != new.name)
 
     def is_replacement(self, old: Part, new: Part) -> bool:
@@ -130,6 +130,7 @@ class Pairing:
         return old in self._succeeded or old_technology != new_technology or len(providers) > 1 or len(harms) > 1
 
     def _pair_parts(self) -> None:
+        """Find the renamed parts: first from the deployment files, and then by similarity."""
         drafted = set()
         for old_name in self.old:
             system = self.new_name(old_name)
@@ -142,9 +143,9 @@ class Pairing:
         added = [part for part in self.new_parts if part not in taken]
         # Where both sides have deployment files, these have said which of their parts are the same.
         removed = [
-            part for part in removed if self.new_part(part).system not in drafted or _is_stated(part, self.old_parts)
+            part for part in removed if self.new_part(part).system not in drafted or _is_declared(part, self.old_parts)
         ]
-        added = [part for part in added if part.system not in drafted or _is_stated(part, self.new_parts)]
+        added = [part for part in added if part.system not in drafted or _is_declared(part, self.new_parts)]
         if removed and added:
             from archlint.engine.gate.matching.likeness import Likeness
 
@@ -187,7 +188,7 @@ class Pairing:
             self._renamed[Part(old_name, COMPONENT, switch.old_standby.component)] = standby
 
     def new_part(self, old: Part) -> Part:
-        """Return what an older part is in the newer revision. A removed one keeps its name."""
+        """Return what a base part is in the head revision. A removed one keeps its name."""
         if old in self._renamed:
             return self._renamed[old]
         if old.broker is not None:
@@ -196,7 +197,7 @@ class Pairing:
         return Part(self.new_name(old.system), old.namespace, old.name)
 
     def reference(self, text: str, namespace: str, version: Version, new_system: str) -> str:
-        """Return a reference of an older version as the system `new_system` must write it now."""
+        """Return a base reference as the system `new_system` must write it in the head, after renames and moves."""
         if not self.has_renames:
             return text
         old = target_of(text, namespace, version)
@@ -204,12 +205,13 @@ class Pairing:
             return f"{self.renamed_others[old.system]}/{old.name}"
         new = self.new_part(old)
         if old.system == version.name and old not in self.old_parts and old.broker not in self.old_parts:
+            # The text names no known part, so only update its system prefix, if it has one.
             return text if new.system == old.system or old.name == text else f"{new.system}/{new.name}"
         names_own_system = old.system == version.name and old.name != text
         return new.name if new.system == new_system and not names_own_system else f"{new.system}/{new.name}"
 
     def translated(self, data: Any, key: str | int, version: Version, new_system: str) -> Any:
-        """Return an older value with each reference in it as the system `new_system` must write it now."""
+        """Return a base value with each reference in it as the system `new_system` must write it now."""
         if isinstance(data, dict):
             return {name: self.translated(inner, name, version, new_system) for name, inner in data.items()}
         if isinstance(data, list | tuple):
@@ -219,7 +221,7 @@ class Pairing:
         return data
 
     def moved(self, system: str, route: Route) -> tuple[str, Route]:
-        """Return the system and the route that an older route has in the newer revision."""
+        """Return the system and the route that a base route has in the head revision."""
         old = part_at(system, route)
         if old is None:
             return self.new_name(system), route
@@ -237,7 +239,13 @@ class Pairing:
             if before is not None and before.is_list:
                 items = self.paired_items(before, after, new.system)
                 item = next((item for item in items if item.old and item.old_step == step), None)
-                before, after, step = (item.old, item.new, item.step) if item else (None, None, step)
+                if item:
+                    before = item.old
+                    after = item.new
+                    step = item.step
+                else:
+                    before = None
+                    after = None
             else:
                 before = before.inner.get(step) if before else None
                 after = after.inner.get(step) if after else None
@@ -271,12 +279,17 @@ class Pairing:
 
     @cached_property
     def _masks(self) -> dict[str, str]:
-        names = (part.name for pair in self._renamed.items() for part in pair if pair[0].name != pair[1].name)
+        """Map the old and new name of each renamed part to `*`. A topic's name counts apart from its broker's."""
+        names: list[str] = []
+        for old, new in self._renamed.items():
+            if old.name != new.name:
+                names += [old.name, new.name]
         return dict.fromkeys((word for name in names for word in name.split("/")), "*")
 
 
 def _as_written(version: Version, path: Path) -> str:
-    """Return a part as text, because 1 equals true. A topic's origins are on its broker."""
+    """Return a part's data and origins as text, so that 1 and true compare as different."""
+    # A topic's origins are on its broker.
     origins = value_at(version.merged, (*path[:2], "origins")) if len(path) > 2 else None
     return repr((value_at(version.merged, path), origins))
 
@@ -285,21 +298,30 @@ def _located_parts(versions: Mapping[str, Version]) -> Located:
     return {part: (version, path) for version in versions.values() for part, path in parts_of(version).items()}
 
 
-def _is_stated(part: Part, parts: Located) -> bool:
+def _is_declared(part: Part, parts: Located) -> bool:
     version, path = parts[part]
     return not version.is_drafted(path)
 
 
 def _pair_systems(old: Mapping[str, Version], new: Mapping[str, Version], drafted: Mapping[str, str]) -> dict[str, str]:
     """Return the new name of each renamed system: it has the same manifest file, or mostly the same components."""
-    names = {old_name: name for old_name, name in drafted.items() if old_name != name}
+    renames = {old_name: name for old_name, name in drafted.items() if old_name != name}
     for is_same in (_is_same_file, _has_same_components):
-        removed = [name for name in old if name not in new and name not in names]
-        added = [name for name in new if name not in old and name not in names.values()]
-        candidates = [(gone, name) for gone in removed for name in added if is_same(old[gone], new[name])]
-        uses = Counter(name for candidate in candidates for name in candidate)
-        names |= {gone: name for gone, name in candidates if uses[gone] == uses[name] == 1}
-    return names
+        removed = [name for name in old if name not in new and name not in renames]
+        added = [name for name in new if name not in old and name not in renames.values()]
+        candidates = []
+        match_counts: Counter[str] = Counter()
+        for old_name in removed:
+            for new_name in added:
+                if is_same(old[old_name], new[new_name]):
+                    candidates.append((old_name, new_name))
+                    match_counts[old_name] += 1
+                    match_counts[new_name] += 1
+        for old_name, new_name in candidates:
+            is_unambiguous = match_counts[old_name] == match_counts[new_name] == 1
+            if is_unambiguous:
+                renames[old_name] = new_name
+    return renames
 
 
 def _is_same_file(old: Version, new: Version) -> bool:

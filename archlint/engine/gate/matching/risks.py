@@ -29,7 +29,7 @@ _CONNECTIONS = ("connections", "max")
 
 @dataclass(frozen=True, slots=True)
 class Risk:
-    """What a finding is about, in the names of the newer revision. `field` is only where the finding is placed.
+    """What a finding is about, in the names of the head revision. `field` is only where the finding is placed.
 
     `is_of_domain` means that `key` names a zone, region or host. The finding is placed at its first component.
     """
@@ -48,7 +48,7 @@ class Risk:
 
 
 def risk_of(finding: ReportedFinding, pair: Pair | None = None) -> Risk:
-    """Return the risk that a finding is about. For an old finding, `pair` translates its names to the newer ones."""
+    """Return the risk that a finding is about. For a base finding, `pair` translates its names to the head's."""
     system = pair.name if pair else finding.system
     route = route_steps(finding.path)
     if pair is not None:
@@ -85,12 +85,12 @@ def without_name_of_domain(risk: Risk) -> Risk:
 def is_worse_for_gate(finding: ReportedFinding, before: ReportedFinding) -> bool:
     """Return whether a finding is worse than the old finding of the same risk.
 
-    It adds to `is_worse` what an edit by hand can do: hand a risk to another check, state a default, or add a doubt.
+    Unlike `is_worse`, this allows for edits that move a risk to another check, override a default or add uncertainty.
     """
     if finding.code != before.code:
         return finding.severity > before.severity  # each check has its own measure of exposure
     if _may_rest_on_default(before) and has_less_exposure(finding, before):
-        return False  # to raise a default is to state it, which turns a warning into an error
+        return False  # raising a default makes the value certain, which alone turns a warning into an error
     is_less_certain = _may_rest_on_default(finding) or finding.is_doubted
     return Accepted.of(before).outgrown_by(finding, even_if_milder=is_less_certain)
 

@@ -26,7 +26,7 @@ _Findings = Sequence["ReportedFinding"]
 class Spreads:
     """The flows and writes that existing findings newly affect.
 
-    `matches_of` returns the older findings of a newer one, and `gone` are the older findings without a match.
+    `matches_of` returns the base findings that match a head finding, and `gone` are those without a match.
     """
 
     def __init__(self, pairing: Pairing, matches_of: Callable[[ReportedFinding], _Findings], gone: _Findings) -> None:
@@ -46,7 +46,7 @@ class Spreads:
             return {finding.fingerprint: self._spread_of(finding, self._after) for finding in findings}
 
     def in_trial(self, trial: Analyses, finding: ReportedFinding) -> tuple[Affected, ...]:
-        """Return what the finding would newly affect if the newer side were this trial."""
+        """Return what the finding would newly affect if the head revision were this trial."""
         with remembering():
             return self._spread_of(finding, self._radius_in(trial))
 
@@ -71,12 +71,12 @@ class Spreads:
         for risk in (finding, *self._replaced.get((finding.code, finding.system, finding.path), ())):
             if not can_spread(risk) or not self._matches_of(risk):
                 continue
-            older = [*self._matches_of(risk), *self._ended_outages_in(risk)]
-            found = self._compared_with(after).by(risk, older)
+            base_findings = [*self._matches_of(risk), *self._ended_outages_in(risk)]
+            newly_affected = self._compared_with(after).by(risk, base_findings)
             # Relinking without guessed calls is expensive, so do it only to confirm a result.
-            if found and after.without_guesses is not after:
-                found = self._compared_with(after.without_guesses).by(risk, older)
-            affected += found
+            if newly_affected and after.without_guesses is not after:
+                newly_affected = self._compared_with(after.without_guesses).by(risk, base_findings)
+            affected += newly_affected
         return tuple(dict.fromkeys(affected))
 
     def _ended_outages_in(self, finding: ReportedFinding) -> Iterator[ReportedFinding]:
@@ -85,7 +85,9 @@ class Spreads:
         Their flows were already at risk, so a partial fix passes, such as a second replica in the same zone.
         """
         outage = self._after.outage_of(finding) if self._ended_outages else None
-        for lost in outage.lost if outage else ():
+        if not outage:
+            return
+        for lost in outage.lost:
             yield from self._ended_outages.get(Part(lost.system.name, COMPONENT, lost.name), ())
 
     @cached_property

@@ -22,9 +22,9 @@ Place = tuple[str, Route]
 
 @dataclass(frozen=True, slots=True)
 class Takeover:
-    """A component or link that does work of an older one. `route` is that of the newer, in `system`.
+    """A component or link (`new`, at `route` in `system`) that takes over work from one in the base (`old`).
 
-    `is_successor` means that it takes the place of the older. Else it has only a part of the work, or may have it.
+    `is_successor` means that it replaces the old one. Otherwise it takes, or may take, only part of the work.
     With `only_keys`, no other fields are compared.
     """
 
@@ -37,7 +37,7 @@ class Takeover:
 
 
 class Takeovers:
-    """What takes over from what in a change. Parts have their newer names."""
+    """What takes over from what in a change. Parts have their new names."""
 
     def __init__(self, pairing: Pairing) -> None:
         self._pairing = pairing
@@ -45,11 +45,11 @@ class Takeovers:
         self._gained = set(self._moves.links.gained)
 
     def all(self) -> Iterator[Takeover]:
-        """Yield each component and link with the older one whose safeguards it should have."""
+        """Yield each component and link with the predecessor whose safeguards it should have."""
         for old, takers in self._moves.takers.items():
-            yield from filter(None, (self._of_component(old, taker) for taker in takers))
+            yield from filter(None, (self._component_takeover(old, taker) for taker in takers))
         for link in self._moves.links.new:
-            for old_link in self._models_of(link):
+            for old_link in self._predecessors_of(link):
                 is_same = self._moves.moved_links.get(old_link) == link
                 yield Takeover(link.system, link.route, old_link.field, link.field, is_same)
         # These inherit nothing, but `required: false` must not hide a dropped safeguard from the reviewer.
@@ -75,7 +75,7 @@ class Takeovers:
         return _place_in(self._replaced[part], part, route) if part and part in self._replaced else None
 
     def heirs_of(self, system: str, route: Route) -> list[Place]:
-        """Return where else the subject of a route may be: in what has a part of its work, or leads to it now."""
+        """Return the matching places in the elements that take part of a route's work, or that now lead to it."""
         if old := self._moved_link_at(system, route):
             hops = (hop for hop in self._moves.links.gained if self._leads_to(hop, old))
             return [_place_in(hop, old, route) for hop in hops if hop.may_succeed(old)]
@@ -88,13 +88,13 @@ class Takeovers:
 
     @cached_property
     def _replaced(self) -> dict[Part, Part]:
-        """Return the component that has all the work of each older one which is removed, or has lost all callers."""
-        left = {target for link in self._moves.links.lost for target in link.targets}
-        left -= {target for link in self._moves.links.new for target in link.targets}
+        """Map each component that is removed or has lost all callers to the single one that takes all its work."""
+        without_callers = {target for link in self._moves.links.lost for target in link.targets}
+        without_callers -= {target for link in self._moves.links.new for target in link.targets}
         return {
             old: takers[0]
             for old, takers in self._moves.takers.items()
-            if len(takers) == 1 and (old in left or self._moves.is_removed(old))
+            if len(takers) == 1 and (old in without_callers or self._moves.is_removed(old))
         }
 
     @cached_property
@@ -113,18 +113,18 @@ class Takeovers:
             return None
         return before, after
 
-    def _of_component(self, old: Part, taker: Part) -> Takeover | None:
+    def _component_takeover(self, old: Part, taker: Part) -> Takeover | None:
         fields = self._comparable_fields(old, taker)
         if fields is None:
             return None
-        # What only gains a link of a component that stays, is what it was.
-        if not self._moves.is_added(taker) and old not in self._replaced and not self._is_used_first(taker):
+        # A component that was already in use isn't compared with one that remains, just for gaining a link from it.
+        if not self._moves.is_added(taker) and old not in self._replaced and not self._was_unlinked(taker):
             return None
         is_successor = old in self._replaced and self._moves.is_removed(old) and self._moves.is_added(taker)
         return Takeover(taker.system, taker.route, *fields, is_successor)
 
-    def _models_of(self, link: Link) -> list[Link]:
-        """Return the older links whose work this link does, or may do."""
+    def _predecessors_of(self, link: Link) -> list[Link]:
+        """Return the base links whose work this link does, or may do."""
         if same := [old for old, new in self._moves.moved_links.items() if new == link]:
             return same
         if link in self._gained:
@@ -135,7 +135,7 @@ class Takeovers:
         ]
 
     def _has_work_of(self, link: Link, old: Link) -> bool:
-        """Return whether each end of a link is that of another older link, or takes over from it."""
+        """Return whether each end of a link is that of another base link, or takes over from it."""
         if link.key != old.key or (link.holder, link.targets) == (old.holder, old.targets):
             return False
         has_holder = link.holder in (old.holder, *self._moves.takers.get(old.holder, ()))
@@ -147,7 +147,7 @@ class Takeovers:
         moved = self._moves.moved_links.get(old)
         return moved is not None and hop.holder == old.holder and moved.holder in hop.targets
 
-    def _is_used_first(self, part: Part) -> bool:
+    def _was_unlinked(self, part: Part) -> bool:
         """Return whether no link had the component at either end before."""
         return not any(part in (link.holder, *link.targets) for link in self._moves.links.old)
 

@@ -54,10 +54,12 @@ def check_deployments(
     """
     revision = request.revision
     assert revision is not None
+    # 1. Compare the first environment again if the two revisions chose different ones by default.
     pairs = pair_productions(default, revision)
     displaced = [pair for pair in pairs if pair.is_first]
     first = compare(sources, displaced) if displaced else default
     verdicts = ChangedFileVerdicts(revision, default, [first], request).verdicts() if pairs else {}
+    # 2. Compare the other environments that the change touches, and the systems that it deletes.
     further = [pair for pair in pairs if not pair.is_first and is_touched(pair, revision, verdicts)]
     compare_one = partial(_compare_one, compare, sources)
     if request.spares_productions:
@@ -67,6 +69,7 @@ def check_deployments(
         others = _compare_further(further, compare_one, None)
     if request.stand_in is None:
         others += _deleted_systems(vanished_manifests(revision, sources, request, first.report), revision, compare)
+    # 3. Merge the comparisons that have no manifest errors. A removed environment only reports what is lost.
     failed = [pair for pair, other in others if not _has_verdict(other)]
     others = [(pair, other) for pair, other in others if pair not in failed]
     comparisons = [first, *(other for _, other in others)]
@@ -164,15 +167,15 @@ def _add_file_verdicts(report: Report, default: Compared, comparisons: Sequence[
     revision = request.revision
     assert revision is not None
     assert report.since is not None
-    older = [comparison.before for comparison in comparisons]
+    base_sides = [comparison.before for comparison in comparisons]
     verdicts = ChangedFileVerdicts(revision, default, comparisons, request).verdicts()
-    verdicts |= dict(verdicts_without_old_state(revision, older, verdicts))
+    verdicts |= dict(verdicts_without_old_state(revision, base_sides, verdicts))
     since = replace(
         report.since,
         files=tuple(verdicts[path] for path in sorted(verdicts)),
         is_same=report.since.is_same and not revision.moved_submodules,
     )
-    notes = map(Note, notes_on_private_inputs(revision, older))
+    notes = map(Note, notes_on_private_inputs(revision, base_sides))
     since = replace(since, unread_deletions=unread_deletions(comparisons, replace(report, since=since), revision))
     report = mark_uncompared(replace(report, since=since).with_notes(notes))
     return without_excluded_files(report, request.exclude)

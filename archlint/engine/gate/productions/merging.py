@@ -58,10 +58,13 @@ def _findings_of_first(
 ) -> Iterator[tuple[str, ReportedFinding]]:
     """Yield the findings of the first production's report, each with the name of the production that it is about.
 
-    The first draft also has what only a second production deploys, and the checks of objects see its twins.
+    The first draft may include files that only another environment deploys, so its findings can belong to that one.
     """
     for finding in report.findings:
-        reading = (other for other in others if finding.suppressed is None and finding.file in other[1].report.sources)
+        if finding.suppressed is not None:
+            yield name, finding
+            continue
+        reading = [(pair, other) for pair, other in others if finding.file in other.report.sources]
         owners = [(pair, other) for pair, other in reading if production_of(finding.file, pair.names) == pair.name]
         if not owners:
             yield name, finding
@@ -100,7 +103,7 @@ def _new_findings_of(pair: ProductionPair, other: Compared, first: Compared) -> 
             yield finding
 
 
-def _is_inherited(finding: ReportedFinding, older: Report) -> bool:
+def _is_inherited(finding: ReportedFinding, base: Report) -> bool:
     """Return whether the first production already had this finding of a new production, at least as severe.
 
     A new region inherits what the team lives with in the first, except for an error in another file. It does not
@@ -110,7 +113,7 @@ def _is_inherited(finding: ReportedFinding, older: Report) -> bool:
         (old.selector, old.component) == (finding.selector, finding.component)
         and old.severity >= finding.severity
         and (finding.severity < ERROR or old.file == finding.file)
-        for old in older.unsuppressed
+        for old in base.unsuppressed
     )
 
 
@@ -128,7 +131,7 @@ def _merge_equal_findings(named_findings: Sequence[tuple[str, ReportedFinding]])
         if finding.suppressed is not None:
             yield finding
             continue
-        # Routes are the same in all productions, and must not make one cause of two.
+        # Routes repeat across environments, so prefix a cause that another one already has to keep them apart.
         owner = names[0]
         causes = tuple(
             cause if owners.setdefault(cause, owner) == owner else (owner, *cause) for cause in finding.causes

@@ -78,22 +78,22 @@ class BlastRadius:
 
         return ReportedOutage(finding, subject, self._analyses)
 
-    def impacts_of(self, finding: ReportedFinding, newer: ReportedFinding) -> list[FlowImpact]:
+    def impacts_of(self, finding: ReportedFinding, head_finding: ReportedFinding) -> list[FlowImpact]:
         """Return how the finding affects flows. Findings of one risk list the same kinds, in the same order.
 
-        `newer` is the finding in the newer revision. It decides for both which access a limit counts.
+        `head_finding` is the finding in the head revision. It decides for both which access a limit counts.
         """
         subject = self.subject_of(finding)
         if subject is None or not self.flows:
             return []
         if outage := self.outage_of(finding):
-            return self._of_outage(outage)
+            return self._impacts_of_outage(outage)
         if loses_data(finding):
-            return self._of_data_loss(subject)
+            return self._impacts_of_data_loss(subject)
         if Trait.IRREVERSIBLE in finding.traits:
-            return self._of_writes(subject)
+            return self._impacts_of_writes(subject)
         needing = self._reach.needing(subject)
-        counted = self._counted_by_limit(newer, subject)
+        counted = self._counted_by_limit(head_finding, subject)
         impacts = [FlowImpact(counted, counted, blocks=exceeds_a_limit(finding))]
         # Reads and writes usually share machines, so a flow that the limit doesn't count may still be slowed down.
         if isinstance(subject, Component) and not behaves(subject, "limits-reads-and-writes-apart"):
@@ -101,16 +101,17 @@ class BlastRadius:
         return impacts
 
     def _counted_by_limit(self, finding: ReportedFinding, subject: Element) -> int:
-        """Return the flows that need the subject, without those whose access the finding's limit doesn't count."""
+        """Return a bit mask of the flows that need the subject with an access that the finding's limit counts."""
         if Trait.WRITE_LIMIT in finding.traits:
             return self._write_reach.needing(subject)
         if Trait.READ_LIMIT in finding.traits and isinstance(subject, Component):
             return self._reach.needing_reads(subject)
         return self._reach.needing(subject)
 
-    def _of_outage(self, outage: ReportedOutage) -> list[FlowImpact]:
+    def _impacts_of_outage(self, outage: ReportedOutage) -> list[FlowImpact]:
         """Return the flows that the outage takes down, then those whose queued work it holds up."""
-        stopped = waiting = self._reach.waiting_for(outage.lost)
+        waiting = self._reach.waiting_for(outage.lost)
+        stopped = waiting
         if outage.points:
             # Hits are exact: they also cover read replicas, expiring fallbacks and alternatives that fail together.
             hit = self.units.origins.of(*outage.hit_flows)
@@ -123,17 +124,17 @@ class BlastRadius:
             FlowImpact(needing & ~waiting, needing | stopped, blocks=True, matters_to=outage.breaks_later_work_of),
         ]
 
-    def _of_data_loss(self, subject: Element) -> list[FlowImpact]:
+    def _impacts_of_data_loss(self, subject: Element) -> list[FlowImpact]:
         """Return the flows that write the data at risk. A former reader, or one without `access`, doesn't block."""
         if not isinstance(subject, Datastore | Cache):
-            return self._of_writes(subject)
+            return self._impacts_of_writes(subject)
         # A flow that already read the data was exposed to its loss, but a new reader puts no more data at risk.
         using = self._reach.using(subject)
         writing = self._write_reach.accessing(subject, "write")
         may_write = writing | self._write_reach.accessing(subject, None)
         return [FlowImpact(writing, using, blocks=True), FlowImpact(may_write, may_write, blocks=False)]
 
-    def _of_writes(self, subject: Element) -> list[FlowImpact]:
+    def _impacts_of_writes(self, subject: Element) -> list[FlowImpact]:
         """Return the flows whose writes or messages are lost or duplicated, then those that get there by a read."""
         working = self._working_with(subject)
         writing = self._write_reach.using(subject)
@@ -143,10 +144,12 @@ class BlastRadius:
         ]
 
     def _working_with(self, subject: Element) -> int:
+        """Return a bit mask of the flows that make this call or publish, or send work to this element."""
         return self._reach.making(subject) if isinstance(subject, Send) else self._reach.sending_work_to(subject)
 
     @cached_property
     def _with_own_hits(self) -> int:
+        """Return a bit mask of the flows that `SinglePoint.hits` lists individually."""
         from archlint.engine.gate.spread.outages import flows_with_own_hits
 
         return self.units.origins.of(*flows_with_own_hits(self._analyses))

@@ -83,7 +83,7 @@ def _port_next_to(name: str, settings: _Settings) -> Value | None:
         return None
     stem = _HOST_ENDING.sub("", name).lower()
     port_names = (f"{stem}port", f"{stem}port_number")
-    # Of a key that a file has several times, it is not known which port goes with which host.
+    # If the port key is repeated, it is unknown which port belongs to this host.
     return next((values[0] for key, values in settings.items() if key.lower() in port_names and len(values) == 1), None)
 
 
@@ -113,7 +113,7 @@ def _ports_of_program(program: Program | None) -> Ports:
     usual = _usual_ports(technology.slug) if technology else frozenset()
     listening = _ports_in(port_values)
     numbers = (listening or usual) | (frozenset(program.ports) - usual)
-    # What names the ports of others, as a shared env file does, says nothing of this program.
+    # Skip settings that hold other services' ports, as a shared env file does.
     texts = (value.text for name, values in settings.items() if not _names_other_port(name) for value in values)
     return Ports(numbers, possible=frozenset(int(number) for text in texts for number in _NUMBER.findall(text)))
 
@@ -154,7 +154,7 @@ def _ports_of_service(service: Object | None, pod_ports: Ports) -> Ports:
 
 
 def _links_of_resource(user: Resource, resources: Mapping[tuple[str, str], Resource]) -> Iterator[AddressLink]:
-    """Yield a link for each address in a resource that takes its host from a managed store and states a port."""
+    """Yield a link for each address in a resource that takes its host from a managed store and declares a port."""
     if not any(map(_ADDRESS_OF_RESOURCE.search, user.body.templates())):
         return
     settings: dict[str, list[Value]] = {}
@@ -176,14 +176,16 @@ def _texts_in(value: ResourceValue, name: str) -> Iterator[tuple[str, Value]]:
     """Yield each string in a resource's body with its key. A `value` gets the `name` next to it as its key."""
     if text := value.template():
         yield name, Value(text, value.origin)
-    for block in value.blocks() if value.part.is_list or value.part.is_mapping else ():
+    if not value.part.is_list and not value.part.is_mapping:
+        return
+    for block in value.blocks():
         for key, inner in block.items():
             label = block.get("name").text() if key.lower() == "value" else None
             yield from _texts_in(inner, label or key)
 
 
 def _ports_of_store(store: Resource) -> Ports:
-    """Return the port that a managed store states, or else the usual ports of its engine."""
+    """Return the port that a managed store declares, or else the usual ports of its engine."""
     port = store.get("port")
     if port:
         return Ports(frozenset(filter(None, [port.integer()])), is_complete=True)
