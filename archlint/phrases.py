@@ -85,9 +85,15 @@ def as_sentence(clause: str) -> str:
     return with_full_stop(upper_first(clause)) if clause else ""
 
 
-def did_you_mean(word: object, known: Iterable[object], similarity: float = 0.6) -> str:
-    """Return "; did you mean `x`?" with the known name that is most like `word`, or "" if none is similar enough."""
+def closest_name(word: str, known: Iterable[str], similarity: float = 0.6) -> str | None:
+    """Return the known name that is most like `word`, or None if none is similar enough."""
     from difflib import get_close_matches  # only for a suggestion: its import is slow
 
-    matches = get_close_matches(str(word), [str(name) for name in known], n=1, cutoff=similarity)
-    return f"; did you mean `{matches[0]}`?" if matches else ""
+    matches = get_close_matches(word, known, n=1, cutoff=similarity)
+    return matches[0] if matches else None
+
+
+def did_you_mean(word: object, known: Iterable[object], similarity: float = 0.6) -> str:
+    """Return "; did you mean `x`?" with the closest known name, or "" if none is similar enough."""
+    name = closest_name(str(word), map(str, known), similarity)
+    return "" if name is None else f"; did you mean `{name}`?"

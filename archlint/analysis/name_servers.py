@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import re
-
 from archlint.analysis.technology import behaves
 from archlint.knowledge.words import word_set
+from archlint.name_words import words_of_name
 from archlint.system.elements import Component, stated
 
 
@@ -18,5 +17,5 @@ def resolves_names(component: Component) -> bool:
 def looks_like_dns(dependency: Component) -> bool:
     """Return whether the dependency seems to resolve names. Its name counts too, so this may only shape advice."""
     labels = (dependency.name, stated(dependency.spec, "provider"), stated(dependency.spec, "technology"))
-    words = re.findall("[a-z0-9]+", " ".join(map(str, labels)).lower())
+    words = words_of_name(" ".join(map(str, labels)), digits="attach", camel_case=False)
     return resolves_names(dependency) or not word_set("provider of names").isdisjoint(words)

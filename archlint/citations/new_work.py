@@ -15,13 +15,13 @@ from archlint.citations.spans import CodeSpan, definition_around, extent_of, is_
 from archlint.knowledge.languages import Language
 from archlint.knowledge.parsing import rows_of
 from archlint.knowledge.words import word_set
+from archlint.name_words import words_of_name
 from archlint.records import NamedTuple
 
 _MAX_LINE_LENGTH = 500
 """Longer lines are data or minified code."""
 _MAX_MATCHES = 2000
 """Only generated code has more in one file."""
-_WORD = re.compile(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])")
 
 
 class WorkKind(StrEnum):
@@ -212,11 +212,11 @@ def _function_name(file: CodeFile, line: int) -> str:
 
 def _is_named_as_job(file: CodeFile) -> bool:
     *folders, name = file.path.split("/")
-    words = _WORD.findall(name.partition(".")[0] if name.count(".") == 1 else name.rpartition(".")[0])
+    words = words_of_name(name.rpartition(".")[0], digits="drop")
     if not file.language.is_source or not words or name.startswith("__") or not any(file.signatures):
         return False
     is_filed = any(folder.lower() in word_set("folder of jobs") for folder in folders[-1:])
-    return is_filed or words[-1].lower() in word_set("file of a job")
+    return is_filed or words[-1] in word_set("file of a job")
 
 
 def _is_moved(file: CodeFile, changes: Sequence[tuple[CodeFile, CodeFile]]) -> bool:

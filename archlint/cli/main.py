@@ -78,10 +78,9 @@ class LazyGroup(click.Group):
 
 def _suggestion(name: str) -> str:
     """Return the end of the message for an unknown command: the closest command, or the list of all."""
-    from difflib import get_close_matches
+    from archlint.phrases import did_you_mean
 
-    similar = get_close_matches(name, COMMANDS, n=1)
-    return f"; did you mean `{similar[0]}`?" if similar else f"; expected one of {', '.join(COMMANDS)}"
+    return did_you_mean(name, COMMANDS) or f"; expected one of {', '.join(COMMANDS)}"
 
 
 def _show_version(context: click.Context, option: click.Parameter, is_requested: bool) -> None:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.files.errors import UsageError
 from archlint.files.shell import shell_words
+from archlint.phrases import closest_name
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -149,7 +150,7 @@ def unknown_technology(name: str, catalogue: Catalogue) -> str:
     """Return the message for an unknown technology, with a similar name if there is one."""
     similar = catalogue.similar(name)
     if similar:
-        return f"unknown technology `{name}`; did you mean `{similar[0]}`?"
+        return f"unknown technology `{name}`; did you mean `{similar}`?"
     return f"unknown technology `{name}`; run `archlint catalog technologies` for a list"
 
 
@@ -231,7 +232,6 @@ def _synonym_page(topic: str, registry: Registry) -> Explanation | None:
 
 def _unknown_topic_message(topic: str, catalogue: Catalogue, registry: Registry) -> str:
     """Return the message for an unknown topic, with the closest topic if there is one."""
-    from difflib import get_close_matches  # only for a message: its import is slow
 
     from archlint.report.pages.field_search import no_such_field
 
@@ -244,16 +244,14 @@ def _unknown_topic_message(topic: str, catalogue: Catalogue, registry: Registry)
         return f"unknown topic `{topic}`; did you mean `{registry.suggest(lowered)}`?"
     technology = catalogue.technology(head) if slash else None
     if technology is not None:
-        similar_limits = get_close_matches(
-            limit, [known_limit.id for known_limit in technology.limits], n=1, cutoff=0.5
-        )
-        if not similar_limits:
+        similar_limit = closest_name(limit, [known_limit.id for known_limit in technology.limits], similarity=0.5)
+        if not similar_limit:
             return f"unknown limit `{limit}` for `{head}`; run `archlint explain {head}` for a list"
-        return f"unknown topic `{topic}`; did you mean `{technology.slug}/{similar_limits[0]}`?"
-    similar = get_close_matches(lowered, names, n=1, cutoff=0.8 if slash else 0.6)
-    similar = similar or get_close_matches(head, names, n=1)
+        return f"unknown topic `{topic}`; did you mean `{technology.slug}/{similar_limit}`?"
+    similar = closest_name(lowered, names, similarity=0.8 if slash else 0.6)
+    similar = similar or closest_name(head, names)
     if similar:
-        return f"unknown topic `{topic}`; did you mean `{names[similar[0]]}`?"
+        return f"unknown topic `{topic}`; did you mean `{names[similar]}`?"
     return (
         f"unknown topic `{topic}`. Run `archlint explain manifest` for the manifest format, "
         "`archlint catalog` for the kinds of topic, or `archlint catalog KIND` to list one kind"

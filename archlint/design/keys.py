@@ -14,7 +14,7 @@ from archlint.manifest.readings import quantity
 from archlint.manifest.text import typos
 from archlint.manifest.text.problems import Path, Problem
 from archlint.manifest.units import Dimension, Worst, example, parse_quantity, pattern
-from archlint.phrases import did_you_mean
+from archlint.phrases import closest_name, did_you_mean
 from archlint.records import dataclass
 
 Kind = Dimension | Literal["word", "words", "flag", "externals"]
@@ -215,11 +215,10 @@ _SYNONYMS = {
 
 def _key_hint(key: str, fields: Mapping[str, Field]) -> str:
     """Return the end of the message for an unknown key: the key that may be meant, or else all known keys."""
-    from difflib import get_close_matches
 
     matches = [name for name, synonyms in _SYNONYMS.items() if key in synonyms and name in fields]
-    matches = matches or get_close_matches(key, fields, n=1)
-    return f"; did you mean `{matches[0]}`?" if matches else f"; valid keys: {', '.join(fields)}"
+    name = matches[0] if matches else closest_name(key, fields)
+    return f"; did you mean `{name}`?" if name else f"; valid keys: {', '.join(fields)}"
 
 
 def values_of(data: Mapping[str, Any], fields: Mapping[str, Field]) -> Iterator[tuple[str, Any]]:

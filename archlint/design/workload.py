@@ -2,19 +2,19 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 
 from archlint.design.measurements import MEASUREMENTS
 from archlint.design.offers import Offers
 from archlint.design.quantities import amount
 from archlint.design.requirements import Requirements
+from archlint.name_words import words_of_name
 from archlint.records import dataclass, replace
 
 
 def _words(text: str) -> frozenset[str]:
     """Return the lower-case words of a text, each without a final `s`."""
-    return frozenset(word.removesuffix("s") for word in re.findall(r"[a-z]+", text.lower()))
+    return frozenset(word.removesuffix("s") for word in words_of_name(text, digits="drop", camel_case=False))
 
 
 STRONG_DOMAINS = _words(

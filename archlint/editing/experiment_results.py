@@ -10,7 +10,7 @@ from typing import Any
 from archlint.editing.insertion import Insertions
 from archlint.files.errors import UsageError
 from archlint.importers.drafting.data import Finished
-from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
+from archlint.manifest.field_paths import FieldPathError, field_of, parent_of, parse_route, resolve
 from archlint.manifest.loading import load
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
@@ -52,7 +52,8 @@ def recorded(document: Document, results: Iterable[Result]) -> tuple[str, list[R
 
 def _control_of(document: Document, result: Result) -> Path | None:
     """Return the path of the mapping that a result belongs in, or None. A test under `verification` may be new."""
-    route, _, field = result.path.rpartition(".")
+    route = parent_of(result.path)
+    field = field_of(result.path)
     if field not in DATES:
         return None
     if test := re.fullmatch(r'verification\.(\w+)(?:\.([\w-]+)|\["([\w.-]+)"\])?', route):

@@ -24,6 +24,7 @@ from archlint.engine.teams.reading import read_with_others
 from archlint.engine.texts import load_sources
 from archlint.files.discovery import Source
 from archlint.files.live_manifests import is_live
+from archlint.manifest.field_paths import parent_of
 from archlint.manifest.layers import FROM
 from archlint.manifest.pasted.recognising import find_pasted
 from archlint.manifest.text.decoding import decode
@@ -220,7 +221,7 @@ def _misplaced_ignores(report: Report) -> Iterator[tuple[ReportedFinding, Report
         # Walk up from the ignored field to an element with such a finding, but not beyond a list item.
         route = unused.path
         while route and (unused.key, unused.system, route) not in findings and not route.endswith("]"):
-            route = route.rpartition(".")[0]
+            route = parent_of(route)
         if route and (finding := findings.get((unused.key, unused.system, route))):
             yield unused, finding
 

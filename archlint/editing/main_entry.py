@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping, Set
 
 from archlint.analysis.load.instances import scale
@@ -11,9 +10,8 @@ from archlint.analysis.values import Unknown
 from archlint.importers.drafting.draft import Exposure
 from archlint.importers.drafting.technologies import is_for_operators
 from archlint.knowledge.words import word_set
+from archlint.name_words import words_of_name
 from archlint.system.elements import Component, Datastore, Service, System, stated
-
-_WORD = re.compile(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])")
 
 
 def ranked_entries(system: System, exposures: Mapping[str, Exposure], platform: Set[Component]) -> list[Component]:
@@ -62,8 +60,8 @@ def _rank_of_program(service: Service) -> tuple[int, ...]:
     return not _is_side_service(service), _main_name_score(service), *_weight(service)
 
 
-def _words_of_name(name: str) -> set[str]:
-    return {word.lower() for word in _WORD.findall(name)}
+def _distinct_words(name: str) -> set[str]:
+    return set(words_of_name(name, digits="drop"))
 
 
 def _own_words(component: Component) -> set[str]:
@@ -71,14 +69,14 @@ def _own_words(component: Component) -> set[str]:
 
     So in the system `docs`, `docs-web` is not a side service.
     """
-    return _words_of_name(component.name) - _words_of_name(component.system.name)
+    return _distinct_words(component.name) - _distinct_words(component.system.name)
 
 
 def _is_side_service(component: Component) -> bool:
     """Return whether the name suggests an auxiliary service or a tool for operators."""
     # A word that also names its database is the name of a product: `status-web` with the database `status`.
     databases = (target for edge in component.outgoing for target in edge.targets if _is_database(target))
-    words = _own_words(component).difference(*(_words_of_name(database.name) for database in databases))
+    words = _own_words(component).difference(*(_distinct_words(database.name) for database in databases))
     return is_for_operators(component.name) or not word_set("side service").isdisjoint(words)
 
 

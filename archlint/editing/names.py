@@ -6,7 +6,9 @@ import re
 from collections.abc import Iterator
 
 from archlint.editing.edits import span_of_word
+from archlint.manifest.field_paths import item_of
 from archlint.manifest.layers import MISREAD
+from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.origins import ORIGINS
 from archlint.manifest.references import Kind, references
 from archlint.manifest.text.problems import On, Path
@@ -17,7 +19,6 @@ from archlint.system.build import COMPONENT_SECTIONS
 
 _SECTIONS: dict[str, Kind] = {"teams": "team", "flows": "flow", "locks": "lock"}
 _SECTIONS |= dict.fromkeys(COMPONENT_SECTIONS, "component")
-_IN_ROUTE = re.compile(r"\b(?:calls|publishes|consumes|depends_on)\[\"?([A-Za-z0-9_./-]+)")
 _START_OF_ROUTE = re.compile(r"(\w+)(?:\.|\[\"?)([\w-]+|(?<=\")[\w.-]+)(?:\"?\])?(?:\.topics(?:\.|\[\"?)([\w-]+))?")
 
 
@@ -140,5 +141,5 @@ class _OccurrenceFinder:
             for group, name in ((2, head[2]), (3, f"{head[2]}/{head[3]}")):
                 if (symbol := Symbol(self._system, _SECTIONS[head[1]], name)) in self._defined:
                     yield Occurrence(symbol, self._document.name, start + head.start(group), start + head.end(group))
-        for item in _IN_ROUTE.finditer(route):
-            yield from self._names_in_reference("component", item[1], start + item.start(1))
+        if link := item_of(route, EDGE_KEYS):
+            yield from self._names_in_reference("component", link.name, start + link.name_offset)

@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-import re
-
 from archlint.analysis.orchestration import PLATFORMS, is_platform
 from archlint.analysis.technology import does, runs
 from archlint.editing.main_entry import reached_from
 from archlint.importers.drafting.technologies import is_for_operators
 from archlint.importers.importing import Imported
 from archlint.knowledge.words import word_list, word_set
+from archlint.name_words import words_of_name
 from archlint.production.identity import NOWHERE
 from archlint.system.elements import Component, Datastore, Service, System, stated
 
-_WORD = re.compile(r"[A-Z]?[a-z][a-z0-9]*|[A-Z]+(?![a-z])")
 _ALARM_BROKERS = ("sns", "eventbridge")
 """The brokers through which a cloud sends its alarms and its own events."""
 
@@ -33,7 +31,8 @@ def platform_parts(system: System, imported: Imported) -> set[Component]:
 
 def _is_tool(name: str, image: str) -> bool:
     """Return whether a name or an image is that of a well-known tool."""
-    texts = ["-".join(_words(text)) for text in (name, image.rpartition("/")[2].partition(":")[0])]
+    image_name = image.rpartition("/")[2].partition(":")[0]
+    texts = ["-".join(words_of_name(text, digits="attach")) for text in (name, image_name)]
     is_listed = any(f"-{tool}-" in f"-{text}-" for tool in word_list("tool of a platform") for text in texts)
     return is_listed or is_for_operators(name, image)
 
@@ -46,7 +45,7 @@ def _is_in_system_namespace(service: Service, imported: Imported) -> bool:
 def _is_helper(service: Service) -> bool:
     """Return whether the service is named after a maintenance task, or is a function with no application work."""
     names = (service.name, *(consume.topic.name for consume in service.consumes if consume.topic))
-    if not word_set("chore of a platform").isdisjoint(word for name in names for word in _words(name)):
+    if not word_set("chore of a platform").isdisjoint(words_of_name(" ".join(names), digits="attach")):
         return True
     if not does(service, "runs-requests-apart") and not runs(service, "step-functions"):
         return False
@@ -60,7 +59,3 @@ def _uses_queue_or_database(service: Service) -> bool:
     targets = (target for edge in service.outgoing for target in edge.targets)
     has_database = any(isinstance(store, Datastore) and stated(store.spec, "model") != "object" for store in targets)
     return has_queue or has_database
-
-
-def _words(name: str) -> list[str]:
-    return [word.lower() for word in _WORD.findall(name)]

@@ -28,6 +28,7 @@ from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
 from archlint.files.log import stage
 from archlint.knowledge.catalogue import Catalogue, CatalogueError
+from archlint.manifest.field_paths import first_key
 from archlint.manifest.models import SECTIONS
 from archlint.notes import Note
 from archlint.plugin import Trait
@@ -153,7 +154,7 @@ def _notes_on_swallowed_answers(linked: Linked) -> Iterator[Note]:
 
 def _may_end_with_answer(text: str) -> bool:
     """Return whether one of the last lines starts like a path. This cheap test spares most runs the search."""
-    starts = [line.lstrip().partition(".")[0].partition("[")[0] for line in text[-_TAIL_LENGTH:].splitlines()]
+    starts = [first_key(line.lstrip()) for line in text[-_TAIL_LENGTH:].splitlines()]
     return not SECTIONS.keys().isdisjoint(starts)
 
 

@@ -7,15 +7,15 @@ from functools import cache
 from typing import Literal
 
 from archlint.knowledge.parsing import rows_of
+from archlint.name_words import words_of_name
 
 PartKind = Literal["resource", "module", "chart", "base", "object", "value", "message", "file", "folder"]
-_WORD = re.compile(r"[A-Z]+\d*(?![a-z])|[A-Z]?[a-z\d]+")
 _MAX_NAME_LENGTH = 300
 
 
 def is_auxiliary(kind: PartKind, name: str) -> bool:
     """Return whether a part's name shows that it runs no application, stores no data and feeds no safeguard."""
-    words = " ".join(_WORD.findall(name[-_MAX_NAME_LENGTH:])).lower()
+    words = " ".join(words_of_name(name[-_MAX_NAME_LENGTH:], digits="attach"))
     return _pattern(kind).search(words) is not None
 
 

@@ -16,6 +16,7 @@ from typing import Any
 
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import NAMING
+from archlint.phrases import closest_name
 from archlint.records import dataclass
 
 ELEMENT_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
@@ -444,10 +445,9 @@ def _missing_part_error(parts: Sequence[FieldPathStep], index: int, data: Any, t
     rest = f"{route_text(parts[index:])}."
     if dotted := next((name for name in names if "." in name and rest.startswith(f"{name}.")), None):
         return FieldPathError(f"{where} has no `{part}`; write a name with a dot as `{_key_text(dotted)}`")
-    from difflib import get_close_matches  # only for a suggestion: its import is slow
 
-    similar = get_close_matches(part.name or "", names, 1)
-    hint = f"; did you mean `{similar[0]}`?" if similar and similar[0] != part.name else ""
+    similar = closest_name(part.name or "", names)
+    hint = f"; did you mean `{similar}`?" if similar and similar != part.name else ""
     return FieldPathError(f"{where} has no `{part}`{hint}")
 
 

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from functools import cache, lru_cache
 
 from archlint.knowledge.parsing import rows_of
+from archlint.name_words import words_of_name
 from archlint.production.certainty import is_certain, is_whole
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.parts import Part
@@ -23,7 +24,6 @@ NOT_KNOWN = "unknown"
 _EXEMPT = "-"
 _LONGEST_PATH = 200
 """Characters that count, from the end of a path or the start of a value. It bounds the time of the patterns."""
-_WORD = re.compile(r"[A-Z]+s?\d*(?![a-z])|[A-Z]?[a-z0-9]+")
 _SWITCH = "( (enabled?|create|status|state|mode))?"
 _SEVERAL = r"([2-9]|[1-9]\d{1,3})"
 _SOME = r"[1-9]\d{0,8}[%a-z]?"
@@ -131,7 +131,8 @@ def level_of_text(text: str) -> str:
 
 def path_of(keys: Iterable[str]) -> str:
     """Return keys as one dotted snake-case path: `spec.min_replicas` for `spec` and `minReplicas`."""
-    return ".".join("_".join(_WORD.findall(key[-_LONGEST_PATH:])) for key in keys).lower()[-_LONGEST_PATH:]
+    snake_case_keys = ["_".join(words_of_name(key[-_LONGEST_PATH:], digits="attach")) for key in keys]
+    return ".".join(snake_case_keys)[-_LONGEST_PATH:]
 
 
 @lru_cache(maxsize=4096)

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from archlint.knowledge.words import word_list, word_set
+from archlint.name_words import words_of_name
 
 if TYPE_CHECKING:
     from archlint.production.identity import Address
@@ -14,7 +15,6 @@ if TYPE_CHECKING:
 
 _MAX_LENGTH = 20_000
 _MAX_DEPTH = 12
-_WORD = re.compile(r"[A-Z]?[a-z0-9]+|[A-Z0-9]+")
 _COMMAND_KEYS = ("command", "args", "entrypoint", "cmd")
 _NAMES = word_set("name of a scheduler")
 _ROLES = re.compile("|".join(word_list("role of a scheduler")), re.IGNORECASE)
@@ -39,7 +39,7 @@ def is_scheduler_role(text: str) -> bool:
 
 def has_scheduler_name(name: str) -> bool:
     """Return whether the last word of a name, such as `billing-cron`, is one that teams give to schedulers."""
-    words = [word.lower() for word in _WORD.findall(name[-_MAX_LENGTH:])]
+    words = words_of_name(name[-_MAX_LENGTH:], digits="attach")
     while words and words[-1] in word_set("ending of a workload's name"):
         words.pop()
     return bool(words) and words[-1] in _NAMES

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cached_property
 
 from archlint.knowledge.words import word_set
+from archlint.name_words import words_of_name
 from archlint.production.identity import Address
 from archlint.records import dataclass, replace
 
@@ -308,7 +309,7 @@ def _similarity(old: Backend, new: Backend) -> tuple[int, ...]:
 
 
 def _words(text: str) -> set[str]:
-    return set(re.findall(r"[a-z0-9]+", text.lower()))
+    return set(words_of_name(text, digits="attach", camel_case=False))
 
 
 def _is_best(pair: tuple[Address, Address], scores: Mapping[tuple[Address, Address], tuple[int, ...]]) -> bool:

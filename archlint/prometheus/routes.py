@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
-from difflib import get_close_matches
 
 from archlint.analysis.requests.slo_scope import SloScope
+from archlint.phrases import closest_name
 from archlint.prometheus.figures import Figure, proportion
 from archlint.prometheus.history import History
 from archlint.prometheus.matching import MAX_LISTED, Matching, setting_line, toml_line
@@ -67,9 +67,9 @@ def note_mixed_flows(entry: Component, flows: list[Flow], source: Requests, matc
     routes = {_ID.sub("*", path): path for path in paths}
     for flow in flows[:MAX_LISTED]:
         if routes:
-            similar = get_close_matches(flow.spec.operation or flow.name, routes, 1, 0.7)
+            similar = closest_name(flow.spec.operation or flow.name, routes, similarity=0.7)
             advice = "" if similar else f"Its routes are {', '.join(list(routes)[:MAX_LISTED])}. "
-            matcher = route_matcher(label, routes[similar[0]] if similar else "ROUTE")
+            matcher = route_matcher(label, routes[similar] if similar else "ROUTE")
             advice += f"To select the flow's requests, set: {toml_line(('flows', flow.name), matcher)}"
         else:
             advice = f"The metrics have no recognised route label, so set one in `metrics.flows.{flow.name}`"

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.manifest.text.problems import Correction, Path
+from archlint.phrases import closest_name
 from archlint.records import dataclass, field
 from archlint.system.elements import Client, Component, Job, Network, Outside, Service, System, Topic
 
@@ -111,14 +112,12 @@ class Directory:
         """Return the most similar of `names`; None if none is similar or the run has compared too many names."""
         if self.comparisons <= 0:
             return None
-        from difflib import get_close_matches  # only for a suggestion: its import is slow
 
         from archlint.manifest.spelling import is_near
 
         candidates = list(names)
         self.comparisons -= len(candidates)
-        matches = get_close_matches(name, [other for other in candidates if is_near(name, other)], n=1, cutoff=0)
-        return matches[0] if matches else None
+        return closest_name(name, [other for other in candidates if is_near(name, other)], similarity=0)
 
 
 def outside(system: System, reference: str) -> Outside:

@@ -14,6 +14,7 @@ from archlint.checks.findings.assumed_harm import assume_outage_matters
 from archlint.checks.fixes.schedulers import lock_for_rolling_deploys
 from archlint.checks.fixes.settings import in_manifest
 from archlint.checks.operations.probe_fields import field_of_probe
+from archlint.name_words import words_of_name
 from archlint.plugin import (
     INFO,
     NONE,
@@ -539,7 +540,7 @@ def _priority(component: Component) -> float | None:
     try:
         return float(name.replace("_", ""))
     except ValueError:
-        ranks = [_RANKS[word] for word in re.split(r"[^a-z]+", name.lower()) if word in _RANKS]
+        ranks = [_RANKS[word] for word in words_of_name(name, digits="drop", camel_case=False) if word in _RANKS]
     return max(ranks, key=abs) if ranks else None
 
 

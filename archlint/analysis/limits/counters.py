@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import math
-import re
 from typing import Any
 
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.technology import behaves, is_postgresql, technology_of
 from archlint.analysis.values import Unknown
+from archlint.name_words import words_of_name
 from archlint.records import NamedTuple
 from archlint.system.elements import Component
 from archlint.time_units import DAY, MONTH
@@ -114,7 +114,7 @@ def is_multixact(counter: Any) -> bool:
 def _normalised_name(name: str) -> str:
     """Return a counter's name without separators and filler words: `oldest_xid_age` becomes "xid"."""
     # Queries and dashboards write names such as `age(datfrozenxid)`.
-    words = re.findall(r"[a-z0-9]+", name.lower())
+    words = words_of_name(name, digits="attach", camel_case=False)
     return "".join(word for word in words if word not in ("age", "max", "oldest", "pg", "wraparound"))
 
 

@@ -6,6 +6,7 @@ import re
 from functools import lru_cache
 from typing import Literal
 
+from archlint.name_words import words_of_name
 from archlint.records import NamedTuple
 from archlint.system.elements import NONE, stated
 from archlint.time_units import DAY, HOUR, MINUTE, WEEK
@@ -33,7 +34,6 @@ _OF_CATEGORY = frozenset(
 )  # fmt: skip
 """Words for the data's owner or type. New records don't concentrate on the newest value of such a key."""
 _BETWEEN_PARTS = re.compile(r"[+,#:|/]|\band\b")
-_WORD = re.compile(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])")
 _COUNT_OF_PERIODS = re.compile(r"(\d{1,6})[ _-]?(?:year|month|week|day|hour|minute)", re.IGNORECASE)
 
 
@@ -77,7 +77,7 @@ def parts_of(name: str) -> tuple[KeyPart, ...]:
     fields = _listed_fields(name)
     parts = [_part(field) for field in fields] if len(fields) > 1 else _parts_of_one_word(name)
     # In `bucket + timestamp`, the bucket is a salt that spreads writes, not a time period.
-    if len(parts) > 1 and parts[-1].is_time and set(_words(parts[0].name)) - {"id"} == {"bucket"}:
+    if len(parts) > 1 and parts[-1].is_time and set(words_of_name(parts[0].name, digits="drop")) - {"id"} == {"bucket"}:
         parts[0] = KeyPart(parts[0].name, "salt")
     return tuple(parts)
 
@@ -88,7 +88,7 @@ def _listed_fields(name: str) -> list[str]:
 
 def _parts_of_one_word(name: str) -> list[KeyPart]:
     """Split a name without separators into a time and an owner (`device_day`), or return it as a single part."""
-    words = [word for word in _words(name) if word != "of"]
+    words = [word for word in words_of_name(name, digits="drop") if word != "of"]
     time_words = [word for word in words if word in _OF_TIME]
     other_words = [word for word in words if word not in _OF_TIME]
     # One other word may only say which time it is, as in `order_date`.
@@ -100,7 +100,7 @@ def _parts_of_one_word(name: str) -> list[KeyPart]:
 
 
 def _part(name: str) -> KeyPart:
-    words = set(_words(name))
+    words = set(words_of_name(name, digits="drop"))
     if words & _OF_SALT:
         return KeyPart(name, "salt")
     if words & _OF_PERIOD:
@@ -112,7 +112,7 @@ def _part(name: str) -> KeyPart:
 
 def _seconds_of_period(name: str) -> float | None:
     """Return the length of the shortest period that the name has, such as `day` or `10 days`, or None."""
-    lengths = [_PERIODS_BY_WORD[word] for word in _words(name) if word in _PERIODS_BY_WORD]
+    lengths = [_PERIODS_BY_WORD[word] for word in words_of_name(name, digits="drop") if word in _PERIODS_BY_WORD]
     if not lengths:
         return None
     count = _COUNT_OF_PERIODS.search(name)
@@ -121,7 +121,3 @@ def _seconds_of_period(name: str) -> float | None:
 
 def _letters(name: str) -> str:
     return re.sub(r"[\W_]", "", name.lower())
-
-
-def _words(name: str) -> list[str]:
-    return [word.lower() for word in _WORD.findall(name)]

@@ -9,6 +9,7 @@ from typing import cast
 
 from archlint.fix import UNSPECIFIED, Harm, Precaution
 from archlint.knowledge.parsing import rows_of
+from archlint.manifest.field_paths import first_key
 from archlint.records import NamedTuple
 
 ANY = "*"
@@ -105,7 +106,7 @@ def _harmful_rows() -> list[Row]:
 @cache
 def may_have_row(field: str) -> bool:
     """Return whether an edit at or below the field's top-level key may need a precaution."""
-    return field.partition(".")[0].partition("[")[0] in _top_level_fields()
+    return first_key(field) in _top_level_fields()
 
 
 @cache

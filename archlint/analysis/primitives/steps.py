@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import math
-import re
 from collections.abc import Iterator
 from typing import Any
 
 from archlint.analysis.primitives.unsafe_writes import causes_only_unsafe_writes, writes_unsafely
 from archlint.analysis.timing.retry_policy import attempts, has_deadline, retries_timeouts, try_limit
 from archlint.analysis.values import Known
+from archlint.name_words import words_of_name
 from archlint.system.elements import (
     NONE,
     Call,
@@ -49,7 +49,7 @@ def changes(transaction: Transaction, step: Any) -> bool:
         return True
     if {call.access for call in calls_for(transaction, step)} == {"read"}:
         return False
-    words = _words_of_name(step)
+    words = words_of_name(str(step.do), digits="drop")
     if len(words) == 2:
         subject, action = words
         if subject in _CHECKED_SUBJECTS:
@@ -62,17 +62,12 @@ def changes(transaction: Transaction, step: Any) -> bool:
     return len(words) > 1 and words[1] in ("out", "in", "and")
 
 
-def _words_of_name(step: Any) -> list[str]:
-    """Return the lower-case words of the step's `do`, also from camel case."""
-    return [word.lower() for word in re.findall(r"[A-Z]?[a-z]+|[A-Z]+", str(step.do))]  # also `checkCredit`
-
-
 def can_be_declined(transaction: Transaction, step: Any) -> bool:
     """Return whether the step's name shows that it asks for money or stock, unless it is retried forever."""
     is_retried_forever = any(
         stated(call.spec, "retries.attempts") == "unlimited" for call in calls_for(transaction, step)
     )
-    return not is_retried_forever and not _DECLINABLE_VERBS.isdisjoint(_words_of_name(step)[:1])
+    return not is_retried_forever and not _DECLINABLE_VERBS.isdisjoint(words_of_name(str(step.do), digits="drop")[:1])
 
 
 def lifetime_of(system: System, reservation: Any) -> float | str | None:

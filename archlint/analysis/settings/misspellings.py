@@ -6,12 +6,12 @@ Technologies have many keys that the catalogue does not, and some are close to a
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from archlint.analysis.technology import catalogue_of, known_technology, platforms_of, served_at, technology_of
 from archlint.knowledge.keys import plain, spellings
 from archlint.knowledge.known_settings import KEYS
+from archlint.name_words import words_of_name
 from archlint.system.elements import Cache, Component, Datastore, Job, Topic
 
 SHORTEST = 7
@@ -19,7 +19,6 @@ SHORTEST = 7
 
 LONG = 24
 
-_WORDS = re.compile(r"[A-Z]?[a-z0-9]+|[A-Z]+")
 _SHORT_FORMS = {"conn": "connections", "conns": "connections", "maximum": "max", "minimum": "min", "memory": "mem"}
 
 
@@ -108,4 +107,4 @@ def _common_prefix_length(first: str, second: str) -> int:
 
 def words_of(key: str) -> list[str]:
     """Return the words of a key in lower case, sorted, with one spelling for those that have a short form."""
-    return sorted(_SHORT_FORMS.get(word, word) for word in map(str.lower, _WORDS.findall(key)))
+    return sorted(_SHORT_FORMS.get(word, word) for word in words_of_name(key, digits="attach"))

@@ -14,6 +14,7 @@ from archlint.cli.output import refuse_read_only, show_notes, to_file, to_stderr
 from archlint.cli.queries import manifests_of, open_workspace, request_of
 from archlint.files.boundary import refuse_link_out, root_of, why_outside
 from archlint.files.errors import UsageError
+from archlint.manifest.field_paths import parent_of
 from archlint.phrases import counted
 from archlint.records import replace
 
@@ -81,7 +82,7 @@ def _record_in_manifest(file: str, results: list[Result], is_applied: bool, say:
     say("".join(map(without_credentials, unified_diff(old_text.splitlines(True), text.splitlines(True), file, file))))
     for result in unrecorded:
         outcome = "passed" if result.works else "failed"
-        route = result.path.rpartition(".")[0]
+        route = parent_of(result.path)
         to_stderr(f"`{route}` {outcome} on {result.date}, but the manifest has no matching entry; add it by hand")
     if is_applied and text != old_text:
         refuse_read_only(file)

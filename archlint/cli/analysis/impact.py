@@ -11,7 +11,7 @@ from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options, request_of
 from archlint.cli.reports import ReportingCommand, put, put_answer
 from archlint.files.errors import UsageError
-from archlint.phrases import counted
+from archlint.phrases import counted, did_you_mean
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -146,11 +146,8 @@ def _loss_of_names(analyses: Analyses, names: list[str], kind: str | None, *, sl
         name, colon, count = (text, "", "") if text in by_name or kind else text.partition(":")
         element = by_name.get(name)
         if element is None:
-            from difflib import get_close_matches
-
-            similar = get_close_matches(name, by_name, n=1)
             noun = kind or "component, zone or failure domain"
-            raise UsageError(f"unknown {noun} '{name}'" + (f"; did you mean `{similar[0]}`?" if similar else ""))
+            raise UsageError(f"unknown {noun} '{name}'{did_you_mean(name, by_name)}")
         if colon and not _is_all_instances(analyses, element, text, count):
             instances[element] = int(count)
         elif element in losses.components:

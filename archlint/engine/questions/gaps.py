@@ -28,7 +28,7 @@ from archlint.engine.questions.wording import question_at, route_pattern, stated
 from archlint.engine.running.subjects import subjects_of
 from archlint.knowledge.questions import FieldQuestion, OrdinaryAnswer, field_questions, ordinary_answers
 from archlint.manifest.absent import present
-from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
+from archlint.manifest.field_paths import FieldPathError, field_keys, first_key, parse_route, resolve
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.plugin import Check, Trait
@@ -364,7 +364,7 @@ class GapFinder:
     def _unset_paths(self, element: Element, field: str) -> Iterable[Path]:
         """Return the paths at which the element does not set the field. An empty mapping declares nothing."""
         # The name of a setting may have dots.
-        steps = field.split(".", 1) if field.startswith("settings.") else field.split(".")
+        steps = field_keys(field)
         path = (*element.path, *steps)
         value = value_at(self._system.document.data, path)
         if value == {} or (steps[0] == "settings" and value in (None, ABSENT)):
@@ -630,7 +630,7 @@ def _path_of_field(element: Element, name: str) -> Path:
         # The check doesn't name the list item, so take the first one without the field.
         item_index = next((index for index, item in items if stated(item, rest) is None), 0)
         return (*element.path, first, item_index, rest)
-    if first.partition("[")[0] not in SECTIONS:
+    if first_key(name) not in SECTIONS:
         return concrete_path(element, name)
     try:
         return resolve(parse_route(name), element.system.document.data, absent=True)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
@@ -15,14 +14,13 @@ from archlint.engine.questions.wording import question_at
 from archlint.knowledge.questions import FieldQuestion
 from archlint.knowledge.words import word_list
 from archlint.manifest.field_paths import format_route
+from archlint.name_words import words_of_name
 from archlint.records import dataclass, replace
 from archlint.system.elements import Component, Datastore, Dependency, Job, Service, System, Topic, stated
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
     from archlint.engine.findings.results import Question
-
-_WORD_IN_NAME = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
 
 
 @dataclass(frozen=True, slots=True)
@@ -164,5 +162,5 @@ def _is_operational(component: Component) -> bool:
 
 def _has_phrase(text: str, list_name: str) -> bool:
     """Return whether a name or sentence contains an entry of a word list, as whole words."""
-    words = " ".join(_WORD_IN_NAME.findall(text)).lower()
+    words = " ".join(words_of_name(text, digits="drop"))
     return any(f" {phrase} " in f" {words} " for phrase in word_list(list_name))

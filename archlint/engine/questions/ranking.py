@@ -13,7 +13,7 @@ from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Question
 from archlint.engine.running.trial_budget import FOR_QUESTIONS, TrialBudget
 from archlint.knowledge.questions import RISKS, joint_questions, ordinary_answers
-from archlint.manifest.field_paths import item_route
+from archlint.manifest.field_paths import field_of, item_route, parent_of
 from archlint.phrases import listed
 from archlint.plugin import INFO
 from archlint.records import replace
@@ -210,8 +210,7 @@ def _raised_by_system(questions: Sequence[Question]) -> list[Question]:
 
 def _waits_for_zones(question: Question, shown: Container[tuple[str, str]]) -> bool:
     """Return whether it asks for hosts while the component is asked for its zones, which may settle both."""
-    component, _, field = question.path.rpartition(".")
-    return field == "domains" and (question.system, f"{component}.zones") in shown
+    return field_of(question.path) == "domains" and (question.system, f"{parent_of(question.path)}.zones") in shown
 
 
 def _is_for_screen(candidate: CandidateAnswer) -> bool:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Sequence
 
 from archlint.analysis.formulas.graph import postorder
@@ -12,6 +11,7 @@ from archlint.analysis.operations.derived_data import fills_again
 from archlint.analysis.requests.units import request_makes
 from archlint.knowledge.questions import OrdinaryAnswer
 from archlint.knowledge.words import word_set
+from archlint.name_words import words_of_name
 from archlint.system.elements import (
     NONE,
     Cache,
@@ -67,7 +67,7 @@ def _do_zones_matter(elements: Sequence[Element]) -> bool:
 
 def is_webhook(flow: Flow) -> bool:
     """Return whether the flow's name or description says that a provider sends its requests."""
-    words = re.findall("[a-z]+", f"{flow.name} {flow.spec.description or ''}".lower())
+    words = words_of_name(f"{flow.name} {flow.spec.description or ''}", digits="drop", camel_case=False)
     return not word_set("flow that a provider sends").isdisjoint(words)
 
 

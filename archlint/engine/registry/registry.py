@@ -10,6 +10,7 @@ from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES, MANIF
 from archlint.engine.findings.results import Fault, Rule
 from archlint.engine.registry.plugins import EntryPoint
 from archlint.extension import Extension
+from archlint.phrases import closest_name
 from archlint.plugin import Check
 from archlint.records import dataclass, field, replace
 from archlint.version import BUILT_IN
@@ -77,17 +78,15 @@ class Registry:
 
     def suggest(self, key: str) -> str | None:
         """Return the code, slug or rule that is most similar to `key`, or None if none is similar."""
-        from difflib import get_close_matches  # only for a suggestion: its import is slow
 
         code, slash, rule = key.partition("/")
         if slash and (check := self.find(code) or self.find(code.upper())):
-            matches = get_close_matches(rule, check.rules, n=1)
-            return f"{check.code}/{matches[0]}" if matches else check.code
+            similar = closest_name(rule, check.rules)
+            return f"{check.code}/{similar}" if similar else check.code
         if owner := next((check for check in self.checks if key in check.rules), None):
             return f"{owner.code}/{key}"
         names = [*self._by_key, *MANIFEST_ERROR_NAMES]
-        matches = get_close_matches(key, names, n=1) or get_close_matches(key.upper(), names, n=1)
-        return matches[0] if matches else None
+        return closest_name(key, names) or closest_name(key.upper(), names)
 
 
 __all__ = ["MANIFEST_ERRORS", "ManifestError", "Registry"]

@@ -16,7 +16,7 @@ from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import MissingFields
 from archlint.engine.findings.scope import Unevaluated
 from archlint.engine.running.subjects import IN_FILES
-from archlint.manifest.field_paths import FieldPathError, parse_route, resolve
+from archlint.manifest.field_paths import FieldPathError, first_key, parse_route, resolve
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.records import dataclass
@@ -93,7 +93,7 @@ def _locate_need(subject: Element, need_text: str) -> list[Field]:
         return [(subject, need.field)]
     if need_text == need.field and has_field(subject, need_text):
         return []  # the field is set, but its value isn't enough for a verdict
-    if "*" not in need_text and re.split(r"[.\[]", need_text)[0] in SECTIONS:
+    if "*" not in need_text and first_key(need_text) in SECTIONS:
         return _locate_absolute_route(subject.system, need_text)
     for neighbours in _neighbours(subject):
         if missing := [(element, need.field) for element in neighbours if need.is_missing_in(element)]:

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Iterator
 from urllib.parse import urlsplit
 
+from archlint.name_words import words_of_name
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.records import dataclass
 
@@ -39,7 +40,6 @@ _WEB = frozenset({"http", "https", "ws", "wss"})
 _NAMING_SCHEMES = ("dns", "passthrough")
 """Schemes of gRPC that say how a name is found: `dns:///cart:7070`, `dns://resolver/cart:7070`."""
 _SEPARATORS = re.compile(r"[\s,;]+")
-_WORD = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+|\d+")
 _HOST_WORDS = frozenset(
     {
         "host", "hosts", "hostname", "hostnames", "addr", "addrs", "address", "addresses", "url", "urls", "uri", "uris",
@@ -186,11 +186,6 @@ def _addresses_in_connection_string(text: str) -> Iterator[Address]:
     for host, port in _HOST_ASSIGNMENT.findall(text):
         if not host.replace(".", "").isdigit():
             yield Address(host, None, int(port) if port and 0 < int(port) < 65_536 else None)
-
-
-def words_of_name(name: str) -> list[str]:
-    """Split a name in any style into lower-case words: `DB_HOST`, `spring.redis.host`, `mongoHost`."""
-    return [word.lower() for word in _WORD.findall(name)]
 
 
 def is_about_callers(name: str) -> bool:

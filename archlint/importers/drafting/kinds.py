@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from functools import cache
 from types import MappingProxyType
@@ -10,10 +9,9 @@ from types import MappingProxyType
 from archlint.importers.drafting.draft import Section
 from archlint.importers.drafting.technologies import of_slug, of_words
 from archlint.knowledge.catalogue import Catalogue
+from archlint.name_words import words_of_name
 from archlint.records import dataclass
 
-_ALPHANUMERIC = re.compile(r"[A-Za-z0-9]+")
-_WORD = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+\d*|\d+")
 _SECTIONS: Mapping[str, Section] = MappingProxyType(
     {
         "datastore": "datastores", "cache": "caches", "broker": "brokers", "network": "networks",
@@ -51,8 +49,8 @@ class Kind:
 @cache
 def kind_of_type(text: str) -> Kind | None:
     """Return the kind that a type such as `s3-bucket`, `kafka-topic` or `PostgresInstance` names, or None."""
-    words = [word.lower() for word in _ALPHANUMERIC.findall(text)]
-    return _kind_of_words(words) or _kind_of_words([word.lower() for word in _WORD.findall(text)])
+    words = words_of_name(text, digits="attach", camel_case=False)
+    return _kind_of_words(words) or _kind_of_words(words_of_name(text, digits="attach"))
 
 
 def _kind_of_words(words: list[str]) -> Kind | None:

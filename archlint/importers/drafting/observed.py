@@ -8,10 +8,10 @@ from typing import Any
 from archlint.importers.drafting.draft import Draft, Section
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.technologies import KnownTechnology, is_load_generator, of_slug, of_words
+from archlint.name_words import words_of_name
 from archlint.production.parts import Origin
 from archlint.records import dataclass, field
 
-_WORD = re.compile(r"[a-z0-9]+")
 _NOT_A_STORE_WORDS = frozenset(
     {
         "exporter", "proxy", "ui", "manager", "operator", "admin", "consumer", "producer", "client", "service", "api",
@@ -105,7 +105,7 @@ class Graph:
 
 def store_by_name(name: str) -> KnownTechnology | None:
     """Return the store, cache or broker that a name such as `redis-cart` or `mysqldb` suggests, or None."""
-    words = _WORD.findall(name.lower())
+    words = words_of_name(name, digits="attach", camel_case=False)
     if not _NOT_A_STORE_WORDS.isdisjoint(words):
         return None
     technology = of_words(" ".join(words)) or of_slug(name.lower().removesuffix("db"))

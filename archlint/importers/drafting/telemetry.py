@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.importers.drafting.addresses import words_of_name
+from archlint.name_words import words_of_name
 
 _CERTAIN = frozenset({"otel", "otlp", "opentelemetry", "statsd", "dogstatsd", "pushgateway", "tracing"})
 _LIKELY = frozenset(

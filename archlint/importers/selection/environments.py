@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import cache
 
 from archlint.knowledge.words import word_list, word_set, words_by_kind
+from archlint.name_words import words_of_name
 from archlint.records import dataclass, replace
 
 PRODUCTION = "production"
@@ -39,7 +40,6 @@ _FEATURE_BRANCH = re.compile(rf"(?:(?<![a-z])|(?=feature))(?:{_BRANCH_PHRASES})(
 _ENDING = re.compile(r"(?:\.(?:ya?ml|json|tfvars|tf|hcl|toml|gotmpl|j2|erb|tpl|tmpl|auto))+$")
 _GLUED = word_list("glued environment")
 _HUMP = re.compile(r"(?<=[a-z0-9])(?=[A-Z])")
-_WORD = re.compile(r"[a-z0-9]+")
 
 
 @cache
@@ -48,7 +48,7 @@ def words_of(name: str) -> tuple[str, ...]:
     if "Stack" in name or name.startswith("assembly-") or name.endswith(".template.json"):
         name = _HUMP.sub("-", name)  # the CDK names its files after classes: `ShopDevStack`
     stem = _FEATURE_BRANCH.sub("-featurebranch-", _ENDING.sub("", name.lower()))
-    words = _WORD.findall(_NEGATED.sub("non", _BEFORE_PRODUCTION.sub("pre", stem)))
+    words = words_of_name(_NEGATED.sub("non", _BEFORE_PRODUCTION.sub("pre", stem)), digits="attach")
     return tuple(part for word in words for part in _split_glued_environment(word))
 
 
@@ -74,7 +74,7 @@ def is_standby(words: Sequence[str]) -> bool:
 
 def stage_in(name: str) -> str | None:
     """Return the stage that a name ends with, such as `dev` for `kafka-dev`, or None. `dev-portal` is a product."""
-    word = "".join(_WORD.findall(name.lower())[-1:])
+    word = "".join(words_of_name(name, digits="attach", camel_case=False)[-1:])
     is_stage = kind_of(word) not in (None, PRODUCTION) and word not in _NO_STAGES
     return word if is_stage or word in _STAGES else None
 
@@ -96,7 +96,7 @@ def stage_beside(name: str, neighbours: Iterable[str]) -> str | None:
 
     It is `dev` for `wiki-dev` next to `wiki`, and `internal` for `game-internal` next to `game-main`.
     """
-    words: list[str] = _WORD.findall(name.lower())
+    words = words_of_name(name, digits="attach", camel_case=False)
     *stem, last = words or [""]
     if not stem:
         return None
@@ -106,7 +106,7 @@ def stage_beside(name: str, neighbours: Iterable[str]) -> str | None:
     if last not in _INNER_STAGES:  # `game-internal` isn't taken for a stage of a plain `game`
         production_names.append(stem)
     for neighbour in neighbours:
-        if _WORD.findall(neighbour.lower()) in production_names:
+        if words_of_name(neighbour, digits="attach", camel_case=False) in production_names:
             return last
     return None
 

@@ -9,6 +9,7 @@ from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.selection.purposes import purpose_of
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.words import word_set
+from archlint.name_words import words_of_name
 
 _BACKUP_PATHS = "(?is:.*(?:backup|dump|cron))"
 _TOOLS = {
@@ -16,7 +17,6 @@ _TOOLS = {
     "mysql": re.compile(r"\b(?:mysql|mariadb)(?:[\w-]{0,8}-backup|-?dump)|\b(?:mydumper|xtrabackup)"),
     "mongodb": re.compile(r"\bmongodump"),
 }
-_WORD = re.compile(r"[a-z0-9]+")
 _SETS_UP_NOTHING = (".md", ".rst", ".txt", ".sql")
 _GENERIC_DATABASE_WORDS = word_set("any database") | word_set("any database in a script")
 
@@ -49,7 +49,7 @@ def _engines_of(store: Component) -> set[str]:
 
 def _is_named_by_words(name: str, words: set[str]) -> bool:
     """Return whether `words` include all distinctive words of a store's name."""
-    distinctive = set(_WORD.findall(name.lower())) - _GENERIC_DATABASE_WORDS
+    distinctive = set(words_of_name(name, digits="attach", camel_case=False)) - _GENERIC_DATABASE_WORDS
     return bool(distinctive) and distinctive <= words
 
 
@@ -64,4 +64,4 @@ def _dump_commands(tools: re.Pattern[str], repository: Repository) -> Iterator[s
             continue
         for line in file.text.replace("\\\n", " ").splitlines():
             if tools.search(line):
-                yield set(_WORD.findall(line.lower()))
+                yield set(words_of_name(line, digits="attach", camel_case=False))

@@ -16,6 +16,7 @@ from archlint.manifest.corrections.values import guess
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.spelling import is_plural_pair, letters, only_spelling
 from archlint.manifest.text.problems import Path
+from archlint.name_words import words_of_name
 from archlint.records import dataclass, replace
 
 _LONGEST_KEY = 60
@@ -203,7 +204,11 @@ def named_meaning(entry: Entry) -> Meaning | None:
 
 def similar_fields(holder: Slot, key: str) -> list[str]:
     """Return the fields whose name begins like a word of the key."""
-    words = [word for word in _words_of_key(key[:_LONGEST_KEY]) if len(word) >= _STEM and word not in _VAGUE_KEYS]
+    words = [
+        word
+        for word in words_of_name(key[:_LONGEST_KEY], digits="attach")
+        if len(word) >= _STEM and word not in _VAGUE_KEYS
+    ]
     stems = {word[:_STEM] for word in words}
     return [field for field in holder.fields if field[:_STEM] in stems]
 
@@ -255,7 +260,7 @@ def section_of(service: object) -> str | None:
 def _local_meanings(entry: Entry) -> Iterator[Meaning]:
     """Yield the fields that the key may mean, in the same mapping or in a mapping inside it."""
     yield from _named_fields(entry)
-    words = _words_of_key(entry.key)
+    words = words_of_name(entry.key, digits="attach")
     # The key may end in a unit: `timeout_ms: 500` means `timeout: 500ms`.
     for split in range(1, len(words)):
         unit = _UNITS.get("_".join(words[split:]))
@@ -478,11 +483,6 @@ def _fill_template(template: str, entry: Entry) -> object:
     if re.fullmatch(r"\$[A-Za-z/%]+", template):  # the unit of a bare number
         return f"{value}{template[1:]}" if type(value) in (int, float) else value
     return parse_value(template)
-
-
-def _words_of_key(key: str) -> list[str]:
-    """Return the lower-case words of a key in snake_case or camelCase."""
-    return [word.lower() for word in re.findall(r"[A-Z]+(?![a-z])|[A-Z]?[a-z0-9]+", key)]
 
 
 @cache

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from difflib import get_close_matches
 from typing import Generic, TypeVar
 
+from archlint.name_words import words_of_name
 from archlint.production.certainty import is_certain
 from archlint.production.naming import name_object
 from archlint.production.objects import Object, Objects
@@ -16,7 +16,6 @@ from archlint.production.verdicts import NoEffect
 from archlint.production.workloads import SCALED, Workload
 
 W = TypeVar("W", bound=Workload)
-_WORD = re.compile(r"[a-z0-9]+")
 _TYPO_SIMILARITY = 0.85
 """The ratio of difflib that allows one missing or wrong letter in a word."""
 
@@ -101,7 +100,7 @@ class Strays(Generic[W]):
 
 def _words(names: Iterable[str]) -> set[str]:
     """Return the lower-case words of all names."""
-    return {word for name in names for word in _WORD.findall(name.lower())}
+    return {word for name in names for word in words_of_name(name, digits="attach", camel_case=False)}
 
 
 def unrequested(workload: Workload, shares: Iterable[tuple[str, str | None]]) -> Iterator[NoEffect]:

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 
 from archlint.knowledge.questions import field_questions
+from archlint.phrases import closest_name
 from archlint.report.pages.fields import Field, manifest_fields, parts_of
 
 _BRACKETS = re.compile(r"\[[^\[\]]*\]")
@@ -37,15 +38,14 @@ def fields_named(topic: str) -> list[Field]:
 
 def no_such_field(topic: str) -> str | None:
     """Return the error message for a route whose last step is unknown, or None if its parent is unknown too."""
-    from difflib import get_close_matches  # only for a message: its import is slow
 
     outer, _, last = topic.rpartition(".")
     parent = None if " " in topic else field_at(outer)
     if parent is None:
         return None
     keys = [part.key for part in parts_of(parent)]
-    similar = get_close_matches(last, keys, n=1)
-    suggestion = f"; did you mean `{outer}.{similar[0]}`?" if similar else "."
+    similar = closest_name(last, keys)
+    suggestion = f"; did you mean `{outer}.{similar}`?" if similar else "."
     allowed = f"has these fields: {', '.join(keys)}" if keys else f"takes {parent.values}"
     return f"unknown field `{topic}`{suggestion} `{outer}` {allowed}"
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from archlint.engine.findings.results import DIFFERENT, THERE, Edit, ReportedFinding
+from archlint.manifest.field_paths import field_of
 from archlint.records import replace
 
 
@@ -26,14 +27,10 @@ def with_rollback(finding: ReportedFinding) -> ReportedFinding:
 
 def _only_declares_risk(edit: Edit, finding: ReportedFinding) -> bool:
     """Return whether the edit only declares the risk, as `backup: none` does. Reverting that would just hide it."""
-    return not edit.before and _last_key(edit.name) == _last_key(finding.path)
+    return not edit.before and field_of(edit.name) == field_of(finding.path)
 
 
 def _is_advised(edit: Edit, finding: ReportedFinding) -> bool:
     """Return whether the usual remedy is the old value anyway."""
     values = (value for alternative in finding.alternatives[:1] for value in alternative.values)
-    return any(_last_key(value.path) == _last_key(edit.name) and value.value == edit.before for value in values)
-
-
-def _last_key(route: str) -> str:
-    return route.rpartition(".")[2]
+    return any(field_of(value.path) == field_of(edit.name) and value.value == edit.before for value in values)

@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Hashable, Mapping
 from typing import TYPE_CHECKING
 
 from archlint.engine.gate.loading.versions import mappings_in
+from archlint.name_words import words_of_name
 
 if TYPE_CHECKING:
     from archlint.production.changes import Revisions
     from archlint.production.identity import Address
-
-_WORD = re.compile(r"[A-Z]*[a-z0-9]+|[A-Z]+")
 
 
 def pair_by_address(old: Mapping[str, Address], new: Mapping[str, Address], revisions: Revisions) -> dict[str, str]:
@@ -38,7 +36,7 @@ def pair_by_words(removed: Mapping[str, Hashable], added: Mapping[str, Hashable]
     For example, `tickets` becomes `ferry-tickets`. Both arguments give the kind of each name. The nearest names pair
     first, so that `tickets` leaves `ferry-tickets-admin` to `tickets-admin`.
     """
-    words = {name: {word.lower() for word in _WORD.findall(name)} for name in (*removed, *added)}
+    words = {name: set(words_of_name(name, digits="attach")) for name in (*removed, *added)}
     by_distance: dict[int, list[tuple[str, str]]] = {}
     for old, kind in removed.items():
         for new in added:

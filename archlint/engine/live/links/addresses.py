@@ -11,6 +11,7 @@ from archlint.engine.live.links.settings import settings_of
 from archlint.importers.drafting import addresses
 from archlint.importers.drafting.technologies import PORTS, SCHEMES, of_image
 from archlint.knowledge.words import word_set
+from archlint.name_words import words_of_name
 from archlint.production.certainty import is_certain
 from archlint.production.identity import KUBERNETES
 from archlint.production.links import AddressLink, Ports
@@ -125,7 +126,7 @@ def _has_unread_configuration(program: Program) -> bool:
 
 def _names_other_port(name: str) -> bool:
     """Return whether a variable's name shows that it is about something that the program calls."""
-    words = addresses.words_of_name(name)
+    words = words_of_name(name)
     return (
         name.isupper() and not addresses.is_about_callers(name) and not word_set("caller's setting").isdisjoint(words)
     )

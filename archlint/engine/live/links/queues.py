@@ -10,8 +10,9 @@ from typing import TYPE_CHECKING
 from archlint.analysis.duplicates.redelivery import JOB_QUEUES
 from archlint.analysis.load.instances import most_runs
 from archlint.engine.live.links.settings import settings_of
-from archlint.importers.drafting.addresses import is_secret, words_of_name
+from archlint.importers.drafting.addresses import is_secret
 from archlint.knowledge.words import word_set
+from archlint.name_words import words_of_name
 from archlint.production.identity import by_name, without_image_tag
 from archlint.production.links import Consumer, QueueLink, QueueNames
 from archlint.production.parts import UNKNOWN_TEXT

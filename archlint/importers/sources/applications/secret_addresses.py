@@ -7,10 +7,10 @@ from collections.abc import Iterable, Sequence
 
 from archlint.importers.selection.record import DeclaredLink
 from archlint.manifest.names import normal
+from archlint.name_words import words_of_name
 from archlint.production.parts import Origin
 
 _ADDRESS_NAME = re.compile(r"(?i)(?<![\w-])[\w-]{1,80}?\.?(?:base[_-]?)?(?:url|uri|endpoint|host|address|dsn)\b")
-_WORD = re.compile(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\d+")
 _GENERIC_WORDS = frozenset(
     {"address", "api", "base", "client", "database", "db", "dsn", "endpoint", "host", "service", "svc", "uri", "url"}
 )
@@ -36,5 +36,5 @@ def only_link(links: Sequence[DeclaredLink]) -> DeclaredLink | None:
 
 
 def _stem(name: str) -> str:
-    words = map(str.lower, _WORD.findall(name))
+    words = words_of_name(name)
     return "".join(word for word in words if word not in _GENERIC_WORDS)

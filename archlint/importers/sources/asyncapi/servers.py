@@ -8,6 +8,7 @@ from types import MappingProxyType
 
 from archlint.importers.drafting.references import References
 from archlint.importers.drafting.technologies import of_words
+from archlint.name_words import words_of_name
 from archlint.production.parts import Part
 from archlint.records import dataclass
 
@@ -50,7 +51,6 @@ DIRECT = frozenset(
 """Protocols that are spoken without a broker."""
 _LOCAL = re.compile(r"localhost|127\.|0\.0\.0\.0|host\.docker\.internal|\[?::1")
 _VARIABLE = re.compile(r"\{([^{}]*)\}")
-_WORD = re.compile(r"[A-Z]?[a-z]+|[A-Z]+|\d+")
 _NOT_LIVE = frozenset(
     {
         "dev", "development", "test", "tests", "testing", "staging", "stage", "local", "localhost", "sandbox", "qa",
@@ -97,19 +97,17 @@ class Server:
     @property
     def distinctive_key(self) -> str | None:
         """Return the key, or None if it has only generic words such as `prod` or `server`."""
-        return self.key if set(words(self.key)) - _GENERIC else None
+        return self.key if set(words_of_name(self.key)) - _GENERIC else None
 
     @property
     def is_live(self) -> bool:
         """Return whether neither the key nor an `env:` tag names a non-production environment."""
         tags = " ".join(tag["name"].text() or "" for tag in self.part["tags"].each())
-        labels = [*words(self.key), *(word for tag in tags.split() if tag.startswith("env:") for word in words(tag))]
+        labels = [
+            *words_of_name(self.key),
+            *(word for tag in tags.split() if tag.startswith("env:") for word in words_of_name(tag)),
+        ]
         return not _NOT_LIVE & set(labels)
-
-
-def words(text: str) -> list[str]:
-    """Split a text into lower-case words, also at camel case and digits."""
-    return [word.lower() for word in _WORD.findall(text)]
 
 
 def read_servers(document: Part, references: References) -> dict[int, Server]:

@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
-from archlint.importers.drafting.addresses import addresses, is_about_callers, words_of_name
+from archlint.importers.drafting.addresses import addresses, is_about_callers
 from archlint.importers.drafting.draft import Component
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.sources.cloud.aws_compute import tasks_of
 from archlint.importers.sources.cloud.aws_entries import only_target_behind
 from archlint.importers.sources.cloud.aws_tasks import containers
 from archlint.importers.sources.cloud.topics import consume, is_topic, topic_of
+from archlint.name_words import words_of_name
 from archlint.production.parts import Origin
 from archlint.production.values import Value
 from archlint.records import dataclass, replace

@@ -12,7 +12,6 @@ from functools import partial
 from itertools import pairwise
 from pathlib import PurePath
 
-from archlint.importers.drafting.addresses import words_of_name
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.importer import DATA_FILES, Importer
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
@@ -26,6 +25,7 @@ from archlint.importers.sources.cloud.topics import ALARMS
 from archlint.importers.sources.cloudformation import sam
 from archlint.importers.sources.cloudformation.elsewhere import note_values_from_other_stacks
 from archlint.importers.sources.cloudformation.template import Template, is_template, without
+from archlint.name_words import words_of_name
 from archlint.production.certainty import Guess
 from archlint.production.identity import CLOUDFORMATION, Address
 from archlint.production.model import tracers_of

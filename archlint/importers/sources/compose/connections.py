@@ -11,7 +11,6 @@ from archlint.importers.drafting.addresses import (
     configured_addresses,
     is_about_callers,
     named_hosts,
-    words_of_name,
 )
 from archlint.importers.drafting.technologies import PORTS, SCHEMES, of_image
 from archlint.importers.drafting.telemetry import is_telemetry, scrapes
@@ -19,6 +18,7 @@ from archlint.importers.sources.compose.interpolation import UNKNOWN, Text
 from archlint.importers.sources.compose.layers import Layers
 from archlint.importers.sources.compose.mounts import addresses_in_mounts
 from archlint.importers.sources.compose.service import Service
+from archlint.name_words import words_of_name
 from archlint.production.parts import Origin
 from archlint.records import dataclass
 

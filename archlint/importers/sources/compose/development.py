@@ -7,7 +7,6 @@ import re
 from collections.abc import Iterator, Sequence
 
 from archlint.files.paths import with_slashes
-from archlint.importers.drafting.addresses import words_of_name
 from archlint.importers.drafting.technologies import of_image
 from archlint.importers.selection.compose import FOR_DEVELOPMENT
 from archlint.importers.selection.evidence import ComposeService
@@ -15,6 +14,7 @@ from archlint.importers.sources.compose.environment import environment_of
 from archlint.importers.sources.compose.layers import Layers, Scope
 from archlint.importers.sources.compose.volumes import volume_of
 from archlint.knowledge.words import word_set
+from archlint.name_words import words_of_name
 from archlint.production.parts import Part
 
 _SOURCE_FOLDERS = word_set("folder of source")

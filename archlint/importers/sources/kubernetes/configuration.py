@@ -14,7 +14,6 @@ from archlint.importers.drafting.addresses import (
     is_secret,
     named_hosts,
     settings_of_command,
-    words_of_name,
 )
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.technologies import store_behind
@@ -23,6 +22,7 @@ from archlint.importers.sources.kubernetes.directory import Directory, Target
 from archlint.importers.sources.kubernetes.recognition import Runs
 from archlint.importers.sources.kubernetes.single_pods import only_addresses, reached_target
 from archlint.importers.sources.kubernetes.workloads import Workload
+from archlint.name_words import words_of_name
 from archlint.production.model import Reference
 from archlint.production.objects import Objects
 from archlint.production.parts import Origin, Part
