@@ -161,9 +161,9 @@ def read(paths: Sequence[Path]) -> None:
 
 
 def draft(folder: Path) -> None:
-    from archlint.importers.importing import Asked, import_sources
+    from archlint.importers.importing import SourceRequest, import_sources
 
-    import_sources([Asked("kubernetes", (str(folder),))]).text()
+    import_sources([SourceRequest("kubernetes", (str(folder),))]).text()
 
 
 def seconds(task: Callable[[], None]) -> float:

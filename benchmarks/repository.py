@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from archlint.engine.request import Request
-from archlint.importers.importing import Asked
+from archlint.importers.importing import SourceRequest
 from archlint.queries.drafted import check_from
 from benchmarks.importing import objects, read, seconds
 
@@ -91,7 +91,9 @@ def main() -> None:
         data = [path for path in Path(name).rglob("*.yaml") if path.parent.name != "templates"]
         request = Request(today=datetime.date(2026, 11, 15), paths=(name,))
         reports = []
-        checking = seconds(lambda: reports.append(check_from([Asked("auto", (name,))], request, None, "99.9%")[0]))
+        checking = seconds(
+            lambda: reports.append(check_from([SourceRequest("auto", (name,))], request, None, "99.9%")[0])
+        )
         reading = seconds(lambda: read(data))
     print(f"{FILES:,} files, {reports[0].summary.components} components: {checking:.1f} s of the processor")
     print(f"{checking / reading:.0f} times yaml.load of its {len(data):,} files of YAML")

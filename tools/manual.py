@@ -10,7 +10,7 @@ from pathlib import Path
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.importers.selection.rules import CONFIGURED, RULES
 from archlint.knowledge.guides.reading import source
-from archlint.report.pages.fields import Field, manifest_fields, parts_of, route_without_names
+from archlint.report.pages.fields import DocumentedField, manifest_fields, parts_of, route_without_names
 
 DOCS = Path(__file__).resolve().parent.parent / "docs"
 REFERENCE = DOCS / "reference"
@@ -61,7 +61,7 @@ def _rules() -> str:
     return "| Rule | Role | Condition |\n|---|---|---|\n" + "".join(rows)
 
 
-def _order(section: Field) -> tuple[bool, bool]:
+def _order(section: DocumentedField) -> tuple[bool, bool]:
     return section.route == "defaults", section.route not in FIRST
 
 
@@ -74,7 +74,7 @@ def _with_part(text: str, name: str, part: str) -> str:
     return marks.sub(lambda found: found[1] + part + found[2], text)
 
 
-def _index(sections: list[Field]) -> str:
+def _index(sections: list[DocumentedField]) -> str:
     rows = (
         f"| [`{field.route}`](fields/{field.route}.md) | {field.description} |\n"
         for field in filter(parts_of, sections)
@@ -82,7 +82,7 @@ def _index(sections: list[Field]) -> str:
     return "| Section | Description |\n|---|---|\n" + "".join(rows)
 
 
-def _tables(field: Field, described: dict[Shape, str]) -> Iterator[str]:
+def _tables(field: DocumentedField, described: dict[Shape, str]) -> Iterator[str]:
     """That of the field, then those of the mappings below it that `described` has no route for yet."""
     parts = parts_of(field)
     new = [part for part in parts if parts_of(part) and described.setdefault(_shape(part), part.route) == part.route]
@@ -94,14 +94,14 @@ def _tables(field: Field, described: dict[Shape, str]) -> Iterator[str]:
         yield from _tables(part, described)
 
 
-def _row(field: Field, described: dict[Shape, str]) -> str:
+def _row(field: DocumentedField, described: dict[Shape, str]) -> str:
     name = f"`{field.key}`"
     if route := described.get(_shape(field)):
         name = f"[{name}]({route.partition('.')[0]}.md#{route_without_names(route).replace('.', '')})"
     return f"| {name} | {field.values} | {field.description.replace('|', '/')} |\n"
 
 
-def _shape(field: Field) -> Shape:
+def _shape(field: DocumentedField) -> Shape:
     return tuple((part.key, part.description) for part in parts_of(field))
 
 

@@ -15,11 +15,11 @@ from archlint.analysis.formulas.requirements import Group
 from archlint.analysis.load.consumers import sharing
 from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.memo import once
-from archlint.analysis.operations.buffers import bytes_of_log, queue_of, refuses_when_full, time_until_refused
+from archlint.analysis.operations.buffers import bytes_of_log, queue_of, rejects_when_full, time_until_rejected
 from archlint.analysis.primitives.message_loss import is_stated_disposable
 from archlint.analysis.primitives.messages import expiry_of, keeps_expired
 from archlint.analysis.protections.model import Gap
-from archlint.analysis.protections.single_points import MESSAGES_EXPIRE, QUEUE_DROPS, QUEUE_REFUSES
+from archlint.analysis.protections.single_points import MESSAGES_EXPIRE, QUEUE_DROPS, QUEUE_REJECTS
 from archlint.analysis.requests.units import request_makes
 from archlint.analysis.values import Known
 from archlint.manifest.units import format_duration
@@ -74,7 +74,7 @@ def _hits(overflow: _Overflow, analyses: Analyses) -> tuple[Hit, ...]:
     """Return the flows whose messages the topic rejects or loses."""
     failures = analyses.single_failures
     hits = failures.hits(overflow.topic)
-    if hits or overflow.gap is QUEUE_REFUSES:
+    if hits or overflow.gap is QUEUE_REJECTS:
         return hits
     # An outbox or buffer resends rejected messages, but not those that the broker accepts and then drops.
     by_flow = {
@@ -96,9 +96,9 @@ def _overflows(analyses: Analyses) -> list[_Overflow]:
 
 
 def _overflows_of(topic: Topic, analyses: Analyses) -> Iterator[_Overflow]:
-    rejected_after = time_until_refused(topic, analyses.load, analyses.measures)
+    rejected_after = time_until_rejected(topic, analyses.load, analyses.measures)
     if rejected_after is not None:
-        yield _Overflow(topic, tuple(topic.consumers), rejected_after, QUEUE_REFUSES)
+        yield _Overflow(topic, tuple(topic.consumers), rejected_after, QUEUE_REJECTS)
     for after, gap in _times_until_lost(topic, analyses):
         # Each group of consumers misses the messages that it has not read.
         for consume in topic.consumers:
@@ -114,7 +114,7 @@ def _suffers_a_loss(consume: Consume, topic: Topic, analyses: Analyses) -> bool:
 def _times_until_lost(topic: Topic, analyses: Analyses) -> Iterator[tuple[float, Gap]]:
     """Yield the seconds after which each declared limit deletes the messages that nothing consumes."""
     queue_capacity = queue_of(topic, analyses.load)
-    if isinstance(queue_capacity, Known) and not refuses_when_full(topic, analyses.measures):
+    if isinstance(queue_capacity, Known) and not rejects_when_full(topic, analyses.measures):
         yield queue_capacity.value.seconds, QUEUE_DROPS
     retained_bytes = bytes_of_log(topic)
     if retained_bytes and (inflow := TopicInflow(analyses.load, topic).bytes):

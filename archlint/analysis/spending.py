@@ -65,7 +65,7 @@ class Spender:
         return self._quoted_name or f"'{self.name}'"
 
 
-class Payer:
+class DowntimeSource:
     """A part that downtime is charged to, with the values that are the same for every flow.
 
     `element` is what goes down with it, or None if it fails all requests. `repair` is its shortest and longest mean
@@ -105,14 +105,14 @@ class Payer:
         self.itself = _own_share(part.of)
 
 
-class Paid(NamedTuple):
+class ChargedDowntime(NamedTuple):
     """The `downtime` that a part causes a flow, in seconds per year.
 
     `counts` is the share of each outage's duration that counts as downtime. `gain` is how much the flow's availability
     would rise if the part never failed.
     """
 
-    payer: Payer
+    payer: DowntimeSource
     downtime: float
     counts: float
     gain: float
@@ -124,9 +124,9 @@ class Spending:
     def __init__(self, analyses: Analyses, fates: SharedFate) -> None:
         self._analyses = analyses
         self._fates = fates
-        self._payers: dict[FalliblePart, Payer] = {}
+        self._payers: dict[FalliblePart, DowntimeSource] = {}
 
-    def payer(self, part: FalliblePart) -> Payer:
+    def payer(self, part: FalliblePart) -> DowntimeSource:
         """Return the cached record to which the downtime of a part is charged.
 
         A domain is charged to its only component, typically a provider, if that one's availability includes the domain.
@@ -140,13 +140,13 @@ class Spending:
                 payer = self.payer(Own(sole_member))
                 self._payers[part] = payer
             else:
-                payer = Payer(self._analyses, self._fates, part)
+                payer = DowntimeSource(self._analyses, self._fates, part)
                 self._payers[part] = payer
         return payer
 
     def paid(
         self, solved: FlowAvailability, needed: Mapping[Element, float], later: Mapping[Element, AfterExpiry]
-    ) -> list[Paid]:
+    ) -> list[ChargedDowntime]:
         """Return the downtime that each part causes a flow, the largest first. The parts add up to all of it.
 
         `needed` is the share of requests that fail with each element alone, and `later` the share once caches have
@@ -154,8 +154,8 @@ class Spending:
         rest, and their outages are shorter by as much, because the first repair ends them.
         """
         availability = max(TIGHT, solved.at("usual").low or solved.at("usual").high)
-        weights: dict[Payer, float] = {}
-        gains: dict[Payer, float] = {}
+        weights: dict[DowntimeSource, float] = {}
+        gains: dict[DowntimeSource, float] = {}
         for loss in solved.contributions(10**9):
             payer = self.payer(loss.part)
             gain = loss.downtime / YEAR
@@ -178,12 +178,16 @@ class Spending:
             if not failing_shares[payer]:
                 downtime *= redundant_share
             paid.append(
-                Paid(payer, downtime, counts=failing_shares[payer] or redundant_share, gain=gains.get(payer, 0))
+                ChargedDowntime(
+                    payer, downtime, counts=failing_shares[payer] or redundant_share, gain=gains.get(payer, 0)
+                )
             )
         return sorted(paid, key=attrgetter("downtime"), reverse=True)
 
 
-def _mean_failing_share(payer: Payer, needed: Mapping[Element, float], later: Mapping[Element, AfterExpiry]) -> float:
+def _mean_failing_share(
+    payer: DowntimeSource, needed: Mapping[Element, float], later: Mapping[Element, AfterExpiry]
+) -> float:
     """Return the share of requests that fail, averaged over the time in which users notice an outage of the part."""
     if payer.element is None:
         return 1.0
@@ -198,7 +202,7 @@ def _mean_failing_share(payer: Payer, needed: Mapping[Element, float], later: Ma
     return initial_share + (expired.share - initial_share) * math.exp(-expired.since / longest_repair)
 
 
-def failings(paid: Sequence[Paid], *, long: bool) -> list[Failing]:
+def failings(paid: Sequence[ChargedDowntime], *, long: bool) -> list[Failing]:
     """Return the rate and the length of each kind of failure, with the longest or the shortest usual repairs."""
     downtime_by_cost: dict[float, float] = {}
     for payer, downtime, counted_share, _ in paid:
@@ -209,7 +213,7 @@ def failings(paid: Sequence[Paid], *, long: bool) -> list[Failing]:
 
 
 def chance_to_meet(
-    analyses: Analyses, solved: FlowAvailability, paid: Sequence[Paid], window: float, allowed: float
+    analyses: Analyses, solved: FlowAvailability, paid: Sequence[ChargedDowntime], window: float, allowed: float
 ) -> tuple[float, float]:
     """Return the lowest and highest chance that a window has at most `allowed` seconds of downtime.
 
@@ -248,7 +252,7 @@ def mean_cost(kinds: list[Failing]) -> float:
     return math.fsum(kind.rate * kind.cost for kind in kinds) / rate if rate else 0.0
 
 
-def spenders(solved: FlowAvailability, paid: Sequence[Paid]) -> Iterator[Spender]:
+def spenders(solved: FlowAvailability, paid: Sequence[ChargedDowntime]) -> Iterator[Spender]:
     """Yield each part with its downtime, its share, and the availability that it needs to meet the target.
 
     A component that declares both its own and a measured availability is split into itself and its dependencies.
@@ -280,7 +284,9 @@ def spenders(solved: FlowAvailability, paid: Sequence[Paid]) -> Iterator[Spender
             yield from _split_spender(spender, payer.itself)
 
 
-def _needed_availability(payer: Payer, flow_availability: float, gain: float, objective: float) -> float | None:
+def _needed_availability(
+    payer: DowntimeSource, flow_availability: float, gain: float, objective: float
+) -> float | None:
     """Return the availability that a part needs for the flow to meet its SLO, or None if none is enough.
 
     The flow's availability is linear in the part's. Like a declared value, the result includes the part's domains.

@@ -11,7 +11,7 @@ from archlint.analysis.limits.measures.units import relative_units
 from archlint.analysis.load.partitions.hot_keys import hot_key, is_partitioned, partitions_of
 from archlint.analysis.load.partitions.lanes import lanes_of
 from archlint.analysis.load.rates.known_load import with_defaults
-from archlint.analysis.usage.drain import Drain, Limit, Work, drain
+from archlint.analysis.usage.drain import Drain, Limit, WorkPerMessage, drain
 from archlint.records import replace
 from archlint.system.elements import Component, Consume, Datastore
 
@@ -35,7 +35,7 @@ def drain_of(consume: Consume, analyses: Analyses, *, at_peak: bool) -> Drain:
     return replace(declared, rate=per_message.rate, limited_by=per_message.limited_by)
 
 
-def _ceilings(measures: Measures, component: Component, work: Work) -> Iterator[tuple[str, Limit]]:
+def _ceilings(measures: Measures, component: Component, work: WorkPerMessage) -> Iterator[tuple[str, Limit]]:
     """Yield the catalogue rate limits and hot-shard limits that a consumer's work meets, by kind of access."""
 
     def limit(access: str, used: float, extra_requests: float = 0.0, *, is_firm: bool) -> tuple[str, Limit]:

@@ -19,8 +19,8 @@ from archlint.analysis.load.topics.lag import allowed_lag
 from archlint.analysis.operations.buffers import (
     length_of,
     memory_for,
-    refuses_when_full,
-    refuses_without_memory,
+    rejects_when_full,
+    rejects_without_memory,
     waits_in_memory,
 )
 from archlint.analysis.primitives.deliveries import deliveries_of, lease_of, usual, usual_deliveries
@@ -320,12 +320,12 @@ def _end_of_memory(analyses: Analyses, consume: Consume, topic: Topic, memory: f
     """Return when the consumer's backlog, across all its queues on the broker, fills the broker's memory."""
     queues = {other.topic for other in consume.consumer.consumes if other.topic and other.topic.broker is topic.broker}
     inflow = share * math.fsum(TopicInflow(analyses.load, queue).bytes for queue in queues)
-    fate: Fate = "refused" if refuses_without_memory(topic, analyses.measures) else "dropped"
+    fate: Fate = "refused" if rejects_without_memory(topic, analyses.measures) else "dropped"
     return Deadline(memory / inflow if inflow else None, fate, "size", memory)
 
 
 def _fate_when_full(analyses: Analyses, topic: Topic, removed: Fate) -> Fate:
     """Return what a full queue does. RabbitMQ removes its oldest messages, unless `overflow` rejects new ones."""
-    if refuses_when_full(topic, analyses.measures):
+    if rejects_when_full(topic, analyses.measures):
         return "refused"
     return removed if runs(topic, "rabbitmq") else "dropped or refused"

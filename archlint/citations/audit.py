@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
-from archlint.citations.following import Followed
-from archlint.citations.history import Commits, Revised
-from archlint.citations.locating import Locator, Lost, Timeline, Written
+from archlint.citations.following import FollowedSpan
+from archlint.citations.history import Commits, ManifestVersion
+from archlint.citations.locating import Locator, LostReason, OriginalCode, Timeline
 from archlint.citations.snapshots import path_from_root, snapshot_of
 from archlint.files.boundary import GIT, root_of
 from archlint.files.checkout import Checkout
@@ -26,16 +26,16 @@ from archlint.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)
-class Audited:
+class AuditedCitation:
     """What has become of the code of a citation. With `is_updated`, it only changed together with its value."""
 
     value: CitedValue
-    result: Followed | Lost
+    result: FollowedSpan | LostReason
     is_updated: bool = False
 
     @property
     def is_current(self) -> bool:
-        return isinstance(self.result, Followed) and (self.result.is_same or self.is_updated)
+        return isinstance(self.result, FollowedSpan) and (self.result.is_same or self.is_updated)
 
 
 class Audit:
@@ -69,18 +69,18 @@ class Audit:
         return Timeline(files, Commits(checkout.repository), tips, changed_since)
 
 
-def audited_citations(locator: Locator) -> Iterator[Audited]:
+def audited_citations(locator: Locator) -> Iterator[AuditedCitation]:
     for value in locator.values:
         result = locator.locate(value)
-        has_changed = isinstance(result, Followed) and not result.is_same and result.new is not None
-        yield Audited(value, result, has_changed and _changed_with_value(locator, value))
+        has_changed = isinstance(result, FollowedSpan) and not result.is_same and result.new is not None
+        yield AuditedCitation(value, result, has_changed and _changed_with_value(locator, value))
 
 
 def _changed_with_value(locator: Locator, value: CitedValue) -> bool:
     """Return whether the value was updated since it was cited, and its code hasn't changed after that."""
     anchor = locator.anchors.get(value)
     written = locator.written(value)
-    if anchor is None or not isinstance(written, Written) or not written.commit:
+    if anchor is None or not isinstance(written, OriginalCode) or not written.commit:
         return False
     declared = [value_at(locator.data, path) for path in value.paths]
     updated_in = ""
@@ -90,11 +90,11 @@ def _changed_with_value(locator: Locator, value: CitedValue) -> bool:
             if not updated_in:  # the update isn't committed yet
                 return True
             span = locator.follow_to(written, updated_in).new
-            return span is not None and locator.follow(Written(span, updated_in)).is_same
+            return span is not None and locator.follow(OriginalCode(span, updated_in)).is_same
         updated_in = version.commit
     return False
 
 
-def _declared_in(version: Revised, value: CitedValue) -> list[object]:
+def _declared_in(version: ManifestVersion, value: CitedValue) -> list[object]:
     data = merge_defaults(read(version.content, version.path).data or {})
     return [value_at(data, path) for path in values_named(value.route, value.holder, data)]

@@ -7,10 +7,10 @@ import posixpath
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache
 
-from archlint.citations.following import Followed, Follower
+from archlint.citations.following import FollowedSpan, Follower
 from archlint.citations.history import Commits
-from archlint.citations.locating import Locator, Lost, Timeline
-from archlint.citations.new_work import Work, added_work
+from archlint.citations.locating import Locator, LostReason, Timeline
+from archlint.citations.new_work import WorkInCode, added_work
 from archlint.citations.related import definitions_of, may_share_constant, names_near_edits, uses_of
 from archlint.citations.signs import signs_of
 from archlint.citations.snapshots import path_from_root, snapshot_of
@@ -27,7 +27,7 @@ from archlint.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)
-class Touched:
+class EditedCitation:
     """Cited code that the change edits. `cited` is that code as it was when the citation was written.
 
     With `is_related`, the code isn't the cited line, but shares a constant with it. If the constant keeps other uses
@@ -36,18 +36,18 @@ class Touched:
 
     value: CitedValue
     cited: CodeSpan
-    followed: Followed
+    followed: FollowedSpan
     is_related: bool = False
     is_one_of_several_uses: bool = False
 
 
 @dataclass(frozen=True, slots=True)
-class Unfollowed:
+class UnlocatedCitation:
     """A citation whose `file` changes, while it isn't known which code it means."""
 
     value: CitedValue
     file: CodeFile
-    why: Lost
+    why: LostReason
 
 
 class CodeChange:
@@ -62,17 +62,17 @@ class CodeChange:
         self._revision = revision
         self._commits = Commits(revision.repository) if revision else None
 
-    def older(self, manifest: Document) -> Locator:
+    def base_citations(self, manifest: Document) -> Locator:
         """Return the citations in a manifest of the base revision."""
         tips = [self._revision.commit] if self._revision else []
         timeline = Timeline(self.before, self._commits, tips, lambda _: self.changed, is_committed=bool(tips))
         return Locator(manifest, self.path_of(manifest.name), timeline)
 
-    def newer(self, manifest: Document) -> Locator:
+    def head_citations(self, manifest: Document) -> Locator:
         """Return the citations in a manifest of the head revision."""
         tips = []
         if self._revision:
-            head = self._revision.newer
+            head = self._revision.head
             tips = [head.commit] if head.commit else [head.checkout.head, *head.checkout.merge_heads]
         timeline = Timeline(self.after, self._commits, tips, lambda _: self.changed)
         return Locator(manifest, self.path_of(manifest.name), timeline)
@@ -80,7 +80,7 @@ class CodeChange:
     def path_of(self, name: str) -> str:
         return path_from_root(os.path.realpath(name), self.root)
 
-    def touched(self, base: Locator) -> Iterator[Touched | Unfollowed]:
+    def touched(self, base: Locator) -> Iterator[EditedCitation | UnlocatedCitation]:
         """Yield the cited code that the change edits or removes."""
         follower = Follower(self.before, self.after, lambda: (path for path in self.changed if path in base.served))
         # Code only moves between files of one known language, and not into tests.
@@ -91,17 +91,17 @@ class CodeChange:
             if not may_be_edited or not self._may_touch(file, value, base):
                 continue
             written = base.written(value)
-            if isinstance(written, Lost) or file.path in self._filtered:
-                why = written if isinstance(written, Lost) else Lost.NOT_IN_HISTORY
-                if why is not Lost.NO_CODE and self._changes_code_of(file):
-                    yield Unfollowed(value, file, why)
+            if isinstance(written, LostReason) or file.path in self._filtered:
+                why = written if isinstance(written, LostReason) else LostReason.NOT_IN_HISTORY
+                if why is not LostReason.NO_CODE and self._changes_code_of(file):
+                    yield UnlocatedCitation(value, file, why)
             elif span := base.follow(written).new:
                 yield from self._edits_of(base, value, written.span, span, follower)
 
     def written_spans(self, head: Locator, value: CitedValue) -> Iterator[CodeSpan]:
         """Yield the code behind a citation in the head that the change adds or edits. Moving it doesn't count."""
         located = head.locate(value)
-        if isinstance(located, Lost) or located.new is None:
+        if isinstance(located, LostReason) or located.new is None:
             return
         paths = [path for path in self.changed if path in head.served]
         files = [file for file in map(self.after, paths) if not file.problem]
@@ -117,18 +117,20 @@ class CodeChange:
 
     def _edits_of(
         self, base: Locator, value: CitedValue, cited: CodeSpan, span: CodeSpan, follower: Follower
-    ) -> Iterator[Touched]:
+    ) -> Iterator[EditedCitation]:
         """Yield the edit of the cited code, or if there is none, edits of code that shares a constant with it."""
         followed = follower.follow(span)
         if not followed.is_same:
-            yield Touched(value, cited, followed)
+            yield EditedCitation(value, cited, followed)
             return
         results = [follower.follow(other) for other in _related_spans(span, value, base, self._edited)]
         still_using = {result.old.file for result in results if result.is_same}
         for result in results:
             if not result.is_same:
                 is_one_of_several = result.old.file in still_using
-                yield Touched(value, result.old, result, is_related=True, is_one_of_several_uses=is_one_of_several)
+                yield EditedCitation(
+                    value, result.old, result, is_related=True, is_one_of_several_uses=is_one_of_several
+                )
 
     def _may_touch(self, file: CodeFile, value: CitedValue, base: Locator) -> bool:
         """Return whether the change may edit the code of a citation, whose file is now `file`.
@@ -164,7 +166,7 @@ class CodeChange:
         """Return the changed files whose older text only a git filter could give."""
         return {path_from_root(path, self.root) for path in self._revision.filtered} if self._revision else set()
 
-    def new_work(self, head: Locator, manifests: Sequence[str], exclude: Sequence[Rules]) -> list[Work]:
+    def new_work(self, head: Locator, manifests: Sequence[str], exclude: Sequence[Rules]) -> list[WorkInCode]:
         """Return the work that the change adds to the code of a manifest. `manifests` are the names of all."""
         cited = [head.file_of(value) for value in head.values]
         cited = [file for file in cited if file.problem is not Unreadable.OUTSIDE]
@@ -192,7 +194,7 @@ def edits_or_adds_work(difference: Difference, manifests: tuple[Source, ...], ex
     change = CodeChange(difference)
     names = [manifest.name for manifest in manifests]
     for manifest in filter(may_cite_code, manifests):
-        citations = change.older(read(manifest.content, manifest.name))
+        citations = change.base_citations(read(manifest.content, manifest.name))
         if any(change.touched(citations)) or change.new_work(citations, names, exclude):
             return True
     return False

@@ -19,7 +19,7 @@ _BRACKETS = str.maketrans("", "", "(){}")
 
 
 @dataclass(frozen=True, slots=True)
-class Followed:
+class FollowedSpan:
     """What becomes of the span `old`. `new` is None if it is gone, and `file` is then where it would be.
 
     `alignment` pairs the lines around it. There is none if the code is the same, or `file` has a problem.
@@ -51,13 +51,13 @@ class Follower:
         self._align = cache(Alignment)
         self._successor = cache(self._find_successor)
 
-    def follow(self, span: CodeSpan) -> Followed:
+    def follow(self, span: CodeSpan) -> FollowedSpan:
         """Return where the span's code is in the new files: unchanged, moved, edited or deleted."""
         file = self._successor(span.file)
         if file.content == span.file.content:
             return _unchanged_at(span, file, span.lines)
         if file.problem not in (None, Unreadable.MISSING):
-            return Followed(span, file)
+            return FollowedSpan(span, file)
         # This finds most spans without computing a diff.
         if lines := _only_copy(span, file):
             return _unchanged_at(span, file, lines)
@@ -68,7 +68,7 @@ class Follower:
         keeps_parent = alignment is not None and span.file.parent(span.lines.start) in alignment.unchanged
         if not (keeps_parent and _needs_parent_line(span)) and (moved := self._moved(span, file)):
             return moved
-        return _edited(span, alignment) if alignment else Followed(span, file)
+        return _edited(span, alignment) if alignment else FollowedSpan(span, file)
 
     def _find_successor(self, old: CodeFile) -> CodeFile:
         """Return the file at the same path, or else the added file that has most of the old one's lines."""
@@ -85,7 +85,7 @@ class Follower:
         paths = (path for path in self._destinations() if language_of(path) == old.language)
         return (file for file in map(self._new, paths) if not file.problem)
 
-    def _moved(self, span: CodeSpan, file: CodeFile) -> Followed | None:
+    def _moved(self, span: CodeSpan, file: CodeFile) -> FollowedSpan | None:
         """Return the span where it, or the definition around it, newly appears in this file or another."""
         definition = _head_of_definition(span)
         parent = _parents(span.file, span.lines.start)[:1]
@@ -118,8 +118,8 @@ class Follower:
             yield from (lines for lines in places if not added.isdisjoint(lines))
 
 
-def _unchanged_at(span: CodeSpan, file: CodeFile, lines: range) -> Followed:
-    return Followed(span, file, CodeSpan(file, lines, span.signature), is_same=True)
+def _unchanged_at(span: CodeSpan, file: CodeFile, lines: range) -> FollowedSpan:
+    return FollowedSpan(span, file, CodeSpan(file, lines, span.signature), is_same=True)
 
 
 def _only_copy(span: CodeSpan, file: CodeFile) -> range | None:
@@ -134,7 +134,7 @@ def _parents(file: CodeFile, line: int) -> list[str]:
     return [file.signatures[parent] for parent in file.parents(line)]
 
 
-def _in_place(span: CodeSpan, alignment: Alignment) -> Followed | None:
+def _in_place(span: CodeSpan, alignment: Alignment) -> FollowedSpan | None:
     """Return the span where its old neighbours are now, or None if its code isn't there."""
     file = alignment.new
     region = alignment.region(span.lines)
@@ -151,7 +151,7 @@ def _in_place(span: CodeSpan, alignment: Alignment) -> Followed | None:
     return None
 
 
-def _edited(span: CodeSpan, alignment: Alignment) -> Followed:
+def _edited(span: CodeSpan, alignment: Alignment) -> FollowedSpan:
     """Return the lines that an edited span has become. The result has no new span if they were all deleted."""
     file = alignment.new
     ends = {*span.code_lines[:MAX_EXTENT], *span.code_lines[-MAX_EXTENT:]}
@@ -164,7 +164,7 @@ def _edited(span: CodeSpan, alignment: Alignment) -> Followed:
     new = extent_of(file, range(min(lines), max(lines) + 1)) if lines else None
     # Formatters also add and remove brackets.
     is_same = new is not None and new.signature.translate(_BRACKETS) == span.signature.translate(_BRACKETS)
-    return Followed(span, file, new, alignment, is_same)
+    return FollowedSpan(span, file, new, alignment, is_same)
 
 
 def _replacing(replaced: list[int], new_lines: list[int], alignment: Alignment) -> list[int]:

@@ -23,7 +23,7 @@ _COMMENT = "#"
 """The key of a citation in a `# from` comment."""
 
 
-class Revised(NamedTuple):
+class ManifestVersion(NamedTuple):
     """The manifest as one commit left it. `path` is its path in that commit."""
 
     commit: str
@@ -37,7 +37,7 @@ class Anchor(NamedTuple):
     Without `is_complete`, a shallow clone ends there, so the citation may be older.
     """
 
-    versions: tuple[Revised, ...]
+    versions: tuple[ManifestVersion, ...]
     is_complete: bool
 
 
@@ -124,10 +124,10 @@ class ManifestHistory:
         return self._repository.file_history(self._commit, self._path) if self._path.isprintable() else {}
 
     @cached_property
-    def _versions(self) -> dict[str, Revised]:
+    def _versions(self) -> dict[str, ManifestVersion]:
         contents = self._repository.files_in_commits([(commit, self._path) for commit in self._parents], READ_AT_MOST)
         return {
-            commit: Revised(commit, self._path, content or b"")
+            commit: ManifestVersion(commit, self._path, content or b"")
             for commit, content in zip(self._parents, contents, strict=True)
         }
 

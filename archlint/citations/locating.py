@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from enum import Enum, auto
 from functools import cache, cached_property
 
-from archlint.citations.following import Followed, Follower
+from archlint.citations.following import FollowedSpan, Follower
 from archlint.citations.history import Anchor, Commits, ManifestHistory, mentions_of
 from archlint.citations.numbers import DeclaredNumber, declared_numbers, has_schedule, shows
 from archlint.citations.served import ServedCode
@@ -28,7 +28,7 @@ _MOST_COMMITS_BEHIND = 50
 _DISTINCTIVE_LENGTH = 20
 
 
-class Lost(Enum):
+class LostReason(Enum):
     """Why it isn't known which code a citation means."""
 
     UNREADABLE = auto()
@@ -44,7 +44,7 @@ class Lost(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Written:
+class OriginalCode:
     """The code that a citation meant in `commit`. Without a commit, that is today's code."""
 
     span: CodeSpan
@@ -105,15 +105,15 @@ class Locator:
         ]
         return bool(numbers) and not any(shows(span, number) for number in numbers)
 
-    def locate(self, value: CitedValue) -> Followed | Lost:
+    def locate(self, value: CitedValue) -> FollowedSpan | LostReason:
         """Return what has become of the cited code since the citation was written."""
         written = self.written(value)
-        return written if isinstance(written, Lost) else self.follow(written)
+        return written if isinstance(written, LostReason) else self.follow(written)
 
-    def follow(self, written: Written) -> Followed:
+    def follow(self, written: OriginalCode) -> FollowedSpan:
         return self._follower(written.commit).follow(written.span)
 
-    def follow_to(self, written: Written, commit: str) -> Followed:
+    def follow_to(self, written: OriginalCode, commit: str) -> FollowedSpan:
         """Return what had become of the code in a later commit."""
         commits = self._timeline.commits
         assert commits is not None
@@ -171,41 +171,41 @@ class Locator:
         """Return whether git has the commit that wrote the citation."""
         return value in self.anchors and self.anchors[value].is_complete
 
-    def _find_written(self, value: CitedValue) -> Written | Lost:
+    def _find_written(self, value: CitedValue) -> OriginalCode | LostReason:
         """Return the code that a citation meant when it was written, or the reason why that is unknown."""
         anchor = self.anchors.get(value)
         old = self.cited_file(value)
         if value.citation.fingerprint:
             if anchor and old and (span := cited_span(old, value.citation)):
-                return Written(span, anchor.versions[-1].commit)
+                return OriginalCode(span, anchor.versions[-1].commit)
             return self._by_fingerprint(value)
         if anchor and anchor.is_complete and old and not old.problem:
             commit, file = self._version_cited(anchor.versions[-1].commit, old)
             span = cited_span(file, value.citation)
-            return Written(span, commit) if span else Lost.NO_CODE
+            return OriginalCode(span, commit) if span else LostReason.NO_CODE
         file = self.file_of(value)
         if file.problem:
-            return Lost.UNREADABLE
+            return LostReason.UNREADABLE
         if anchor:
-            return Lost.NOT_IN_HISTORY if anchor.is_complete else Lost.NO_HISTORY
+            return LostReason.NOT_IN_HISTORY if anchor.is_complete else LostReason.NO_HISTORY
         # Only an uncommitted citation can be taken to mean the current code.
         if self._timeline.is_committed:
-            return Lost.NOT_IN_HISTORY
+            return LostReason.NOT_IN_HISTORY
         span = cited_span(file, value.citation)
-        return Written(span) if span else Lost.NO_CODE
+        return OriginalCode(span) if span else LostReason.NO_CODE
 
-    def _by_fingerprint(self, value: CitedValue) -> Written | Lost:
+    def _by_fingerprint(self, value: CitedValue) -> OriginalCode | LostReason:
         """Return today's code with the fingerprint, in the cited file or in one that it has moved to."""
         file = self.file_of(value)
         if span := cited_span(file, value.citation):
-            return Written(span)
+            return OriginalCode(span)
         others = (self._timeline.files(path) for path in self._destinations("") if language_of(path) == file.language)
         for other in others:
             span = moved_span(other, value.citation)
             # If the cited file is still there, short code such as `timeout=5` is more likely a coincidence.
             if span and (file.problem is Unreadable.MISSING or len(span.signature) >= _DISTINCTIVE_LENGTH):
-                return Written(span)
-        return Lost.UNREADABLE if file.problem else Lost.NO_MATCH
+                return OriginalCode(span)
+        return LostReason.UNREADABLE if file.problem else LostReason.NO_MATCH
 
     @cached_property
     def _without_fingerprint(self) -> dict[CodeFile | None, list[CitedValue]]:

@@ -36,7 +36,7 @@ class WorkKind(StrEnum):
     UNSAFE_PAYMENT = "unsafe payment"
 
 
-class Work(NamedTuple):
+class WorkInCode(NamedTuple):
     """Work on a `line` of a file, counted from 0. A citation of any of the `lines` covers it."""
 
     kind: WorkKind
@@ -48,7 +48,7 @@ class Work(NamedTuple):
         return span.file.path == self.file.path and overlap(span.lines, self.lines)
 
 
-def added_work(changes: Sequence[tuple[CodeFile, CodeFile]]) -> list[Work]:
+def added_work(changes: Sequence[tuple[CodeFile, CodeFile]]) -> list[WorkInCode]:
     """Return the work that these files gain, each given before and after. Work that is moved or edited isn't new."""
     may_add = any(_may_add_work(old, new) for old, new in changes)
     added = [work for _, new in changes for work in work_in(new)] if may_add else []
@@ -57,7 +57,7 @@ def added_work(changes: Sequence[tuple[CodeFile, CodeFile]]) -> list[Work]:
         return []
     removed = [work for old, _ in changes for work in work_in(old)]
     # Pair new work with old work by these keys, strictest first. Whatever stays unpaired is new.
-    keys: tuple[Callable[[Work], Hashable], ...] = (
+    keys: tuple[Callable[[WorkInCode], Hashable], ...] = (
         lambda work: (work.kind, work.file.path, _identity(work)),
         lambda work: (work.kind, _identity(work)),
         lambda work: (work.kind, work.file.path),
@@ -73,17 +73,19 @@ def added_work(changes: Sequence[tuple[CodeFile, CodeFile]]) -> list[Work]:
     return sorted(added, key=lambda work: (work.file.path, work.line, work.kind))
 
 
-def _identity(work: Work) -> tuple[str, str]:
+def _identity(work: WorkInCode) -> tuple[str, str]:
     """Return the work's own line, and the function or class that it marks. All jobs may have the same decorator."""
     file = work.file
     definitions = (file.signatures[line] for line in work.lines if is_definition(file, line))
     return file.signatures[work.line], next(definitions, "") if work.kind is WorkKind.JOB else ""
 
 
-def _unpaired(added: list[Work], removed: list[Work], key: Callable[[Work], Hashable]) -> tuple[list[Work], list[Work]]:
+def _unpaired(
+    added: list[WorkInCode], removed: list[WorkInCode], key: Callable[[WorkInCode], Hashable]
+) -> tuple[list[WorkInCode], list[WorkInCode]]:
     """Return both lists without the items that have a partner with the same key in the other."""
 
-    def without(items: list[Work], others: list[Work]) -> Iterator[Work]:
+    def without(items: list[WorkInCode], others: list[WorkInCode]) -> Iterator[WorkInCode]:
         partners = Counter(map(key, others))
         for work in items:
             partners[key(work)] -= 1
@@ -93,11 +95,11 @@ def _unpaired(added: list[Work], removed: list[Work], key: Callable[[Work], Hash
     return list(without(added, removed)), list(without(removed, added))
 
 
-def work_in(file: CodeFile) -> list[Work]:
+def work_in(file: CodeFile) -> list[WorkInCode]:
     """Return all work in a file, at most one of each kind per line."""
     rows = _rows_for(file)
     found = dict.fromkeys(islice(_matches(rows, file.lines), _MAX_MATCHES) if rows else ())
-    works = [Work(kind, file, line, _covering_lines(kind, file, line)) for kind, line in found]
+    works = [WorkInCode(kind, file, line, _covering_lines(kind, file, line)) for kind, line in found]
     unsafe = _unsafe_payments(file, works)
     works += (work._replace(kind=WorkKind.UNSAFE_PAYMENT) for work in unsafe)
     return [work for work in works if work.kind is not WorkKind.NO_RETRY]
@@ -163,7 +165,7 @@ def _definitions_around(file: CodeFile, line: int) -> list[range]:
     return [range(decorators_start(file, head), file.block(head).stop) for head in heads]
 
 
-def _unsafe_payments(file: CodeFile, works: Sequence[Work]) -> list[Work]:
+def _unsafe_payments(file: CodeFile, works: Sequence[WorkInCode]) -> list[WorkInCode]:
     """Return the payments that have no idempotency key, and that a job or retry in the same file may repeat."""
     payments = [work for work in works if work.kind is WorkKind.PAYMENT]
     if not payments:
@@ -182,7 +184,7 @@ def _unsafe_payments(file: CodeFile, works: Sequence[Work]) -> list[Work]:
     return unsafe
 
 
-def _repeated_lines(file: CodeFile, works: Sequence[Work]) -> set[int]:
+def _repeated_lines(file: CodeFile, works: Sequence[WorkInCode]) -> set[int]:
     """Return the lines in a retry, or in a job whose retries aren't switched off."""
     repeated: set[int] = set()
     no_retry_lines = set()
@@ -226,9 +228,9 @@ def _is_moved(file: CodeFile, changes: Sequence[tuple[CodeFile, CodeFile]]) -> b
     return 2 * len(lines & removed) > len(lines)
 
 
-def _whole_file_as_job(file: CodeFile) -> Work:
+def _whole_file_as_job(file: CodeFile) -> WorkInCode:
     lines = range(len(file.lines))
     code_lines = file.code_lines(lines)
-    return Work(
+    return WorkInCode(
         WorkKind.JOB, file, next((line for line in code_lines if is_definition(file, line)), code_lines[0]), lines
     )

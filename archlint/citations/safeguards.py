@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from itertools import pairwise
 
 from archlint.citations.alignment import Alignment
-from archlint.citations.following import Followed, is_argument
+from archlint.citations.following import FollowedSpan, is_argument
 from archlint.citations.numbers import declared_numbers, shows
 from archlint.citations.signs import ASSIGNING, arguments_with, has_sign, is_set_by_name, signs_of
 from archlint.citations.spans import MAX_EXTENT, CodeSpan, span_of
@@ -17,7 +17,7 @@ from archlint.production.cited_code import CodeEdit
 _FOLLOWING_LINES = 3
 
 
-def cut_of(followed: Followed, path: Path, value: object, *, is_on_call: bool) -> CodeEdit | None:
+def cut_of(followed: FollowedSpan, path: Path, value: object, *, is_on_call: bool) -> CodeEdit | None:
     """Return how the code of the safeguard at `path` is cut, or None if it may still hold.
 
     With `is_on_call`, the safeguard belongs to a call or publish, whose own statement may be what is cited.
@@ -46,7 +46,7 @@ def cut_of(followed: Followed, path: Path, value: object, *, is_on_call: bool) -
 
 
 def _is_removed_with_its_work(
-    followed: Followed, alignment: Alignment, signs: Sequence[str], *, is_on_call: bool
+    followed: FollowedSpan, alignment: Alignment, signs: Sequence[str], *, is_on_call: bool
 ) -> bool:
     """Return whether the call or function that the safeguard protects is gone too."""
     old = followed.old
@@ -97,7 +97,7 @@ def _protected_callee(tokens: Sequence[str], signs: Sequence[str]) -> str:
     return "" if is_decorator and argument is None else tokens[bracket - 1]
 
 
-def _is_set_elsewhere(followed: Followed, alignment: Alignment, signs: Sequence[str]) -> bool:
+def _is_set_elsewhere(followed: FollowedSpan, alignment: Alignment, signs: Sequence[str]) -> bool:
     """Return whether the span loses the setting to new code nearby, or to a helper that it now calls."""
     new = followed.new
     if new is not None and has_sign(new.signature, signs):

@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Report
     from archlint.engine.session import Request
     from archlint.engine.suppression.baseline import Baseline
-    from archlint.engine.suppression.baseline_update import Comparison, Update
+    from archlint.engine.suppression.baseline_update import BaselineComparison, Update
     from archlint.engine.suppression.stale_entries import Search
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -138,7 +138,7 @@ class _BaselineRun:
     output: str | None
     sources: str
 
-    def compared(self) -> Comparison:
+    def compared(self) -> BaselineComparison:
         from archlint.engine.suppression.baseline_update import compare
 
         return compare(self.baseline, self.report, self.search)
@@ -275,7 +275,7 @@ def _roots(request: Request) -> Iterator[str]:
                 yield str(repository_root(Path(path)))
 
 
-def _update_baseline(action: str, run: _BaselineRun, change: Callable[[Comparison], Update]) -> int:
+def _update_baseline(action: str, run: _BaselineRun, change: Callable[[BaselineComparison], Update]) -> int:
     """Write the baseline that `change` returns, report the change, and return the exit code.
 
     Nothing is written if a check or a plugin failed, because its entries would be lost.
@@ -296,7 +296,7 @@ def _update_baseline(action: str, run: _BaselineRun, change: Callable[[Compariso
     return exit_codes.FINDINGS if comparison.errors else exit_codes.CLEAN
 
 
-def _print_result(run: _BaselineRun, comparison: Comparison, text: str) -> None:
+def _print_result(run: _BaselineRun, comparison: BaselineComparison, text: str) -> None:
     """Write `text`, or the comparison as JSON, to the output file or to standard output."""
     from archlint.report.findings.baseline_diff import as_json
 

@@ -52,7 +52,7 @@ from archlint.report.style import visible
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report
     from archlint.engine.request import Request
-    from archlint.queries.changes import ChangedFigures
+    from archlint.queries.changes import FlowAndCostChanges
 
 PROFILES = ("starter", "standard", "strict")
 FAIL_LEVELS = ("error", "warning", "info", "never")
@@ -305,7 +305,7 @@ def command(
     elif request.stand_in is not None and os.path.isfile(manifest := os.path.normpath(request.stand_in.name)):
         show_notes([f"--from ignores {manifest}. To check both, add `from: auto` to it and run `archlint check`"])
     code = exit_codes.exit_code(report, settings.fail_on)
-    if code and settings.revision is not None and settings.revision.newer.is_hook:
+    if code and settings.revision is not None and settings.revision.head.is_hook:
         action = "push" if is_push(os.environ) else "commit"
         to_stderr(f"To bypass this hook in an emergency, such as a revert: SKIP=archlint-changes git {action}")
     return code
@@ -333,11 +333,11 @@ def _configured_formats(settings: RunSettings, outputs: tuple[Output, ...]) -> d
     return {output.file: output.format or settings.format for output in outputs}
 
 
-def _changed_values(request: Request, report: Report) -> ChangedFigures:
-    from archlint.queries.changes import changed_figures
+def _changed_values(request: Request, report: Report) -> FlowAndCostChanges:
+    from archlint.queries.changes import flow_and_cost_changes
 
     assert report.since is not None
-    return changed_figures(request, report.since)
+    return flow_and_cost_changes(request, report.since)
 
 
 def _fixable_errors(request: Request, report: Report) -> int:
@@ -462,10 +462,10 @@ def _write_reports(
     format = format if stdout_output is None else stdout_output.format or format
     has_open_points = report.not_judged or (report.since and report.since.code_notes)
     if has_open_points and (file_options.quiet or not on_stdout or format not in TEXT_FORMATS):
-        from archlint.report.findings.changed_files import not_judged_lines
+        from archlint.report.findings.changed_files import unchecked_file_lines
         from archlint.report.findings.code_notes import change_note_lines
 
-        to_stderr("\n".join(map(visible, (*change_note_lines(report), *not_judged_lines(report)))))
+        to_stderr("\n".join(map(visible, (*change_note_lines(report), *unchecked_file_lines(report)))))
     if on_stdout and format in TEXT_FORMATS:
         to_stdout(render(report, format, options_for_terminal(color, file_options)))
         return

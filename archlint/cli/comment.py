@@ -35,7 +35,7 @@ ACCESS_DENIED = (401, 403, 404)
 
 
 @dataclass(frozen=True, slots=True)
-class Host:
+class CommentApi:
     """The API for the comments of one pull or merge request. `edit` plus an id is the URL of one comment.
 
     `change` is the HTTP method that edits. `user` is the URL that says whose token it is; if that fails, `usual_author`
@@ -51,7 +51,7 @@ class Host:
     job: str
 
 
-def host_of(environment: Mapping[str, str]) -> Host | None:
+def host_of(environment: Mapping[str, str]) -> CommentApi | None:
     """Return the GitHub or GitLab API that the pipeline's environment describes.
 
     None outside of a pull or merge request, or without a token. Raises KeyError for a variable that is not set.
@@ -62,7 +62,7 @@ def host_of(environment: Mapping[str, str]) -> Host | None:
         headers = {"Authorization": f"Bearer {token.strip()}", "Accept": "application/vnd.github+json"}
         author = re.escape(environment.get("ARCHLINT_COMMENT_AUTHOR") or "github-actions[bot]")
         job = _job_id(environment, "GITHUB_WORKFLOW", "GITHUB_JOB")
-        return Host(f"{base}/{pull}/comments", f"{base}/comments/", headers, "PATCH", f"{api}/user", author, job)
+        return CommentApi(f"{base}/{pull}/comments", f"{base}/comments/", headers, "PATCH", f"{api}/user", author, job)
     if (token := environment.get("ARCHLINT_GITLAB_TOKEN")) and (number := environment.get("CI_MERGE_REQUEST_IID")):
         api = environment["CI_API_V4_URL"]
         # The pipeline of a fork runs in the fork, and its request belongs to the target project.
@@ -70,7 +70,7 @@ def host_of(environment: Mapping[str, str]) -> Host | None:
         notes = f"{api}/projects/{project}/merge_requests/{number}/notes"
         author = r"(?:project|group)_\d+_bot\w*"
         job = _job_id(environment, "CI_JOB_NAME")
-        return Host(notes, f"{notes}/", {"PRIVATE-TOKEN": token.strip()}, "PUT", f"{api}/user", author, job)
+        return CommentApi(notes, f"{notes}/", {"PRIVATE-TOKEN": token.strip()}, "PUT", f"{api}/user", author, job)
     return None
 
 
@@ -93,7 +93,7 @@ def _pull_request_number(environment: Mapping[str, str]) -> int | None:
     return number if isinstance(number, int) else None
 
 
-def keep(host: Host, report: str, folder: str = ".") -> str:
+def upsert_comment(host: CommentApi, report: str, folder: str = ".") -> str:
     """Write, replace or leave the report's comment, and return which was done.
 
     Each job has one comment for each folder that it checks.
@@ -129,7 +129,7 @@ def _mark(folder: str, job: str) -> str:
     return f"<!-- archlint report{folder_text}{job_text} -->"
 
 
-def _own_comments(host: Host) -> Iterator[dict[str, Any]]:
+def _own_comments(host: CommentApi) -> Iterator[dict[str, Any]]:
     """Yield the comments on the request that the token's user wrote."""
     author = _author_pattern(host)
     for page in range(1, MAX_PAGES + 1):
@@ -144,7 +144,7 @@ def _own_comments(host: Host) -> Iterator[dict[str, Any]]:
             return
 
 
-def _author_pattern(host: Host) -> str:
+def _author_pattern(host: CommentApi) -> str:
     """Return a regular expression for the name of the token's user."""
     try:
         return re.escape(_user_name(_request_json(host, host.user, "GET"))) or host.usual_author
@@ -171,7 +171,7 @@ class _NoRedirects(HTTPRedirectHandler):
         return None
 
 
-def _request_json(host: Host, url: str, method: str, data: object = None) -> Any:
+def _request_json(host: CommentApi, url: str, method: str, data: object = None) -> Any:
     """Send a request to the host's API, and return its JSON answer."""
     content = None if data is None else json.dumps(data).encode()
     headers = {**host.headers, "Content-Type": "application/json", "User-Agent": "archlint"}
@@ -189,7 +189,7 @@ def _post_report(arguments: list[str], environment: Mapping[str, str]) -> str:
         host = host_of(environment)
         if host is None:
             return "comment not posted: no pull request or no token"
-        return keep(host, _read_report(arguments[0]), *arguments[1:2])
+        return upsert_comment(host, _read_report(arguments[0]), *arguments[1:2])
     except HTTPError as error:
         return f"comment not posted: the server returned HTTP {error.code}{_cause(error)}"
     except KeyError as error:

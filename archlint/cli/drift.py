@@ -110,7 +110,7 @@ def _drift_from_monitoring(monitoring: Monitoring, manifest: Loaded) -> list[Dri
 
     system = monitoring.system_of(manifest)
     with progress(monitoring.progress_line):
-        measurements = monitoring.figures(system)
+        measurements = monitoring.measurements(system)
     show_notes(monitoring.notes)
     if not measurements:
         raise UsageError("no metrics match any component in the manifest, so there is nothing to compare")

@@ -130,14 +130,14 @@ def _is_same_file(path: str, other: str | None) -> bool:
 def _reject_other_file(path: str, system: str) -> None:
     """Raise UsageError if the file has anything but an earlier export of this system."""
     from archlint.engine.teams.copies import export_date
-    from archlint.engine.teams.links import Described
-    from archlint.files.boundary import refuse_link_out
+    from archlint.engine.teams.links import DescribedSystem
+    from archlint.files.boundary import reject_link_out
     from archlint.files.discovery import read_source
 
-    refuse_link_out(path)
+    reject_link_out(path)
     if not os.path.isfile(path):
         return
-    earlier = Described(read_source(Path(path)))
+    earlier = DescribedSystem(read_source(Path(path)))
     if earlier.text.strip() and (export_date(earlier.loaded.document) is None or earlier.name != system):
         raise UsageError(f"won't overwrite {path}, which isn't an export of '{system}'; delete it or use another path")
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 import click
 
 from archlint.cli.monitoring import monitoring_options, split_files_and_monitoring
-from archlint.cli.output import refuse_read_only, show_notes, to_file, to_stderr, to_stdout
+from archlint.cli.output import reject_read_only, show_notes, to_file, to_stderr, to_stdout
 from archlint.cli.parameters import force_option, format_option, output_option, paths_argument
 from archlint.cli.progress import progress
 from archlint.cli.reports import put
@@ -22,9 +22,9 @@ from archlint.cli.sources import (
     drafted_text,
     live_request,
     objective_option,
+    print_import_notes,
     questions_about,
     requested_sources,
-    tell,
     with_option,
 )
 from archlint.engine import exit_codes
@@ -95,7 +95,7 @@ def command(
         imported = import_sources(
             files, name, stdin, flows=into is None, objective=objective, choice=chosen_for(paths), observed=observed
         )
-    tell(imported)
+    print_import_notes(imported)
     if into is not None:
         return _merge_into_manifest(imported, monitoring, into, is_written)
     if monitoring is not None:
@@ -137,15 +137,15 @@ def _merge_into_manifest(imported: Imported | None, monitoring: Monitoring | Non
 
     from archlint.drift.run import contradictions
     from archlint.editing.live_values import merged_under
-    from archlint.editing.merging import Merged, MergeError, difference, merge
+    from archlint.editing.merging import MergeError, MergeResult, difference, merge
     from archlint.engine.live.joining import fit_draft_to_manifest
     from archlint.engine.texts import join_with_files
-    from archlint.files.boundary import refuse_link_out
+    from archlint.files.boundary import reject_link_out
     from archlint.files.discovery import read_source
     from archlint.manifest.loading import load
     from archlint.report.style import visible
 
-    refuse_link_out(into)
+    reject_link_out(into)
     source = read_source(Path(into))
     loaded = load(source.content, source.name)
     if loaded.manifest is None:
@@ -156,7 +156,7 @@ def _merge_into_manifest(imported: Imported | None, monitoring: Monitoring | Non
         if imported is not None and draft is not None:
             merged = merged_under(loaded, joined.document, fit_draft_to_manifest(loaded.document, imported))
         else:
-            merged = merge(loaded.document, imported.finished, {}) if imported else Merged(loaded.document.text)
+            merged = merge(loaded.document, imported.finished, {}) if imported else MergeResult(loaded.document.text)
     except MergeError as error:
         raise UsageError(str(error)) from error
     text = (
@@ -170,7 +170,7 @@ def _merge_into_manifest(imported: Imported | None, monitoring: Monitoring | Non
         for line in contradictions(loaded, imported):
             to_stderr(visible(line))
     if is_written and text != loaded.document.text:
-        refuse_read_only(into)
+        reject_read_only(into)
         to_file(into, text, mark=source.content.startswith(BOM_UTF8))
     elif text != loaded.document.text:
         to_stderr(f"dry run; use --write to add this to {source.name}")

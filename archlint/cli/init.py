@@ -10,7 +10,14 @@ import click
 
 from archlint.cli.output import to_file, to_stderr, to_stdout
 from archlint.cli.progress import progress
-from archlint.cli.sources import choice_options, chosen_for, drafted_text, objective_option, print_inventory, tell
+from archlint.cli.sources import (
+    choice_options,
+    chosen_for,
+    drafted_text,
+    objective_option,
+    print_import_notes,
+    print_inventory,
+)
 from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
 from archlint.files.paths import relative_path
@@ -80,12 +87,12 @@ def _live_manifest_text(folder: str, sources: tuple[str, ...], name: str | None,
     from archlint.editing.live_starter import live_starter
     from archlint.importers import DEPLOYED
     from archlint.importers.drafting.flows import SYSTEM_OBJECTIVE
-    from archlint.importers.importing import AUTO, Asked, import_sources
+    from archlint.importers.importing import AUTO, SourceRequest, import_sources
     from archlint.records import replace
 
     choice = replace(chosen_for([folder]), manifest_folder=os.path.realpath(folder))
     from_value = _from_value(folder, sources)
-    requested = [Asked(source, (folder,)) for source in sources or (AUTO,)]
+    requested = [SourceRequest(source, (folder,)) for source in sources or (AUTO,)]
     with progress("importing"):
         imported = import_sources(requested, name, objective=SYSTEM_OBJECTIVE, choice=choice)
     for remark in imported.errors:
@@ -126,15 +133,15 @@ def _write_copied_manifest(
     folder: str, target: str, sources: tuple[str, ...], empty: bool, name: str | None, objective: str | None
 ) -> int:
     """Write a manifest with values copied from the folder's files, or a starter. Return the exit code."""
-    from archlint.importers.importing import AUTO, Asked, import_sources
+    from archlint.importers.importing import AUTO, SourceRequest, import_sources
 
     text = None
     if not empty:
-        requested = [Asked(source, (folder,)) for source in sources or (AUTO,)]
+        requested = [SourceRequest(source, (folder,)) for source in sources or (AUTO,)]
         with progress("importing"):
             imported = import_sources(requested, name, objective=objective, choice=chosen_for([folder]))
         if sources or _confirm_draft(imported):
-            tell(imported)
+            print_import_notes(imported)
             text = drafted_text(imported) if imported.components else None
     to_file(target, _write_schema(folder) + (text or _starter(folder, name)))
     remark = "" if text else " (a template to fill in)"

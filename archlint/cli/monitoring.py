@@ -12,8 +12,8 @@ from archlint.files.errors import UsageError
 from archlint.importers import PROMETHEUS
 
 if TYPE_CHECKING:
-    from archlint.importers.importing import Asked
-    from archlint.prometheus.history import Span
+    from archlint.importers.importing import SourceRequest
+    from archlint.prometheus.history import TimeSpan
     from archlint.prometheus.run import Monitoring
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -40,7 +40,9 @@ def monitoring_options(function: F) -> F:
     return function
 
 
-def split_files_and_monitoring(asked: Sequence[Asked], places: Sequence[str]) -> tuple[list[Asked], Monitoring | None]:
+def split_files_and_monitoring(
+    asked: Sequence[SourceRequest], places: Sequence[str]
+) -> tuple[list[SourceRequest], Monitoring | None]:
     """Return the sources that are files, and the Prometheus server if one is named.
 
     `places` are the other paths that the run reads.
@@ -83,11 +85,11 @@ def _monitoring_of_options(address: str, options: dict[str, Any], places: Sequen
 
 def _read_secret(file: str | None, variable: str) -> str | None:
     """Return the secret in the file or, without a file, in the environment variable; None if that is not set."""
-    from archlint.files.boundary import refuse_link_out
+    from archlint.files.boundary import reject_link_out
 
     if file is None:
         return os.environ.get(variable, "").strip() or None
-    refuse_link_out(file)
+    reject_link_out(file)
     try:
         with open(file, "rb") as stream:
             content = stream.read(2**16)
@@ -111,12 +113,12 @@ def _parse_seconds(option: str, text: str, shortest: str, longest: str) -> float
     raise UsageError(f"{option} {text}: expected a duration from {shortest} to {longest}, including the unit")
 
 
-def _window(length: str, until: str | None) -> Span:
+def _window(length: str, until: str | None) -> TimeSpan:
     """Return the time span to measure. Its length is in whole minutes, or in whole hours beyond a day."""
     import time
     from datetime import UTC, datetime
 
-    from archlint.prometheus.history import DAY, HOUR, MINUTE, Span
+    from archlint.prometheus.history import DAY, HOUR, MINUTE, TimeSpan
 
     seconds = _parse_seconds("--window", length, "1m", _LONGEST_WINDOW)
     unit = HOUR if seconds > DAY else MINUTE
@@ -127,4 +129,4 @@ def _window(length: str, until: str | None) -> Span:
             end = int(moment.replace(tzinfo=moment.tzinfo or UTC).timestamp())
     except (ValueError, OverflowError, OSError) as error:
         raise UsageError(f"--until {until}: expected a timestamp such as 2026-11-15T12:00:00Z") from error
-    return Span(end - round(seconds / unit) * unit, end)
+    return TimeSpan(end - round(seconds / unit) * unit, end)

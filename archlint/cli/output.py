@@ -12,7 +12,7 @@ from typing import TextIO
 
 import click
 
-from archlint.files.boundary import refuse_link_out, repository_of
+from archlint.files.boundary import reject_link_out, repository_of
 from archlint.files.errors import UsageError
 from archlint.records import replace
 from archlint.report import RenderOptions
@@ -104,7 +104,7 @@ def delete_old_report(path: str) -> None:
 
     An empty file outside of a repository stays: GitHub prepares one for the summary of each step.
     """
-    refuse_link_out(path)
+    reject_link_out(path)
     target = os.path.realpath(path)
     if is_stream(path) or not os.path.isfile(target):
         return
@@ -119,7 +119,7 @@ def to_file(path: str, text: str, mark: bool = False) -> None:
     to_files({path: "\ufeff" * mark + text})
 
 
-def refuse_read_only(path: str) -> None:
+def reject_read_only(path: str) -> None:
     """Raise UsageError if the user may not write the file."""
     # Replacing a file needs only the right to write its folder.
     if os.path.isfile(path) and not os.access(path, os.W_OK):
@@ -135,7 +135,7 @@ def to_files(texts: Mapping[str, str | bytes]) -> None:
     temporary_files: dict[str, str] = {}
     try:
         for path, text in texts.items():
-            refuse_link_out(path)
+            reject_link_out(path)
             content = text if isinstance(text, bytes) else encode_text(text, "utf-8")
             with _write_errors_as_usage(path):
                 if is_stream(path):

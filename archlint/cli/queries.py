@@ -25,7 +25,7 @@ from archlint.cli.sources import (
 )
 from archlint.engine import exit_codes
 from archlint.engine.configuration.keys import FAIL_LEVELS
-from archlint.files.boundary import refuse_link_out
+from archlint.files.boundary import reject_link_out
 from archlint.files.errors import NoManifestError
 from archlint.records import replace
 
@@ -64,7 +64,7 @@ _OPTIONS = (
 def _reject_links_out(context: click.Context, option: click.Parameter, files: tuple[str, ...]) -> tuple[str, ...]:
     """Return the files unchanged. Raises UsageError if one is a link that leads out of its repository."""
     for file in files:
-        refuse_link_out(file)
+        reject_link_out(file)
     return files
 
 

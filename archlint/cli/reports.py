@@ -54,9 +54,9 @@ class ReportingCommand(click.Command):
 def put(text: str, output: str | None, *, json: bool = False) -> None:
     """Write a report to the file of --output, or to standard output."""
     if output is not None:
-        from archlint.cli.overwrite_guard.inputs import refuse_inputs
+        from archlint.cli.overwrite_guard.inputs import reject_inputs
 
-        refuse_inputs([output], click.get_current_context())
+        reject_inputs([output], click.get_current_context())
         to_file(output, text)
     else:
         to_stdout(text, "utf-8" if json else None)
@@ -83,13 +83,13 @@ def delete_old(files: Sequence[str], context: click.Context, configured: Mapping
     has the format of each file that a configuration names.
     """
     if files:
-        from archlint.cli.overwrite_guard.inputs import refuse_inputs
-        from archlint.cli.overwrite_guard.old_reports import refuse_other_file
+        from archlint.cli.overwrite_guard.inputs import reject_inputs
+        from archlint.cli.overwrite_guard.old_reports import reject_other_file
 
-        refuse_inputs(files, context)
+        reject_inputs(files, context)
         for file in files:
             if configured and file in configured:
-                refuse_other_file(file, configured[file])
+                reject_other_file(file, configured[file])
     for file in files:
         delete_old_report(file)
 

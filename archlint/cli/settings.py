@@ -12,7 +12,7 @@ import click
 from click.core import ParameterSource
 
 from archlint.cli.parameters import STANDARD_OUTPUT, Output, output_of
-from archlint.engine.configuration.search import Configuration, Configurations, Stated, exclusion
+from archlint.engine.configuration.search import Configuration, Configurations, ConfiguredValue, exclusion
 from archlint.files.discovery import shown_path
 from archlint.files.errors import UsageError
 from archlint.files.hook import is_hook
@@ -60,7 +60,7 @@ class Setting:
 
     value: Any
     source: str = DEFAULT
-    stated: Stated | None = None
+    stated: ConfiguredValue | None = None
 
     @property
     def origin(self) -> str:
@@ -88,7 +88,7 @@ class RunSettings:
             self.configurations = configurations_for(options, _searched_paths(options), self.revision)
         self._deciding = self.configurations.of_run()
 
-    def _stated(self, key: str) -> Stated | None:
+    def _stated(self, key: str) -> ConfiguredValue | None:
         """Return what the configuration sets for a key, or None.
 
         With --new-since, a key that decides findings is read from the configuration of that revision.
@@ -205,7 +205,7 @@ class RunSettings:
             names = ", ".join(sorted(keys))
             yield f"this run ignores {names} in {shown_path(file)}; run archlint from that project's folder instead"
 
-    def _is_in_effect(self, stated: Stated) -> bool:
+    def _is_in_effect(self, stated: ConfiguredValue) -> bool:
         """Return whether this run has the value that a configuration sets for one of `_DECIDING_KEYS`."""
         key = str(stated.path[0])
         if key == "baseline":
@@ -313,7 +313,7 @@ def rules_of(configuration: Configuration) -> tuple[str, ...]:
     return tuple(configuration.paths("rules"))
 
 
-def _texts_with_paths(stated: Stated) -> Iterator[tuple[str, tuple[int, ...]]]:
+def _texts_with_paths(stated: ConfiguredValue) -> Iterator[tuple[str, tuple[int, ...]]]:
     """Yield (string, path within the setting) for a setting that is a string or a list of strings."""
     if isinstance(stated.value, str):
         yield stated.value, ()
@@ -321,7 +321,7 @@ def _texts_with_paths(stated: Stated) -> Iterator[tuple[str, tuple[int, ...]]]:
         yield from ((text, (index,)) for index, text in enumerate(stated.value))
 
 
-def _configured_output(stated: Stated, text: str, *below: int) -> Output:
+def _configured_output(stated: ConfiguredValue, text: str, *below: int) -> Output:
     """Return a configured `output`, with its file relative to the configuration."""
     try:
         output = output_of(text)
@@ -330,7 +330,7 @@ def _configured_output(stated: Stated, text: str, *below: int) -> Output:
     return output if output.file == STANDARD_OUTPUT else Output(stated.located(output.file), output.format)
 
 
-def _configured_folder(stated: Stated, text: str, *below: int) -> Path:
+def _configured_folder(stated: ConfiguredValue, text: str, *below: int) -> Path:
     """Return the path of a configured folder. Raises an error if it is missing, or has a link out of the repository."""
     path = Path(stated.located(text))
     if not path.is_dir():
@@ -341,15 +341,15 @@ def _configured_folder(stated: Stated, text: str, *below: int) -> Path:
     return path
 
 
-def _reject_outside(stated: Stated, file: Path, *below: int) -> None:
+def _reject_outside(stated: ConfiguredValue, file: Path, *below: int) -> None:
     """Raise an error if a link in a configured folder leads out of the repository."""
-    from archlint.files.boundary import refuse_link_out, why_outside
+    from archlint.files.boundary import reject_link_out, why_outside
 
     root = stated.file.root
     reason = None if root is None else why_outside(str(file), root)
     if reason is not None:
         raise stated.error(f"`{file.name}` in this folder {reason}", *below)
-    refuse_link_out(file)
+    reject_link_out(file)
 
 
 def settings_as_text(run: Iterable[tuple[str, Any, str]], manifests: Iterable[tuple[list[str], Any]]) -> str:

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Report
     from archlint.engine.session import Request
     from archlint.files.revision import Revision
-    from archlint.importers.importing import Asked, Imported
+    from archlint.importers.importing import Imported, SourceRequest
     from archlint.importers.selection.record import Choice
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -73,12 +73,12 @@ def chosen_for(paths: Sequence[str], revision: Revision | None = None) -> Choice
     """
     from archlint.cli.settings import configurations_for
     from archlint.engine.live.choice import configured_choice
-    from archlint.files.boundary import refuse_link_out
+    from archlint.files.boundary import reject_link_out
 
     options = click.get_current_context().params
     environment = _chosen_environment()
     for path in (*options["values"], *options["var_file"], *options["charts"]):
-        refuse_link_out(path)
+        reject_link_out(path)
     places = [path for path in paths if path != STANDARD_INPUT and os.path.exists(path)] or ["."]
     choice = configured_choice(configurations_for(options, places, revision).of_run())
     return replace(
@@ -134,27 +134,27 @@ def objective_for(objective: str | None, source: str | None) -> str | None:
     return objective
 
 
-def requested_sources(source: str | None, paths: tuple[str, ...], further: tuple[str, ...]) -> list[Asked]:
+def requested_sources(source: str | None, paths: tuple[str, ...], further: tuple[str, ...]) -> list[SourceRequest]:
     """Return the sources of a command line: the first with its paths, and each `--with SOURCE=PATH`."""
     from archlint.importers import PROMETHEUS
-    from archlint.importers.importing import Asked
+    from archlint.importers.importing import SourceRequest
 
     if source is None:
         raise UsageError("--with requires --from SOURCE")
-    sources = [Asked(source, paths)]
+    sources = [SourceRequest(source, paths)]
     for text in further:
         name, equals, path = text.partition("=")
         if not equals or not path or "://" in name:
             raise UsageError(
                 f"--with {'URL' if '://' in text else text}: expected SOURCE=PATH, such as backstage=catalog-info.yaml"
             )
-        sources.append(Asked(name, (path,)))
+        sources.append(SourceRequest(name, (path,)))
     if any("://" in path for requested in sources if requested.source != PROMETHEUS for path in requested.paths):
         raise UsageError("only the prometheus source accepts a URL; the others read files")
     return sources
 
 
-def tell(imported: Imported) -> None:
+def print_import_notes(imported: Imported) -> None:
     """Print the remarks and the inventory of an import to standard error."""
     for remark in imported.shown_remarks:
         to_stderr(visible(str(remark)))
@@ -174,7 +174,7 @@ def print_inventory(imported: Imported) -> None:
 
 def drafted_text(imported: Imported) -> str:
     """Return the text of a draft, with the most useful questions in its heading."""
-    from archlint.editing.questions import first_questions, judged, with_gaps_accepted
+    from archlint.editing.questions import check_draft, first_questions, with_gaps_accepted
     from archlint.queries.drafted import ignored_in_files
     from archlint.report.inventory import full_lines
 
@@ -182,7 +182,7 @@ def drafted_text(imported: Imported) -> str:
     if not imported.components:
         return imported.text((), inventory)
     bare_text = imported.text()
-    report = judged(bare_text, "draft", datetime.date(2000, 1, 1))
+    report = check_draft(bare_text, "draft", datetime.date(2000, 1, 1))
     return with_gaps_accepted(
         imported.text(first_questions(report), inventory),
         bare_text,

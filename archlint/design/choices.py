@@ -18,7 +18,7 @@ MAX_FUNCTIONS_RATE = 300.0
 
 
 @dataclass(frozen=True, slots=True)
-class Layout:
+class RegionLayout:
     """The regions of a design and the names of all their zones. All regions serve, and the first one leads."""
 
     regions: tuple[str, ...]
@@ -83,7 +83,7 @@ class Choice:
     `extra_standby`: the store has a standby that neither the layout nor a capability calls for.
     """
 
-    layout: Layout
+    layout: RegionLayout
     store: Store
     reads: str = "store"
     broker: Broker | None = None
@@ -203,7 +203,7 @@ def _flag_options(is_open: bool) -> tuple[bool, ...]:
     return (False, True) if is_open else (False,)
 
 
-def may_run_on_one_node(store: Store, layout: Layout, load: Workload) -> bool:
+def may_run_on_one_node(store: Store, layout: RegionLayout, load: Workload) -> bool:
     """Return whether a shard of the store may have a leader and no standby."""
     return store.managed and store.leader and len(layout.places) == 1 and "FaultTolerance" not in load.needs
 
@@ -232,7 +232,7 @@ def _supports_reads(store: Store, reads: str) -> bool:
     return store.is_postgresql
 
 
-def layouts(requirements: Requirements) -> Iterator[Layout]:
+def layouts(requirements: Requirements) -> Iterator[RegionLayout]:
     """Yield the layouts to try: the required regions, else one to three, each with one to three allowed zones.
 
     A constraint only removes layouts, so a design never costs more without it.
@@ -246,7 +246,7 @@ def layouts(requirements: Requirements) -> Iterator[Layout]:
         allowed = [_allowed_zones(region, requirements) for region in regions]
         max_zones = min(3, requirements.zones or 3, *map(len, allowed))
         for count in range(1, max_zones + 1):
-            yield Layout(regions, tuple(zone for zones in allowed for zone in zones[:count]))
+            yield RegionLayout(regions, tuple(zone for zones in allowed for zone in zones[:count]))
 
 
 def _allowed_zones(region: str, requirements: Requirements) -> list[str]:

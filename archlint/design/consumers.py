@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.design.sizing import Size, ceil_to_multiple, count_to_survive_loss
+from archlint.design.sizing import FleetSize, ceil_to_multiple, count_to_survive_loss
 from archlint.records import dataclass
 
 CATCHING_UP = 1.5
@@ -17,7 +17,7 @@ class ConsumerGroup:
     """
 
     topic: str
-    machines: Size
+    machines: FleetSize
     rate: float
     time: float
     batch: int

@@ -24,7 +24,7 @@ _SIMILARITY = 0.75
 
 
 @dataclass(frozen=True, slots=True)
-class Field:
+class RequirementKey:
     """What a key accepts and means. `worst` is the end of a range that counts; `words` are the allowed values."""
 
     kind: Kind
@@ -33,68 +33,76 @@ class Field:
     words: tuple[str, ...] = ()
 
 
-FIELDS: Mapping[str, Field] = {
-    "name": Field("word", "Name of the system"),
-    "domain": Field("word", "Business domain, such as payments, feed, inventory or iot. Determines consistency needs"),
-    "peak": Field("rate", "Peak request rate. Counts only writes if `reads` is set"),
-    "reads": Field("rate", "Peak rate of read-only requests"),
-    "writes": Field("rate", "Peak rate of write requests. An alternative to `peak`"),
-    "searches": Field("rate", "Peak rate of full-text searches, which count as part of the reads"),
-    "mean": Field("rate", "Average request rate over 30 days, used to estimate cost"),
-    "surge": Field("multiple", "Traffic spike the system must survive, as a multiple of peak load"),
-    "excess": Field(
+FIELDS: Mapping[str, RequirementKey] = {
+    "name": RequirementKey("word", "Name of the system"),
+    "domain": RequirementKey(
+        "word", "Business domain, such as payments, feed, inventory or iot. Determines consistency needs"
+    ),
+    "peak": RequirementKey("rate", "Peak request rate. Counts only writes if `reads` is set"),
+    "reads": RequirementKey("rate", "Peak rate of read-only requests"),
+    "writes": RequirementKey("rate", "Peak rate of write requests. An alternative to `peak`"),
+    "searches": RequirementKey("rate", "Peak rate of full-text searches, which count as part of the reads"),
+    "mean": RequirementKey("rate", "Average request rate over 30 days, used to estimate cost"),
+    "surge": RequirementKey("multiple", "Traffic spike the system must survive, as a multiple of peak load"),
+    "excess": RequirementKey(
         "word", "Whether surge traffic above the peak is shed or waits at the edge", words=("shed", "wait")
     ),
-    "cacheable": Field(
+    "cacheable": RequirementKey(
         "fraction", "Share of reads that are the same for all users and may be up to `max_age` old", "low"
     ),
-    "pages": Field("amount", "Number of distinct responses that cover most cacheable reads"),
-    "max_age": Field("duration", "How long a CDN may cache a response", "low"),
-    "connections": Field("amount", "Number of concurrent long-lived connections, such as WebSockets"),
-    "fan_out": Field("amount", "Number of connections each write is pushed to"),
-    "users": Field("amount", "Active users"),
-    "data": Field("bytes", "Total data size, before replication"),
-    "indexed": Field("bytes", "How much of `data` is searchable"),
-    "files": Field("bytes", "How much of `data` is files, such as images, videos and documents"),
-    "file_size": Field("bytes", "Average file size"),
-    "uploads": Field("rate", "Peak rate of file uploads"),
-    "downloads": Field("rate", "Peak rate of file downloads"),
-    "cold": Field("bytes", "How much of `data` is retained but never read by requests, not counting `files`"),
-    "growth": Field("growth", "Monthly growth in load and data"),
-    "record": Field("bytes", "Size of a request or record"),
-    "queries_per_request": Field("amount", "Sequential datastore reads or writes per request. Defaults to 1"),
-    "partition_key": Field("word", "Key for records and messages, such as tenant. The default depends on `domain`"),
-    "busiest_key": Field("fraction", "Share of requests that go to the busiest partition key value"),
-    "request_time": Field("duration", "CPU time per request in your own code"),
-    "query_time": Field("duration", "CPU time per read in PostgreSQL"),
-    "transaction_time": Field("duration", "CPU time for 20 statements in CockroachDB, summed over all nodes"),
-    "search_time": Field("duration", "CPU time per search, summed over all shards"),
-    "partition_throughput": Field("throughput", "How fast your consumer reads one Kafka partition", "low"),
-    "objective": Field("fraction", "Availability SLO: the share of requests that must succeed over 30 days"),
-    "latency_p99": Field("duration", "Target for p99 request latency", "low"),
-    "rpo": Field(
+    "pages": RequirementKey("amount", "Number of distinct responses that cover most cacheable reads"),
+    "max_age": RequirementKey("duration", "How long a CDN may cache a response", "low"),
+    "connections": RequirementKey("amount", "Number of concurrent long-lived connections, such as WebSockets"),
+    "fan_out": RequirementKey("amount", "Number of connections each write is pushed to"),
+    "users": RequirementKey("amount", "Active users"),
+    "data": RequirementKey("bytes", "Total data size, before replication"),
+    "indexed": RequirementKey("bytes", "How much of `data` is searchable"),
+    "files": RequirementKey("bytes", "How much of `data` is files, such as images, videos and documents"),
+    "file_size": RequirementKey("bytes", "Average file size"),
+    "uploads": RequirementKey("rate", "Peak rate of file uploads"),
+    "downloads": RequirementKey("rate", "Peak rate of file downloads"),
+    "cold": RequirementKey("bytes", "How much of `data` is retained but never read by requests, not counting `files`"),
+    "growth": RequirementKey("growth", "Monthly growth in load and data"),
+    "record": RequirementKey("bytes", "Size of a request or record"),
+    "queries_per_request": RequirementKey("amount", "Sequential datastore reads or writes per request. Defaults to 1"),
+    "partition_key": RequirementKey(
+        "word", "Key for records and messages, such as tenant. The default depends on `domain`"
+    ),
+    "busiest_key": RequirementKey("fraction", "Share of requests that go to the busiest partition key value"),
+    "request_time": RequirementKey("duration", "CPU time per request in your own code"),
+    "query_time": RequirementKey("duration", "CPU time per read in PostgreSQL"),
+    "transaction_time": RequirementKey("duration", "CPU time for 20 statements in CockroachDB, summed over all nodes"),
+    "search_time": RequirementKey("duration", "CPU time per search, summed over all shards"),
+    "partition_throughput": RequirementKey("throughput", "How fast your consumer reads one Kafka partition", "low"),
+    "objective": RequirementKey("fraction", "Availability SLO: the share of requests that must succeed over 30 days"),
+    "latency_p99": RequirementKey("duration", "Target for p99 request latency", "low"),
+    "rpo": RequirementKey(
         "duration", "Recovery point objective: acceptable data loss if a zone, or one of several regions, fails", "low"
     ),
-    "rto": Field(
+    "rto": RequirementKey(
         "duration", "Recovery time objective: acceptable downtime if a zone, or one of several regions, fails", "low"
     ),
-    "provider": Field("word", "Cloud provider. Defaults to the provider of `regions`, or AWS", words=tuple(CLOUDS)),
-    "stores": Field("words", "The only datastores the design may use, such as postgresql"),
-    "exclude": Field("words", "Datastores the design must not use. `self-hosted` excludes any you would run yourself"),
-    "home_regions": Field("flag", "Whether each record is only used from one region"),
-    "regions": Field("words", "The exact regions to deploy in, or the zones the design may use"),
-    "zones": Field("count", "Maximum number of zones per region"),
-    "requires": Field("words", "Required capabilities. See `archlint catalog capabilities`"),
-    "teams": Field("count", "Number of teams that build and run the system"),
-    "budget": Field("money", "Maximum monthly cost, including operations staff", "low"),
-    "externals": Field("externals", "Third-party services that requests depend on"),
+    "provider": RequirementKey(
+        "word", "Cloud provider. Defaults to the provider of `regions`, or AWS", words=tuple(CLOUDS)
+    ),
+    "stores": RequirementKey("words", "The only datastores the design may use, such as postgresql"),
+    "exclude": RequirementKey(
+        "words", "Datastores the design must not use. `self-hosted` excludes any you would run yourself"
+    ),
+    "home_regions": RequirementKey("flag", "Whether each record is only used from one region"),
+    "regions": RequirementKey("words", "The exact regions to deploy in, or the zones the design may use"),
+    "zones": RequirementKey("count", "Maximum number of zones per region"),
+    "requires": RequirementKey("words", "Required capabilities. See `archlint catalog capabilities`"),
+    "teams": RequirementKey("count", "Number of teams that build and run the system"),
+    "budget": RequirementKey("money", "Maximum monthly cost, including operations staff", "low"),
+    "externals": RequirementKey("externals", "Third-party services that requests depend on"),
 }
-EXTERNAL: Mapping[str, Field] = {
-    "name": Field("word", "Name of the service"),
-    "latency_p99": Field("duration", "The service's p99 latency"),
-    "availability": Field("fraction", "Share of requests to the service that succeed", "low"),
-    "rate_limit": Field("rate", "Maximum request rate the service allows you", "low"),
-    "later": Field("flag", "Whether it is called from a queue, so that no request waits for it"),
+EXTERNAL: Mapping[str, RequirementKey] = {
+    "name": RequirementKey("word", "Name of the service"),
+    "latency_p99": RequirementKey("duration", "The service's p99 latency"),
+    "availability": RequirementKey("fraction", "Share of requests to the service that succeed", "low"),
+    "rate_limit": RequirementKey("rate", "Maximum request rate the service allows you", "low"),
+    "later": RequirementKey("flag", "Whether it is called from a queue, so that no request waits for it"),
 }
 
 
@@ -110,7 +118,7 @@ def parameter_in(label: str) -> float | None:
         return None
 
 
-def problems_in(data: Mapping[str, Any], fields: Mapping[str, Field], path: Path) -> Iterator[Problem]:
+def problems_in(data: Mapping[str, Any], fields: Mapping[str, RequirementKey], path: Path) -> Iterator[Problem]:
     """Yield a problem for each unknown key and each invalid value in the requirements."""
     for key, value in data.items():
         key_path = (*path, key)
@@ -125,7 +133,7 @@ def problems_in(data: Mapping[str, Any], fields: Mapping[str, Field], path: Path
                     yield Problem("MAN002", "`name` is missing", (*key_path, index), "key")
 
 
-def _value_problem(value: object, field: Field, key: str) -> str | None:
+def _value_problem(value: object, field: RequirementKey, key: str) -> str | None:
     """Return a message that says what is wrong with the value of a key, or None if it is valid."""
     if field.kind == "flag":
         return None if isinstance(value, bool) else f"`{key}` must be true or false"
@@ -213,7 +221,7 @@ _SYNONYMS = {
 """What people write in place of a key."""
 
 
-def _key_hint(key: str, fields: Mapping[str, Field]) -> str:
+def _key_hint(key: str, fields: Mapping[str, RequirementKey]) -> str:
     """Return the end of the message for an unknown key: the key that may be meant, or else all known keys."""
 
     matches = [name for name, synonyms in _SYNONYMS.items() if key in synonyms and name in fields]
@@ -221,7 +229,7 @@ def _key_hint(key: str, fields: Mapping[str, Field]) -> str:
     return f"; did you mean `{name}`?" if name else f"; valid keys: {', '.join(fields)}"
 
 
-def values_of(data: Mapping[str, Any], fields: Mapping[str, Field]) -> Iterator[tuple[str, Any]]:
+def values_of(data: Mapping[str, Any], fields: Mapping[str, RequirementKey]) -> Iterator[tuple[str, Any]]:
     """Yield each key of valid requirements with its parsed value, in canonical units."""
     for key, value in data.items():
         kind = fields[key].kind
@@ -248,7 +256,7 @@ def requirements_schema() -> dict[str, Any]:
     }
 
 
-def _object_schema(fields: Mapping[str, Field], required: tuple[str, ...]) -> dict[str, Any]:
+def _object_schema(fields: Mapping[str, RequirementKey], required: tuple[str, ...]) -> dict[str, Any]:
     properties = {name: {**_field_schema(field), "description": field.says} for name, field in fields.items()}
     return {
         "type": "object",
@@ -259,7 +267,7 @@ def _object_schema(fields: Mapping[str, Field], required: tuple[str, ...]) -> di
     }
 
 
-def _field_schema(field: Field) -> dict[str, Any]:
+def _field_schema(field: RequirementKey) -> dict[str, Any]:
     if field.kind == "flag":
         return {"type": "boolean"}
     if field.words:

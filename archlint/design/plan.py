@@ -7,13 +7,13 @@ from bisect import bisect_left
 from collections.abc import Iterator
 from functools import cache
 
-from archlint.design.choices import Choice, Layout
+from archlint.design.choices import Choice, RegionLayout
 from archlint.design.clouds import Cloud
 from archlint.design.consumers import CATCHING_UP, ConsumerGroup
 from archlint.design.latencies import in_sequence, request_time
 from archlint.design.offers import Offers
 from archlint.design.requirements import External, Requirements
-from archlint.design.sizing import Size, Spread, StoreSize, ceil_to_multiple, count_after_loss, fleets, functions
+from archlint.design.sizing import FleetSize, Spread, StoreSize, ceil_to_multiple, count_after_loss, fleets, functions
 from archlint.design.storage import (
     OPERATOR_COST,
     index_staff,
@@ -87,14 +87,14 @@ class Plan:
     asked: Requirements
     load: Workload
     offers: Offers
-    service: Size
+    service: FleetSize
     store: StoreSize
-    cache: Size | None
+    cache: FleetSize | None
     log: StoreSize | None
     index: StoreSize | None
-    worker: Size | None
-    retrier: Size | None
-    gateway: Size | None
+    worker: FleetSize | None
+    retrier: FleetSize | None
+    gateway: FleetSize | None
     held: float
     write: Latency
     read: Latency
@@ -105,7 +105,7 @@ class Plan:
     consumers: tuple[ConsumerGroup, ...]
 
     @property
-    def layout(self) -> Layout:
+    def layout(self) -> RegionLayout:
         return self.choice.layout
 
     @property
@@ -250,7 +250,7 @@ class Planner:
         )  # fmt: skip
 
     def _consumer_groups(
-        self, choice: Choice, write: Latency, worker: Size | None, retrier: Size | None
+        self, choice: Choice, write: Latency, worker: FleetSize | None, retrier: FleetSize | None
     ) -> Iterator[ConsumerGroup]:
         """Yield the consumer groups of the worker and of the retrier, for those that the plan has."""
         load = self._loads[choice.streamed]
@@ -298,7 +298,7 @@ class Planner:
         storage = bill(objects, "storage", load.files) + bill(objects, "storage", load.cold, cloud.cold[1])
         return traffic + storage + bill(objects, "writes", load.uploads * month)
 
-    def _compute_transfer_cost(self, layout: Layout) -> float:
+    def _compute_transfer_cost(self, layout: RegionLayout) -> float:
         """Return the least USD a month for transfer: each write to every other region, each record once to any zone."""
         load = self.load
         price = self.offers.price
@@ -306,14 +306,14 @@ class Planner:
         between_zones = 0.0 if layout.is_wide else load.peak * (1 - 1 / layout.zones) * self.offers.between_zones
         return (between_regions + between_zones) * load.mean_share * load.record * MONTH
 
-    def _size_fleets(self, layout: Layout, rate: float, surge: float, processor: float) -> list[Size]:
+    def _size_fleets(self, layout: RegionLayout, rate: float, surge: float, processor: float) -> list[FleetSize]:
         """Return a fleet for each machine type, cheapest first, for `rate` requests of `processor` CPU seconds."""
         spread = Spread(layout.groups, len(layout.places), self.load.copies)
         machines = self.offers.machines(None, *self.offers.cloud.machines)
         max_factor = max(self.load.most, 10.0 if self.load.needs & {"ElasticCapacity", "ElasticScale"} else 1.0)
         return fleets(rate, surge, max_factor, 1 / processor, machines, spread)
 
-    def _size_consumers(self, choice: Choice, rate: float, processor: float, wait: float = 0.0) -> Size | None:
+    def _size_consumers(self, choice: Choice, rate: float, processor: float, wait: float = 0.0) -> FleetSize | None:
         """Return the cheapest instances that consume `rate` messages a second, or None if the rate is 0."""
         # They are faster than messages arrive, so that they catch up after an outage.
         needed_rate = CATCHING_UP * rate * self.load.most
@@ -321,7 +321,7 @@ class Planner:
             return functions(self.offers.cloud.functions.name, needed_rate, processor + wait) if rate else None
         return self._fleets(choice.layout, needed_rate, 1.0, processor)[0] if rate else None
 
-    def _size_gateway(self, layout: Layout) -> Size | None:
+    def _size_gateway(self, layout: RegionLayout) -> FleetSize | None:
         """Return the instances that hold the open connections, or None if there are no connections."""
         # Connections stay where they are, so the gateway does not grow and shrink with the load.
         load = self.load
@@ -338,7 +338,7 @@ class Planner:
 
     def _size_service(
         self, choice: Choice, write: Latency, read: Latency, service_time: float
-    ) -> tuple[Size, float, float]:
+    ) -> tuple[FleetSize, float, float]:
         """Return the instances of the API, and its p50 and p99 in seconds."""
         load = self.load
         queries = math.ceil(load.queries)
@@ -362,8 +362,8 @@ class Planner:
         return size, p50, p99
 
     def _size_for_latency(
-        self, layout: Layout, flows: tuple[tuple[Latency, ...], ...], waiting: float
-    ) -> tuple[Size, float, float]:
+        self, layout: RegionLayout, flows: tuple[tuple[Latency, ...], ...], waiting: float
+    ) -> tuple[FleetSize, float, float]:
         """Return the cheapest instances that meet the latency, if any do, and the p50 and p99 of the slowest flow.
 
         `waiting` is the mean seconds that a request holds a connection of the busiest pool.
@@ -374,7 +374,7 @@ class Planner:
         # Only the first flow calls the externals.
         waits = [math.fsum(external.p99 for external in self.asked.waited), 0.0, 0.0]
 
-        def latency(size: Size, count: int, tail: float = 0.01, wait_share: float = 1.0) -> float:
+        def latency(size: FleetSize, count: int, tail: float = 0.01, wait_share: float = 1.0) -> float:
             """Return the seconds that the share `tail` of the slowest flow exceeds, with `count` instances."""
             instance = load.peak / count_after_loss(count, layout.groups), load.processor, int(size.machine.vcpu or 1)
             return max(
@@ -382,7 +382,7 @@ class Planner:
                 for answers, wait in zip(flows, waits, strict=False)
             )
 
-        def fast_enough_size(size: Size, max_cost: float) -> Size | None:
+        def fast_enough_size(size: FleetSize, max_cost: float) -> FleetSize | None:
             """Return the size with the fewest instances that meets the latency for less than `usd`, or None."""
             counts = range(size.fewest, math.ceil(max_cost / (size.machine.amount or 1.0)), step)
             if not counts or latency(size, counts[-1]) > limit:

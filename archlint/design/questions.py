@@ -18,7 +18,7 @@ from archlint.time_units import MONTH
 
 
 @dataclass(frozen=True, slots=True)
-class End:
+class SizingCase:
     """The same design if the answer is `value`: the resized component, approximate USD per month and missed targets."""
 
     value: str
@@ -34,7 +34,7 @@ class Unanswered:
     key: str
     question: str
     sized_for: str
-    ends: tuple[End, ...]
+    ends: tuple[SizingCase, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -133,7 +133,7 @@ def unanswered_of(plan: Plan, cost: float) -> Iterator[Unanswered]:
             yield Unanswered(assumption.of, measurement.question, assumption.value, ends)
 
 
-def _design_with_answer(plan: Plan, cost: float, key: str, value: float) -> End:
+def _design_with_answer(plan: Plan, cost: float, key: str, value: float) -> SizingCase:
     """Return the size, cost and missed constraints of the same design if the requirement `key` had this value."""
     requirements = replace(plan.asked, **{key: value})
     resized = Planner(requirements, workload_of(requirements, plan.offers), plan.offers).plan(plan.choice)
@@ -144,4 +144,4 @@ def _design_with_answer(plan: Plan, cost: float, key: str, value: float) -> End:
     cost += resized.billed + resized.people - plan.billed - plan.people
     misses = [miss.constraint for miss in misses_without_analysis(resized)]
     misses += ["budget"] if requirements.budget is not None and cost > requirements.budget else []
-    return End(MEASUREMENTS[key].shown(value), size, cost, tuple(dict.fromkeys(misses)))
+    return SizingCase(MEASUREMENTS[key].shown(value), size, cost, tuple(dict.fromkeys(misses)))

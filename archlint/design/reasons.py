@@ -11,7 +11,7 @@ from archlint.design.drafting.services import store_connections
 from archlint.design.drafting.stores import max_connections, needs_pooler
 from archlint.design.plan import COLD_START, MAX_SCANNED_BYTES, RECONNECT, Plan
 from archlint.design.quantities import amount, money, written
-from archlint.design.sizing import Size
+from archlint.design.sizing import FleetSize
 from archlint.design.storage import (
     HIT_RATIO,
     INDEX_LAG,
@@ -216,12 +216,12 @@ def _describe_outbox(plan: Plan) -> str:
     return "fed by an outbox: each message is stored in its record and relayed from the datastore's change stream"
 
 
-def _describe_consumers(plan: Plan, size: Size) -> str:
+def _describe_consumers(plan: Plan, size: FleetSize) -> str:
     """Return a text such as "3 x m8g.large", or the product's name for functions."""
     return size.machine.item if plan.choice.serverless else f"{size.fewest:,} x {size.machine.item}"
 
 
-def _describe_machines(size: Size) -> str:
+def _describe_machines(size: FleetSize) -> str:
     """Return a text such as "3 to 6 x m8g.large"."""
     count = f"{size.count:,}" if size.fewest == size.count else f"{size.fewest:,} to {size.count:,}"
     return f"{count} x {size.machine.item}"

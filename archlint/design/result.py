@@ -34,7 +34,7 @@ from archlint.design.requirements import Requirements
 from archlint.design.scope import not_tried, patterns_of, primitives_of, why_impossible
 from archlint.design.scoring import Scorer
 from archlint.design.search import ScoredPlan, Search
-from archlint.design.validation import Verdict, key_verdicts, unproven_requirements, verdicts_of
+from archlint.design.validation import RequirementVerdict, key_verdicts, unproven_requirements, verdicts_of
 from archlint.design.workload import USUAL_DATA
 from archlint.design.writing import flow_style, manifest_text
 from archlint.engine.findings.priority import is_single_point
@@ -133,7 +133,7 @@ class Design:
     outcome: Literal["designed", "impossible"]
     manifest: str
     proposal: Proposal | None
-    validation: tuple[Verdict, ...]
+    validation: tuple[RequirementVerdict, ...]
     rejected: tuple[Rejected, ...]
     alternatives: tuple[Proposal, ...]
     assumptions: tuple[AssumedValue, ...]
@@ -272,7 +272,7 @@ def _listed_assumptions(sections: Fields) -> Iterator[AssumedValue]:
         yield AssumedValue(format_route(path, plain), flow_style(unmarked(assumed)), assumed.source)
 
 
-def _open_obligations(verdicts: tuple[Verdict, ...]) -> list[str]:
+def _open_obligations(verdicts: tuple[RequirementVerdict, ...]) -> list[str]:
     """Return a sentence for what must still be shown before the SLO, budget or busiest key counts as met."""
     titles = {"objective": "Availability", "budget": "Budget", "busiest_key": "Busiest key"}
     rows = (row for row in verdicts if row.constraint in titles and row.obligation)

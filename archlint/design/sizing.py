@@ -33,7 +33,7 @@ MAX_BUSY = 0.69
 
 
 @dataclass(frozen=True, slots=True)
-class Size:
+class FleetSize:
     """`fewest` to `count` machines of one kind, each of which serves `each` a second."""
 
     machine: Price
@@ -78,7 +78,7 @@ class Spread:
 
 def fleets(
     peak: float, surge: float, max_factor: float, vcpu_rate: float, machines: Iterable[Price], spread: Spread
-) -> list[Size]:
+) -> list[FleetSize]:
     """Return the number of machines of each type that serves the load, cheapest first.
 
     `vcpu_rate` is the requests a second of one vCPU. `max_factor` is the factor on the peak for the largest count.
@@ -98,18 +98,20 @@ def fleets(
         count = ceil_to_multiple(
             max(fewest, count_to_survive_loss(peak * max_factor / machine_rate, spread.groups)), spread.places
         )
-        sizes.append(Size(machine, fewest, count, machine_rate))
+        sizes.append(FleetSize(machine, fewest, count, machine_rate))
     return sorted(sizes, key=lambda size: (round(size.usd, 2), size.fewest))
 
 
-def functions(name: str, rate: float, service_time: float) -> Size:
+def functions(name: str, rate: float, service_time: float) -> FleetSize:
     """Return the function instances that serve `rate` requests a second, one request at a time each.
 
     A request takes `service_time` seconds, and an instance starts at most ten a second.
     """
     instance_rate = two_digits(min(10.0, 1 / service_time))
     count = ceil_to_multiple(rate / instance_rate / FUNCTIONS_BUSY + 1, 20)
-    return Size(Price("", "instance", name, 0.0, "month", vcpu=1, memory=FUNCTION_MEMORY), count, count, instance_rate)
+    return FleetSize(
+        Price("", "instance", name, 0.0, "month", vcpu=1, memory=FUNCTION_MEMORY), count, count, instance_rate
+    )
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterable, Iterator
 from functools import lru_cache, partial
 
-from archlint.design.choices import Choice, Layout, may_run_on_one_node, request_units
+from archlint.design.choices import Choice, RegionLayout, may_run_on_one_node, request_units
 from archlint.design.clouds import MEMORYDB, RDS_CLUSTER, Broker, Store
 from archlint.design.offers import Offers
 from archlint.design.sizing import (
@@ -14,7 +14,7 @@ from archlint.design.sizing import (
     MAX_BUSY,
     MAX_NODE_BYTES,
     Demand,
-    Size,
+    FleetSize,
     Spread,
     StoreSize,
     ceil_to_multiple,
@@ -308,7 +308,7 @@ def working_set(load: Workload) -> float:
     return min(load.data, load.store_reads * (1 - HIT_RATIO) * TTL * load.record)
 
 
-def size_cache(layout: Layout, load: Workload, offers: Offers) -> Size:
+def size_cache(layout: RegionLayout, load: Workload, offers: Offers) -> FleetSize:
     """Return the cheapest cache nodes that serve the load and hold the working set."""
     # A node serves on one processor, however many it has.
     node_rate = offers.rates("redis").reads or 1.0
@@ -318,12 +318,12 @@ def size_cache(layout: Layout, load: Workload, offers: Offers) -> Size:
         # Each entry is on two nodes of a region.
         by_data = 2 * working_set(load) * load.grown / (USABLE_MEMORY * 0.8 * (machine.memory or math.inf))
         count = ceil_to_multiple(max(by_rate, by_data), 2 * len(layout.regions))
-        sizes.append(Size(machine, count, count, node_rate))
+        sizes.append(FleetSize(machine, count, count, node_rate))
     small_sizes = [size for size in sizes if size.count <= MAX_CACHE_NODES] or sizes[-1:]
     return min(small_sizes, key=lambda size: (size.usd, size.count))
 
 
-def size_index(layout: Layout, load: Workload, offers: Offers) -> StoreSize:
+def size_index(layout: RegionLayout, load: Workload, offers: Offers) -> StoreSize:
     """Return the cheapest OpenSearch nodes, with three or more copies in each region that all index every write."""
     copies = (2 * load.faults + 1) * len(layout.regions)
     writes = (offers.rates("opensearch").writes or 1.0) * min(1.0, 300 / load.record) / copies
@@ -354,7 +354,7 @@ def retention_days(load: Workload) -> int:
 
 
 def size_log(
-    layout: Layout, broker: Broker, messages: float, load: Workload, offers: Offers, partitions: int = 0
+    layout: RegionLayout, broker: Broker, messages: float, load: Workload, offers: Offers, partitions: int = 0
 ) -> StoreSize:
     """Return the cheapest Kafka brokers for this many messages a second at peak, and this many partitions."""
     rate = (offers.rates("kafka").bytes or 1.0) / load.record

@@ -66,7 +66,7 @@ CHECKS: Mapping[str, tuple[str, ...]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Verdict:
+class RequirementVerdict:
     """The result for a requirement: `met`, `missed`, or `open` if it couldn't be checked.
 
     `assumes` lists the assumed values it depends on. With an `obligation`, the design supports the requirement, but the
@@ -99,7 +99,7 @@ def unproven_requirements(plan: Plan) -> dict[str, str]:
 
 def verdicts_of(
     plan: Plan, score: DesignScore, report: Report, analyses: Analyses, bottleneck: Bottleneck | None, is_priced: bool
-) -> Iterator[Verdict]:
+) -> Iterator[RequirementVerdict]:
     """Yield a verdict for each declared constraint: met, missed, or open if the checks cannot decide it."""
     obligations = unproven_requirements(plan)
     unverified = {row.capability for row in guarantees(analyses) if row.state != "holds"}
@@ -108,21 +108,21 @@ def verdicts_of(
     assumed_keys = {assumption.of for assumption in open_assumptions(plan)} | {"failures", "latencies"}
     for constraint, required, achieved, assumes in _constraint_rows(plan, score, analyses, bottleneck):
         if constraint == "requires" and required in IN_CODE:
-            yield Verdict(constraint, required, achieved, "open", (), (), IN_CODE[required][1])
+            yield RequirementVerdict(constraint, required, achieved, "open", (), (), IN_CODE[required][1])
             continue
         if constraint == "requires" and required in unverified:
-            yield Verdict(
+            yield RequirementVerdict(
                 constraint, required, achieved, "open", (), (), "needs a test, because the manifest can't verify it"
             )
             continue
         if obligation := obligations.get(required if constraint == "requires" else constraint):
-            yield Verdict(constraint, required, achieved, "open", (), (), obligation)
+            yield RequirementVerdict(constraint, required, achieved, "open", (), (), obligation)
             continue
         if constraint == "budget" and (obligation := budget_obligation(plan, score.usd, is_priced)):
-            yield Verdict(constraint, required, f"at least {achieved}", "open", (), (), obligation)
+            yield RequirementVerdict(constraint, required, f"at least {achieved}", "open", (), (), obligation)
             continue
         if constraint == "objective" and (obligation := _availability_obligation(plan, score, analyses)):
-            yield Verdict(constraint, required, achieved, "open", (), assumes, obligation)
+            yield RequirementVerdict(constraint, required, achieved, "open", (), assumes, obligation)
             continue
         codes = CHECKS[constraint]
         is_open = undecided & {*codes} or (constraint == "domain" and not plan.load.words & KNOWN_DOMAINS)
@@ -131,7 +131,7 @@ def verdicts_of(
             verdict = "missed"
         elif is_open:
             verdict = "open"
-        yield Verdict(
+        yield RequirementVerdict(
             constraint, required, achieved, verdict, codes, tuple(name for name in assumes if name in assumed_keys)
         )
 
@@ -151,7 +151,7 @@ def _availability_obligation(plan: Plan, score: DesignScore, analyses: Analyses)
     return None
 
 
-def key_verdicts(key: BusiestKey) -> list[Verdict]:
+def key_verdicts(key: BusiestKey) -> list[RequirementVerdict]:
     """Return the verdict on the busiest key if the requirements set it, else nothing."""
     if key.stated is None:
         return []
@@ -159,8 +159,8 @@ def key_verdicts(key: BusiestKey) -> list[Verdict]:
     achieved = f"up to {exact_share(key.most)}"
     if exceeds(key.stated, key.most):  # the search lets only a doubtful finding pass
         obligation = f"writes to the busiest {key.name} are spread over many rows"
-        return [Verdict("busiest_key", asked, f"{achieved} on one row", "open", (), (), obligation)]
-    return [Verdict("busiest_key", asked, achieved, "met", CHECKS["busiest_key"], ("latencies",))]
+        return [RequirementVerdict("busiest_key", asked, f"{achieved} on one row", "open", (), (), obligation)]
+    return [RequirementVerdict("busiest_key", asked, achieved, "met", CHECKS["busiest_key"], ("latencies",))]
 
 
 Row = tuple[str, str, str, tuple[str, ...]]

@@ -14,7 +14,7 @@ from archlint.importers.drafting.quantities import seconds_of
 from archlint.importers.importing import Imported
 from archlint.knowledge.languages import is_source_code
 from archlint.knowledge.libraries.building import languages
-from archlint.manifest.origins import FigureOrigin
+from archlint.manifest.origins import ValueOrigin
 from archlint.manifest.text.problems import Path
 from archlint.production.parts import SourceFile
 from archlint.records import dataclass
@@ -31,7 +31,7 @@ class CitedField:
     path: Path
     value: object
     file: str
-    origin: FigureOrigin | None
+    origin: ValueOrigin | None
     is_comment: bool
 
     @property

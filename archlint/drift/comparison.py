@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal
 
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.manifest.defaults import default_path
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.loading import Loaded
@@ -20,7 +20,7 @@ from archlint.manifest.text.tree import ABSENT, NAMING, value_at
 from archlint.production.parts import Origin
 from archlint.records import dataclass
 from archlint.system.elements import NONE, Component, System, stated
-from archlint.system.fields import Reached, equal, reached, shown
+from archlint.system.fields import MatchedField, equal, reached, shown
 from archlint.system.workspace import link
 
 Kind = Literal["differs", "only-in-manifest", "only-in-source"]
@@ -49,7 +49,7 @@ class Drift:
     measurement: str | None = None
 
 
-def compare(manifest: Loaded, draft: Loaded, finished: Finished, names: Mapping[str, str]) -> tuple[Drift, ...]:
+def compare(manifest: Loaded, draft: Loaded, finished: FinishedDraft, names: Mapping[str, str]) -> tuple[Drift, ...]:
     """Return all differences between a manifest and a draft, in the order of the manifest.
 
     `names` gives the source's name for a component of the manifest.
@@ -65,7 +65,7 @@ def _linked_system(loaded: Loaded) -> System:
 
 
 class _Comparison:
-    def __init__(self, manifest: System, draft: System, finished: Finished, names: Mapping[str, str]) -> None:
+    def __init__(self, manifest: System, draft: System, finished: FinishedDraft, names: Mapping[str, str]) -> None:
         self._manifest = manifest
         self._draft = draft
         self._finished = finished
@@ -170,7 +170,7 @@ class _Comparison:
                     reported.add(field.path)
                     yield self._value_drift(field, twin, origin)
 
-    def _differs(self, field: Reached, path: Path) -> bool:
+    def _differs(self, field: MatchedField, path: Path) -> bool:
         value = value_at(self._finished.data, path)
         if not isinstance(value, dict) and not _is_list_of_mappings(value):
             return not equal(field.stated, field.drawn, str(path[-1]))
@@ -182,7 +182,7 @@ class _Comparison:
         drafted_kinds = _probe_kinds(value)
         return bool(declared_kinds and drafted_kinds) and declared_kinds != drafted_kinds
 
-    def _value_drift(self, field: Reached, twin: Component, origin: Origin) -> Drift:
+    def _value_drift(self, field: MatchedField, twin: Component, origin: Origin) -> Drift:
         written = without_credentials(shown(value_at(self._manifest.document.data, field.path), field.stated))
         drafted = shown(value_at(self._draft.document.data, field.source), field.drawn)
         route = format_route(field.path, self._manifest.document.data)

@@ -8,14 +8,14 @@ from typing import Any
 
 from archlint.drift.citations import CitedField, files_named, is_removed_from
 from archlint.drift.comparison import Drift, Kind
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.importers.importing import Imported
 from archlint.knowledge.languages import is_source_code
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.matching import components_of
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.names import normal
-from archlint.manifest.origins import ORIGINS, FigureOrigin, imported_from, imported_origin, origins_of
+from archlint.manifest.origins import ORIGINS, ValueOrigin, imported_from, imported_origin, origins_of
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
@@ -26,7 +26,7 @@ _OTHER_NAME_OF_COUNT = {"replicas": "nodes", "nodes": "replicas"}
 
 
 def no_longer_stated(
-    manifest: Document, draft: Finished, imported: Imported, names: Mapping[str, str]
+    manifest: Document, draft: FinishedDraft, imported: Imported, names: Mapping[str, str]
 ) -> Iterator[Drift]:
     """Yield the imported fields of the manifest that their files no longer set.
 
@@ -88,7 +88,7 @@ def _paths_missing_in_draft(declared: Any, drafted: Any, path: Path) -> Iterator
                 yield from _paths_missing_in_draft(item, twin, (*path, index))
 
 
-def _citations(manifest: Document, origins: Mapping[Path, FigureOrigin], path: Path) -> Iterator[CitedField]:
+def _citations(manifest: Document, origins: Mapping[Path, ValueOrigin], path: Path) -> Iterator[CitedField]:
     """Yield the citation of each value at or below `path` that has a `read` origin or a `# from` comment."""
     value = value_at(manifest.data, path)
     line = manifest.spans.nearest(path)[1].line
@@ -107,7 +107,7 @@ def _exists(file: str, manifest: Document) -> bool:
     return os.path.exists(file) or os.path.exists(os.path.join(os.path.dirname(manifest.name), file))
 
 
-def live_manifest_drift(joined: Document, finished: Finished) -> Iterator[Drift]:
+def live_manifest_drift(joined: Document, finished: FinishedDraft) -> Iterator[Drift]:
     """Yield the copied values of a live manifest that differ from its files, and the components that no file has."""
     assert joined.layers is not None
     for copy in joined.layers.copies:
@@ -126,7 +126,7 @@ def _drift(
     manifest: Document,
     path: Path,
     message: str,
-    draft: Finished,
+    draft: FinishedDraft,
     source: Path,
     values: tuple[str | None, str | None] = (None, None),
 ) -> Drift:

@@ -9,14 +9,14 @@ from pathlib import Path
 
 from archlint.drift.comparison import Drift, compare
 from archlint.drift.copies import live_manifest_drift, no_longer_stated
-from archlint.engine.live.joining import Joined, fit_draft_to_manifest
+from archlint.engine.live.joining import JoinedManifest, fit_draft_to_manifest
 from archlint.engine.request import Request
 from archlint.engine.texts import join_with_files
 from archlint.files.discovery import discover, read_source
 from archlint.files.errors import UsageError
 from archlint.files.tree import DISK, Tree
-from archlint.importers.drafting.data import Finished
-from archlint.importers.importing import Asked, Imported, import_sources, importer_of
+from archlint.importers.drafting.data import FinishedDraft
+from archlint.importers.importing import Imported, SourceRequest, import_sources, importer_of
 from archlint.importers.selection.record import Choice
 from archlint.manifest.layers import DEPLOYED, ELSEWHERE
 from archlint.manifest.loading import Loaded, load, load_document
@@ -44,7 +44,7 @@ class DriftResult:
 
 def find_drift(
     manifest: str,
-    sources: Sequence[Asked],
+    sources: Sequence[SourceRequest],
     names: Mapping[str, str],
     ignored: Iterable[str] = (),
     choice: Choice | None = None,
@@ -84,7 +84,7 @@ def find_drift(
     return DriftResult(source.name, tuple(remaining), imported)
 
 
-def _is_same_import(imported: Imported, sources: Sequence[Asked], choice: Choice) -> bool:
+def _is_same_import(imported: Imported, sources: Sequence[SourceRequest], choice: Choice) -> bool:
     """Return whether `from` of a live manifest has already imported these sources with this choice."""
     imported_sources, imported_choice = imported.question or ([], Choice())
     paths = [
@@ -95,7 +95,7 @@ def _is_same_import(imported: Imported, sources: Sequence[Asked], choice: Choice
 
 
 def _drift_from_files(
-    written: Loaded, effective: Loaded, joined: Joined | None, imported: Imported, names: Mapping[str, str]
+    written: Loaded, effective: Loaded, joined: JoinedManifest | None, imported: Imported, names: Mapping[str, str]
 ) -> list[Drift]:
     """Return the differences between a manifest and the imported files. Raises UsageError if those are empty.
 
@@ -128,7 +128,7 @@ def _stale_copies(manifest: Loaded, imported: Imported, names: Mapping[str, str]
     return list(no_longer_stated(manifest.document, _draft_for(manifest, imported), imported, names))
 
 
-def _draft_for(manifest: Loaded, imported: Imported) -> Finished:
+def _draft_for(manifest: Loaded, imported: Imported) -> FinishedDraft:
     """Return the draft to compare with; for a live manifest, it has the manifest's names."""
     return (
         fit_draft_to_manifest(manifest.document, imported) if reads_files(manifest.document.data) else imported.finished
@@ -136,7 +136,7 @@ def _draft_for(manifest: Loaded, imported: Imported) -> Finished:
 
 
 def _compare_with_draft(
-    stated: Loaded, imported: Imported, draft: Finished, names: Mapping[str, str]
+    stated: Loaded, imported: Imported, draft: FinishedDraft, names: Mapping[str, str]
 ) -> Sequence[Drift]:
     loaded = imported.loaded
     # The draft is loaded already, unless it got the names of a live manifest.

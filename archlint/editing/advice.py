@@ -14,7 +14,7 @@ from archlint.editing.insertion import Insertions
 from archlint.editing.removal import removals
 from archlint.engine.findings.results import ReportedAlternative, ReportedFinding
 from archlint.engine.running.advised_values import UnfitValueError, fields_of, with_fields
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.manifest.overrides import REMOVE
 from archlint.manifest.text.literals import as_typed
 from archlint.manifest.text.problems import Path
@@ -59,7 +59,7 @@ class _QuickFixWriter:
 
     def __init__(self, document: Document) -> None:
         self._document = document
-        self._insertions = Insertions(document, Finished({}))
+        self._insertions = Insertions(document, FinishedDraft({}))
 
     def edits(self, fields: Mapping[Path, object]) -> tuple[Edit, ...]:
         """Return the changes in the order of the text. Raises UnfitValueError if one of them is not safe."""

@@ -12,9 +12,9 @@ from archlint.editing.edits import Edit, edited
 from archlint.editing.insertion import Insertions
 from archlint.editing.live_values import changes
 from archlint.editing.merging import MergeError
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.manifest.loading import load_document
-from archlint.manifest.pasted.answers import Answer, RejectionError
+from archlint.manifest.pasted.answers import PastedAnswer, RejectionError
 from archlint.manifest.text.comments import all_comments
 from archlint.manifest.text.literals import as_typed
 from archlint.manifest.text.problems import Path
@@ -26,7 +26,7 @@ from archlint.manifest.text.writing import as_json, flow
 _UNSAFE = "it can't be moved without changing or losing something else"
 
 
-def with_answers_written(before: Document, tree: dict[str, Any], answers: Sequence[Answer]) -> Document:
+def with_answers_written(before: Document, tree: dict[str, Any], answers: Sequence[PastedAnswer]) -> Document:
     """Return the manifest with the answers and their comments in place. Raises RejectionError if more would change."""
     typed = _tree_as_typed(before, tree, answers)
     new_values = {path: as_typed(value_at(typed, path), before, [path]) for path, _ in changes(before.data, tree)}
@@ -43,7 +43,7 @@ def with_answers_written(before: Document, tree: dict[str, Any], answers: Sequen
     return after
 
 
-def _tree_as_typed(before: Document, tree: dict[str, Any], answers: Sequence[Answer]) -> dict[str, Any]:
+def _tree_as_typed(before: Document, tree: dict[str, Any], answers: Sequence[PastedAnswer]) -> dict[str, Any]:
     """Return the tree with the answers in the user's spelling."""
     typed = TreeCopy(tree)
     # Inner answers come first, so that an equal value of an outer one doesn't respell them.
@@ -70,7 +70,7 @@ def _made_editable(document: Document, paths: Collection[Path]) -> Document:
 
 def _expansions(document: Document, paths: Iterable[Path]) -> Iterator[Edit]:
     """Yield edits that write out each value that can't be extended as it is, such as an alias or `retries: 3`."""
-    insertions = Insertions(document, Finished({}))
+    insertions = Insertions(document, FinishedDraft({}))
     spans = document.spans
     for path in paths:
         holder = spans.node(path[:-1])
@@ -100,7 +100,7 @@ def _child(document: Document, holder: int, step: str | int) -> int | None:
     return key + 1  # a value's node follows its key's
 
 
-def _comment_edits(document: Document, answers: Sequence[Answer]) -> Iterator[Edit]:
+def _comment_edits(document: Document, answers: Sequence[PastedAnswer]) -> Iterator[Edit]:
     """Yield the edits that put each answer's comment after its field's line, or above it if that has one already."""
     by_line = defaultdict(list)
     for answer in answers:

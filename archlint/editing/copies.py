@@ -13,12 +13,12 @@ from typing import Any
 from archlint.editing.edits import edited, span_of
 from archlint.editing.insertion import Insertions
 from archlint.editing.removal import removals, span_of_entry
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.knowledge.languages import is_source_code
 from archlint.manifest import shapes
 from archlint.manifest.layers import Layers
 from archlint.manifest.loading import load
-from archlint.manifest.origins import ORIGINS, figures_at, holders, imported_from, origins_of
+from archlint.manifest.origins import ORIGINS, elements_with_origins, imported_from, leaf_values_at, origins_of
 from archlint.manifest.text.comments import Comment, all_comments, commented_line, directives
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
@@ -71,7 +71,7 @@ class _CopyFinder:
         self._only_declared = around_links - layers.shared
         """The mappings and lists that may hold copies, but that the files don't have."""
         self._origins = origins_of(document)
-        self._insertions = Insertions(document, Finished({}))
+        self._insertions = Insertions(document, FinishedDraft({}))
         self._comment_starts = [
             span_of(comment.place, document.spans.lines)[0] for comment in _comments_of_people(document)
         ]
@@ -80,7 +80,9 @@ class _CopyFinder:
         """Return the paths of the copied values to remove, and of their entries under `origins`."""
         copied = [path for key, content in self._data.items() for path in self._removable_below((key,), content)]
         return copied + [
-            path for holder, fields in holders(self._data) for path in self._stale_origins(holder, fields, copied)
+            path
+            for holder, fields in elements_with_origins(self._data)
+            for path in self._stale_origins(holder, fields, copied)
         ]
 
     def _stale_origins(self, holder: Path, fields: dict[str, Any], removed_paths: list[Path]) -> list[Path]:
@@ -93,7 +95,7 @@ class _CopyFinder:
         origins_path = (*holder, ORIGINS)
         if is_removed(holder) or not self._insertions.owns(origins_path):
             return []
-        paths_by_route = {route: figures_at(route, fields) for route in fields[ORIGINS]}
+        paths_by_route = {route: leaf_values_at(route, fields) for route in fields[ORIGINS]}
         stale = [
             route
             for route, paths in paths_by_route.items()

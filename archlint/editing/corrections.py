@@ -7,7 +7,7 @@ from typing import Any
 from archlint.editing.edits import Edit, edited, joined, span_of, span_of_word
 from archlint.editing.insertion import Insertions
 from archlint.editing.removal import removals
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.manifest.text.literals import as_typed
 from archlint.manifest.text.problems import Correction, On, Path
 from archlint.manifest.text.reader import Document, read
@@ -129,7 +129,7 @@ def _with_line(correction: Correction, document: Document) -> str | None:
     entry = read(f"value: {{{correction.text}}}".encode(), "correction")
     key, value = written_entry(correction)
     value = as_typed(value, entry, [("value", key)])
-    insertions = Insertions(document, Finished({}))
+    insertions = Insertions(document, FinishedDraft({}))
     return insertions.text() if insertions.field(correction.path, key, value, ()) else None
 
 

@@ -9,19 +9,19 @@ from typing import Any
 
 from archlint.editing.insertion import Insertions
 from archlint.files.errors import UsageError
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.manifest.field_paths import FieldPathError, field_of, parent_of, parse_route, resolve
 from archlint.manifest.loading import load
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.queries.experiments.results import Result
+from archlint.queries.experiments.results import ExperimentResult
 from archlint.queries.obligations.limits import LOAD_SECONDS
 
 DATES = ("proven", "failed")
 
 
-def recorded(document: Document, results: Iterable[Result]) -> tuple[str, list[Result]]:
+def recorded(document: Document, results: Iterable[ExperimentResult]) -> tuple[str, list[ExperimentResult]]:
     """Return the text with the results' dates, and the results that couldn't be written, as into a short form.
 
     Raises UsageError if the manifest would be invalid.
@@ -50,7 +50,7 @@ def recorded(document: Document, results: Iterable[Result]) -> tuple[str, list[R
     return document.text, unrecorded
 
 
-def _control_of(document: Document, result: Result) -> Path | None:
+def _control_of(document: Document, result: ExperimentResult) -> Path | None:
     """Return the path of the mapping that a result belongs in, or None. A test under `verification` may be new."""
     route = parent_of(result.path)
     field = field_of(result.path)
@@ -75,7 +75,7 @@ def _text_with_value(document: Document, path: Path, value: Any) -> str | None:
     if missing and isinstance(value_at(document.data, existing), dict):
         for step in reversed(missing[1:]):
             value = {step: value}
-        insertions = Insertions(document, Finished({}))
+        insertions = Insertions(document, FinishedDraft({}))
         is_added = insertions.field(existing, str(missing[0]), value, ())
         return insertions.text() if is_added else None
     node = document.spans.node(existing)

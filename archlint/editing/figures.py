@@ -14,7 +14,7 @@ from archlint.queries.slo import objectives
 from archlint.system.elements import Cache, Client, Component, Datastore, Flow, Service, Topic
 
 
-def figures_of(symbol: Symbol, analyses: Analyses) -> list[str]:
+def hover_lines(symbol: Symbol, analyses: Analyses) -> list[str]:
     """Return the hover lines of a component or flow; empty for other names, or if the manifest is invalid."""
     system = analyses.systems.get(symbol.system)
     if system and symbol.kind == "component" and symbol.name in system.components:

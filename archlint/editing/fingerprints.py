@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from archlint.citations.audit import Audit, Audited, audited_citations
+from archlint.citations.audit import Audit, AuditedCitation, audited_citations
 from archlint.citations.citing import citation_for
-from archlint.citations.following import Followed
+from archlint.citations.following import FollowedSpan
 from archlint.citations.locating import Locator
 from archlint.citations.numbers import shows
 from archlint.citations.spans import CodeSpan, cited_span, span_of
@@ -61,10 +61,10 @@ def _edits(locator: Locator) -> Iterator[Edit]:
             yield Edit(document.name, index, index + len(old_text), str(citation))
 
 
-def _accepted_code(audited: Audited, locator: Locator) -> CodeSpan | None:
+def _accepted_code(audited: AuditedCitation, locator: Locator) -> CodeSpan | None:
     """Return the cited code if it is unchanged, or if the value was updated to the code's number or to `none`."""
     result = audited.result
-    if not isinstance(result, Followed) or result.new is None:
+    if not isinstance(result, FollowedSpan) or result.new is None:
         return None
     if result.is_same:
         return result.new

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.manifest.names import normal
 from archlint.manifest.text.problems import Path
 from archlint.production.parts import Origin
@@ -15,7 +15,7 @@ _GENERAL_RELATIONS = ("calls", "depends_on")
 """Lists whose items add nothing if another list already has the relation."""
 
 
-def fit(finished: Finished, stated: dict[str, Any], names: Mapping[str, str]) -> Finished:
+def fit(finished: FinishedDraft, stated: dict[str, Any], names: Mapping[str, str]) -> FinishedDraft:
     """Return the draft with the manifest's names, and without relations that the manifest declares otherwise.
 
     `stated` is the manifest's data. `names` gives the manifest's name for a component of the source.
@@ -24,7 +24,7 @@ def fit(finished: Finished, stated: dict[str, Any], names: Mapping[str, str]) ->
 
 
 class _Fitting:
-    def __init__(self, finished: Finished, stated: dict[str, Any], names: Mapping[str, str]) -> None:
+    def __init__(self, finished: FinishedDraft, stated: dict[str, Any], names: Mapping[str, str]) -> None:
         self._finished = finished
         self._components = {
             normal(name): (name, component)
@@ -36,7 +36,7 @@ class _Fitting:
         self._names = {normal(source_name): normal(name) for source_name, name in names.items()}
         self._moved: dict[Path, Path | None] = {}
 
-    def fitted(self) -> Finished:
+    def fitted(self) -> FinishedDraft:
         """Return the draft with all components fitted, and its origins moved to match."""
         data = {
             section: {name: self._fit_component(section, name, component) for name, component in content.items()}
@@ -44,7 +44,7 @@ class _Fitting:
             else content
             for section, content in self._finished.data.items()
         }
-        return Finished(data, dict(self._moved_origins()))
+        return FinishedDraft(data, dict(self._moved_origins()))
 
     def _fit_component(self, section: str, name: str, component: Any) -> Any:
         """Return a drafted component with its relations and `runs_on` fitted to the manifest."""

@@ -7,7 +7,7 @@ import re
 from functools import lru_cache
 from typing import Any
 
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.importers.drafting.writing import INDENT_STEP, origin_comment, render
 from archlint.manifest.text.comments import MARK
 from archlint.manifest.text.problems import Path
@@ -50,7 +50,7 @@ class _Braces:
 class Insertions:
     """Collects the fields and items to add to one document. `text` returns the document with all of them."""
 
-    def __init__(self, document: Document, finished: Finished) -> None:
+    def __init__(self, document: Document, finished: FinishedDraft) -> None:
         self._document = document
         self._spans = document.spans
         self._finished = finished

@@ -6,9 +6,9 @@ from collections.abc import Iterator, Mapping
 from copy import deepcopy
 from typing import Any
 
-from archlint.editing.merging import Merged, merge
-from archlint.editing.values import Edited, edited
-from archlint.importers.drafting.data import Finished
+from archlint.editing.merging import MergeResult, merge
+from archlint.editing.values import EditedManifest, edited
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.importers.drafting.writing import body
 from archlint.manifest.field_paths import key_route
 from archlint.manifest.layering import index_of_item, naming_field
@@ -18,7 +18,7 @@ from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.tree import ABSENT, value_at
 
 
-def edited_under(manifest: Loaded, joined: Document, values: Mapping[Path, object]) -> Edited:
+def edited_under(manifest: Loaded, joined: Document, values: Mapping[Path, object]) -> EditedManifest:
     """Return the live manifest with these values set.
 
     The paths in `values` and in the result's `left_out` refer to `joined`, the manifest merged with its deployment
@@ -34,21 +34,21 @@ def edited_under(manifest: Loaded, joined: Document, values: Mapping[Path, objec
         for path, manifest_path in manifest_paths.items()
         if any(manifest_path[: len(left_out)] == left_out for left_out in edit.left_out)
     ]
-    return Edited(edit.manifest, shared)
+    return EditedManifest(edit.manifest, shared)
 
 
-def merged_under(manifest: Loaded, joined: Document, draft: Finished) -> Merged:
+def merged_under(manifest: Loaded, joined: Document, draft: FinishedDraft) -> MergeResult:
     """Return the live manifest with what the draft has and the joined system does not. Raises MergeError.
 
     The draft must have the names of the manifest.
     """
-    joined_document = read(body(Finished(joined.data or {})).encode(), joined.name)
+    joined_document = read(body(FinishedDraft(joined.data or {})).encode(), joined.name)
     merged_text = merge(joined_document, draft, {}).text
     merged_document = read(merged_text.encode(), joined.name)
     added = dict(changes(joined_document.data, merged_document.data))
     edit = edited_under(manifest, joined, added)
     left_out = [key_route(*path) for path in edit.left_out]
-    return Merged(edit.manifest.document.text, len(added) - len(left_out), left_out)
+    return MergeResult(edit.manifest.document.text, len(added) - len(left_out), left_out)
 
 
 def changes(old: Any, new: Any, path: Path = ()) -> Iterator[tuple[Path, Any]]:

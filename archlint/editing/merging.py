@@ -11,13 +11,13 @@ from typing import Any
 
 from archlint.editing.fitting import fit
 from archlint.editing.insertion import Insertions
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.importers.drafting.origins import origins_by_holder
 from archlint.manifest.defaults import merge_defaults
 from archlint.manifest.field_paths import key_route
 from archlint.manifest.loading import Loaded, load
 from archlint.manifest.names import normal
-from archlint.manifest.origins import ORIGINS, holders
+from archlint.manifest.origins import ORIGINS, elements_with_origins
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document, read
@@ -31,7 +31,7 @@ class MergeError(Exception):
 
 
 @dataclass(slots=True)
-class Merged:
+class MergeResult:
     """The manifest with what was added, and the routes that aliases bring in or share, which were left out."""
 
     text: str
@@ -39,19 +39,19 @@ class Merged:
     left_out: list[str] = field(default_factory=list)
 
 
-def merge(document: Document, finished: Finished, names: Mapping[str, str]) -> Merged:
+def merge(document: Document, finished: FinishedDraft, names: Mapping[str, str]) -> MergeResult:
     """Return the manifest's text with what only the draft has inserted. Raises MergeError.
 
     `names` gives the source's name for a component of the manifest.
     """
     manifest_names = {normal(source_name): name for name, source_name in names.items()}
     fitted = fit(finished, document.data or {}, manifest_names)
-    for _, fields in holders(fitted.data):  # the origins of added values are written afterwards
+    for _, fields in elements_with_origins(fitted.data):  # the origins of added values are written afterwards
         fields.pop(ORIGINS)
     merging = _Merging(document, fitted, manifest_names)
     merging.mapping(fitted.data, (), document.data or {}, ())
     text = with_origins_added(merging.insertions.text(), document.name, merging.origins)
-    merged = Merged(text, merging.insertions.count, merging.left_out)
+    merged = MergeResult(text, merging.insertions.count, merging.left_out)
     verified(document, merged.text)
     return merged
 
@@ -61,7 +61,7 @@ def with_origins_added(text: str, name: str, origins: Mapping[Path, Origin]) -> 
     if not origins:
         return text
     document = read(text.encode(), name)
-    insertions = Insertions(document, Finished({}))
+    insertions = Insertions(document, FinishedDraft({}))
     for holder, added in origins_by_holder(origins, document.data or {}).items():
         stated = value_at(document.data, (*holder, ORIGINS))
         if stated is ABSENT:
@@ -114,7 +114,7 @@ def _without_defaulted(value: Any, default: Any) -> Any:
 class _Merging:
     """Walks the draft and the manifest together, and collects what to insert where."""
 
-    def __init__(self, document: Document, finished: Finished, names: Mapping[str, str]) -> None:
+    def __init__(self, document: Document, finished: FinishedDraft, names: Mapping[str, str]) -> None:
         self._document = document
         self._names = names
         self._filled = merge_defaults(document.data or {})

@@ -13,9 +13,9 @@ from archlint.engine.live.drafts import Drafts
 from archlint.engine.request import Request
 from archlint.engine.texts import load_sources
 from archlint.files.discovery import Source
-from archlint.manifest.pasted.answers import Answer, Recorder, RejectionError
+from archlint.manifest.pasted.answers import AnswerRecorder, PastedAnswer, RejectionError
 from archlint.manifest.pasted.recognising import find_pasted
-from archlint.manifest.pasted.scanning import Pasted, gaps_around
+from archlint.manifest.pasted.scanning import PastedLine, gaps_around
 from archlint.manifest.pasted.spaces import SPACES
 from archlint.manifest.text.comments import MARK, may_have_directives
 from archlint.manifest.text.decoding import decode, encoded_like
@@ -38,13 +38,13 @@ class Recording:
     """
 
     document: Document
-    parts: Sequence[Pasted]
+    parts: Sequence[PastedLine]
     rest: Source
     unanswered: Source
     answered: Source
-    recorded: Mapping[Pasted, Answer]
-    rejected: Mapping[Pasted, RejectionError]
-    dropped: Sequence[Pasted]
+    recorded: Mapping[PastedLine, PastedAnswer]
+    rejected: Mapping[PastedLine, RejectionError]
+    dropped: Sequence[PastedLine]
 
     @property
     def changes_file(self) -> bool:
@@ -77,7 +77,7 @@ def without_printed_comments(recording: Recording, questions: Iterable[Question]
         below = _COMMENTS_BELOW.match(recording.document.text, line.end)
         if below and " ".join(word for word in below[0].split() if word != "#") in printed:
             start = line.end + below[0].index("#")
-            dropped.append(Pasted(start, 0, recording.document.text[start : below.end()]))
+            dropped.append(PastedLine(start, 0, recording.document.text[start : below.end()]))
     return _record(recording.rest, recording.document, recording.parts, request, dropped) if dropped else recording
 
 
@@ -88,7 +88,7 @@ def _possible_comments(question: Question) -> Iterator[str]:
             yield from filter(None, (stake, line.explanation, f"{stake} {line.explanation}"))
 
 
-def unchanged_examples(recording: Recording, questions: Iterable[Question]) -> Iterator[Pasted]:
+def unchanged_examples(recording: Recording, questions: Iterable[Question]) -> Iterator[PastedLine]:
     """Yield the answers that contain the example that a question prints, or are a part of it."""
     examples_by_field: dict[str, list[dict[str, object]]] = {}
     for question in questions:
@@ -110,7 +110,7 @@ def _fields(route: str, value: object) -> dict[str, object]:
     return {".".join(map(str, path)): leaf for path, leaf in leaves((route,), value)}
 
 
-def _with_ignores_above(parts: Sequence[Pasted], text: str) -> list[Pasted]:
+def _with_ignores_above(parts: Sequence[PastedLine], text: str) -> list[PastedLine]:
     """Return the parts with each ignore comment above an answer as part of that answer, so that both move."""
     ignores_by_end = {match.end(): match[0].lstrip(SPACES) for match in _IGNORES_ABOVE.finditer(text)}
     extended = []
@@ -124,7 +124,11 @@ def _with_ignores_above(parts: Sequence[Pasted], text: str) -> list[Pasted]:
 
 
 def _record(
-    source: Source, document: Document, parts: Sequence[Pasted], request: Request, dropped: Sequence[Pasted] = ()
+    source: Source,
+    document: Document,
+    parts: Sequence[PastedLine],
+    request: Request,
+    dropped: Sequence[PastedLine] = (),
 ) -> Recording:
     """Cut the pasted lines and `dropped` comments from a manifest, fix its typos, and record the answers."""
     rest = _with_text(source, _without(document.text, sorted([*parts, *dropped], key=lambda part: part.start)))
@@ -135,7 +139,7 @@ def _record(
         rejection = RejectionError("the manifest has other errors, so fix those first")
         rejected = {part: rejection for part in parts if part.route}
         return Recording(document, parts, rest, unanswered, unanswered, {}, rejected, dropped)
-    recorder = Recorder(read(unanswered.content, source.name), drafts.join_of(source.name), with_answers_written)
+    recorder = AnswerRecorder(read(unanswered.content, source.name), drafts.join_of(source.name), with_answers_written)
     rejected = recorder.record(parts)
     answered = _with_text(source, recorder.manifest.text)
     return Recording(document, parts, rest, unanswered, answered, recorder.recorded, rejected, dropped)
@@ -145,7 +149,7 @@ def _with_text(source: Source, text: str) -> Source:
     return Source(source.name, encoded_like(source.content, text))
 
 
-def _without(text: str, parts: Sequence[Pasted]) -> str:
+def _without(text: str, parts: Sequence[PastedLine]) -> str:
     """Return the text without the lines of these parts, and without the blank lines that they leave at its end."""
     first, *gaps = gaps_around(text, parts)
     kept = [first.rstrip(" ")]
@@ -166,7 +170,7 @@ def _without(text: str, parts: Sequence[Pasted]) -> str:
     return trimmed if is_same else text
 
 
-def _with_appended(text: str, parts: Sequence[Pasted]) -> str:
+def _with_appended(text: str, parts: Sequence[PastedLine]) -> str:
     """Return the text followed by the parts, unindented so that nothing swallows them."""
     newline = newline_of(text)
     if parts and not text.endswith(("\r", "\n")):

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from archlint.editing import values
 from archlint.editing.edits import Edit, edited
-from archlint.editing.figures import figures_of
+from archlint.editing.figures import hover_lines
 from archlint.editing.fixes import Fix, fixes_of_answers, fixes_of_copies, fixes_of_ignores, fixes_of_typos
 from archlint.editing.merging import MergeError
 from archlint.editing.names import Occurrence, Symbol, definitions, occurrences, system_of
@@ -118,7 +118,7 @@ class Project:
 
     def hover(self, symbol: Symbol) -> list[str]:
         """Return the hover lines of a component or flow."""
-        return figures_of(symbol, load_workspace(self._request).analyses)
+        return hover_lines(symbol, load_workspace(self._request).analyses)
 
     def renaming(self, symbol: Symbol, name: str) -> list[Edit]:
         """Return the edits that rename a symbol in all manifests.

@@ -17,7 +17,7 @@ from archlint.engine.trials import link_files
 from archlint.manifest.field_paths import FieldPathError, parse_route, split_route
 from archlint.manifest.layers import Layers
 from archlint.manifest.loading import load_document
-from archlint.manifest.matching import Node
+from archlint.manifest.matching import DraftNode
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import read
@@ -115,7 +115,7 @@ def ask(text: str, name: str, today: datetime.date) -> tuple[Question, ...]:
     return questions_of(run(Request(today=today, paths=("-",), stdin=text.encode(), stdin_filename=name)))
 
 
-def judged(text: str, name: str, today: datetime.date) -> Report:
+def check_draft(text: str, name: str, today: datetime.date) -> Report:
     """Check the text of a drafted manifest, and return the report."""
     return run(Request(today=today, paths=("-",), stdin=text.encode(), stdin_filename=name))
 
@@ -182,7 +182,7 @@ def _shown_by_sources(text: str, report: Report, configured: frozenset[str]) -> 
     request = Request(today=report.today, select=codes)
     registry = load_registry(deferred=True)
     document = read(text.encode(), "draft")
-    drafted = {path: path for path, _ in Node.of(document.data).walk()}
+    drafted = {path: path for path, _ in DraftNode.of(document.data).walk()}
     draft = load_document(replace(document, layers=Layers(drafted, configured=configured)))
     linked = link_files([draft], request, load_catalogue(request))
     direct, _ = check_linked(linked, request, settings_finder(request, registry), registry, admit_all)

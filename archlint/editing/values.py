@@ -7,7 +7,7 @@ from typing import Any
 
 from archlint.editing.insertion import Insertions, indent_step
 from archlint.editing.merging import verified
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.importers.drafting.writing import render
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.problems import Path
@@ -18,20 +18,20 @@ from archlint.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)
-class Edited:
+class EditedManifest:
     """An edited manifest. `left_out` are the paths that weren't written, because an alias supplies or shares them."""
 
     manifest: Loaded
     left_out: Collection[Path]
 
 
-def edited(manifest: Loaded, values: Mapping[Path, object]) -> Edited:
+def edited(manifest: Loaded, values: Mapping[Path, object]) -> EditedManifest:
     """Return the manifest with these values set in its text. Raises MergeError if anything else would change.
 
     A path may end with the next index of a list.
     """
     document = manifest.document
-    places = Insertions(document, Finished({}))
+    places = Insertions(document, FinishedDraft({}))
     changed = {path: value for path, value in values.items() if value_at(document.data, path) != value}
     left_out = [
         path
@@ -40,7 +40,7 @@ def edited(manifest: Loaded, values: Mapping[Path, object]) -> Edited:
     ]
     changed = {path: value for path, value in changed.items() if path not in left_out}
     if not changed:
-        return Edited(manifest, left_out)
+        return EditedManifest(manifest, left_out)
     added = {path: value for path, value in changed.items() if value_at(document.data, path) is ABSENT}
     replaced = {_written_path(places, path): value for path, value in changed.items() if path not in added}
     texts = {path: _text_in_same_style(document, path, value) for path, value in replaced.items()}
@@ -53,7 +53,7 @@ def edited(manifest: Loaded, values: Mapping[Path, object]) -> Edited:
     trees = {holder: tree for holder, tree in trees.items() if holder not in blocks}
     text = _replace_values(document, texts | blocks)
     text = _with_added(read(text.encode(), document.name), trees)
-    return Edited(verified(document, text, changed), left_out)
+    return EditedManifest(verified(document, text, changed), left_out)
 
 
 def _longest_existing_prefix(document: Document, path: Path) -> Path:
@@ -105,7 +105,7 @@ def _fields_as_block(document: Document, path: Path, fields: Mapping[Any, Any]) 
     step = indent_step(document)
     indent = " " * (place.column - 1) if place else step
     lead = ("\r\n" if "\r\n" in document.text else "\n") + indent + step
-    lines = (line for name in fields for line in render(name, fields[name], (*path, name), Finished({}), step))
+    lines = (line for name in fields for line in render(name, fields[name], (*path, name), FinishedDraft({}), step))
     return "".join(lead + line for line in lines)
 
 
@@ -123,7 +123,7 @@ def _group_by_holder(document: Document, values: Mapping[Path, object]) -> dict[
 
 def _with_added(document: Document, trees: Mapping[Path, Mapping[str | int, Any]]) -> str:
     """Return the document's text with each tree's fields and items inserted at its path."""
-    insertions = Insertions(document, Finished({}))
+    insertions = Insertions(document, FinishedDraft({}))
     for holder, tree in trees.items():
         for step, value in tree.items():
             if isinstance(step, int):

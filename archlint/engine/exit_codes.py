@@ -28,12 +28,12 @@ def exit_code(report: Report, fail_on: str = "error") -> int:
         return USAGE
     if fault_kinds:
         return INTERNAL
-    if fails or report.source_errors or fails_as_not_judged(report, fail_on):
+    if fails or report.source_errors or fails_as_unchecked(report, fail_on):
         return FINDINGS
     return CLEAN
 
 
-def fails_as_not_judged(report: Report, fail_on: str) -> bool:
+def fails_as_unchecked(report: Report, fail_on: str) -> bool:
     """Return whether the run must fail because changed deployment files were not compared with their old state."""
     return bool(report.since and report.since.fails_if_not_judged and report.not_judged) and fail_on != "never"
 

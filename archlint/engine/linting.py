@@ -23,7 +23,7 @@ from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS, may_accept_fin
 from archlint.engine.suppression.admission import Admits, admit_all
 from archlint.engine.system_checks import SystemChecker
 from archlint.engine.texts import load_sources, validate_extension_blocks
-from archlint.engine.trials import Linked, TrialScope, analyses_without_figures, link_alone, link_files
+from archlint.engine.trials import LinkedManifests, TrialScope, analyses_without_values, link_alone, link_files
 from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
 from archlint.files.log import stage
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 _TAIL_LENGTH = 2_000
 
 
-def load_and_link(sources: Sequence[Source], request: Request, registry: Registry) -> Linked:
+def load_and_link(sources: Sequence[Source], request: Request, registry: Registry) -> LinkedManifests:
     """Read and validate the manifests, and link them into systems."""
     drafts = Drafts()
     with stage("read"):
@@ -67,7 +67,7 @@ def check_sources(
 
 
 def check_linked(
-    linked: Linked,
+    linked: LinkedManifests,
     request: Request,
     settings_of: SettingsOf,
     registry: Registry,
@@ -83,7 +83,7 @@ def check_linked(
     checked = linked.as_checked(settings_of, registry)
     analyses = linked.analyses
     systems = [system for system in analyses.systems.values() if only is None or system.document.name in only]
-    analyses_without = partial(analyses_without_figures, analyses)
+    analyses_without = partial(analyses_without_values, analyses)
     checker = SystemChecker(
         systems,
         settings_of,
@@ -135,7 +135,7 @@ def check_linked(
     return report, checker
 
 
-def _notes_on_blocks(linked: Linked, registry: Registry) -> Iterator[Note]:
+def _notes_on_blocks(linked: LinkedManifests, registry: Registry) -> Iterator[Note]:
     """Yield the notes on the `x-` keys of the own manifests that may be meant as components."""
     for document in (file.document for file in linked.files):
         if document.extensions and not document.is_other:
@@ -144,7 +144,7 @@ def _notes_on_blocks(linked: Linked, registry: Registry) -> Iterator[Note]:
             yield from notes_on_unread_parts(document, registry.owners)
 
 
-def _notes_on_swallowed_answers(linked: Linked) -> Iterator[Note]:
+def _notes_on_swallowed_answers(linked: LinkedManifests) -> Iterator[Note]:
     for file in linked.files:
         if file.manifest is not None and not file.document.is_other and _may_end_with_answer(file.document.text):
             from archlint.manifest.pasted.recognising import notes_on_swallowed
@@ -179,7 +179,7 @@ def _without_unknowns_of_others(outcomes: Outcomes, systems: Sequence[System]) -
 
 
 def _live_systems(
-    linked: Linked, request: Request, settings_of: SettingsOf, registry: Registry
+    linked: LinkedManifests, request: Request, settings_of: SettingsOf, registry: Registry
 ) -> Iterator[LiveSystem]:
     """Yield a LiveSystem for each manifest that is joined with deployment files."""
     for draft in linked.drafts.of.values():
@@ -188,7 +188,7 @@ def _live_systems(
         yield LiveSystem(draft, request, settings_of, registry)
 
 
-def _add_questions(report: Report, outcomes: Outcomes, linked: Linked, settings_of: SettingsOf) -> Report:
+def _add_questions(report: Report, outcomes: Outcomes, linked: LinkedManifests, settings_of: SettingsOf) -> Report:
     """Return the report with the questions for fields that checks need and the manifests do not set."""
     analyses = linked.analyses
     documents = {file.document.name: file.document for file in linked.files}
@@ -199,7 +199,7 @@ def _add_questions(report: Report, outcomes: Outcomes, linked: Linked, settings_
     return replace(report, questions=questions)
 
 
-def _gap_finder(outcomes: Outcomes, linked: Linked, settings_of: SettingsOf) -> Callable[[str], Gaps]:
+def _gap_finder(outcomes: Outcomes, linked: LinkedManifests, settings_of: SettingsOf) -> Callable[[str], Gaps]:
     """Return a function that finds the unset fields of a system, given its name."""
     analyses = linked.analyses
     unknown = cache(lambda: group_by_system(outcomes.unknown))

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from archlint.citations.audit import Audit, Audited, audited_citations
+from archlint.citations.audit import Audit, AuditedCitation, audited_citations
 from archlint.citations.citing import citation_for
-from archlint.citations.locating import Locator, Lost
+from archlint.citations.locating import Locator, LostReason
 from archlint.citations.source_files import Unreadable
 from archlint.engine.findings.code_notes import CitingValue, CodeNote, CodeNoteKind, OriginAudit
 from archlint.files.discovery import shown_path
@@ -22,12 +22,12 @@ if TYPE_CHECKING:
     from archlint.files.discovery import Source
     from archlint.files.tree import Tree
 
-_KINDS: dict[Lost, CodeNoteKind] = {
-    Lost.UNREADABLE: "unreadable",
-    Lost.NO_CODE: "no-code",
-    Lost.NO_HISTORY: "no-history",
-    Lost.NOT_IN_HISTORY: "no-history",
-    Lost.NO_MATCH: "changed",
+_KINDS: dict[LostReason, CodeNoteKind] = {
+    LostReason.UNREADABLE: "unreadable",
+    LostReason.NO_CODE: "no-code",
+    LostReason.NO_HISTORY: "no-history",
+    LostReason.NOT_IN_HISTORY: "no-history",
+    LostReason.NO_MATCH: "changed",
 }
 
 
@@ -43,7 +43,7 @@ def with_origin_audit(report: Report, manifests: Sequence[Source], tree: Tree) -
     return replace(report, origin_audit=OriginAudit(total, tuple(notes)))
 
 
-def _note(audited: Audited, locator: Locator, root: str) -> CodeNote:
+def _note(audited: AuditedCitation, locator: Locator, root: str) -> CodeNote:
     """Return the note on a stale citation, with the line that would confirm it if its code still exists."""
     value = audited.value
     document = locator.document
@@ -51,9 +51,9 @@ def _note(audited: Audited, locator: Locator, root: str) -> CodeNote:
     line = value.comment_line or document.spans.nearest(value.origin_path)[1].line
     values = (CitingValue(path, f"`{path}`", document.name, line),)
     result = audited.result
-    file = locator.file_of(value) if isinstance(result, Lost) else result.file
+    file = locator.file_of(value) if isinstance(result, LostReason) else result.file
     name = value.citation.file if file.problem is Unreadable.OUTSIDE else shown_path(f"{root}/{file.path}")
-    if isinstance(result, Lost):
+    if isinstance(result, LostReason):
         return CodeNote(_KINDS[result], name, value.citation.first, values, file.problem or "")
     if result.new is None:
         return CodeNote("unreadable" if file.problem else "removed", name, result.line, values, file.problem or "")

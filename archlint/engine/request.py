@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.configuration.settings import CommandLine, SettingsFinder, verify_required_plugins
-from archlint.engine.findings.other_systems import NO_OTHERS, Others
+from archlint.engine.findings.other_systems import NO_OTHERS, OtherSystems
 from archlint.engine.registry.selection import Layer, split_selectors
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
 from archlint.files.discovery import STANDARD_INPUT, Source, may_cite_code, searched_paths
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from archlint.files.gitignore import Rules
     from archlint.files.inventory import ProductionPair
     from archlint.files.revision import Difference, Revision
-    from archlint.importers.importing import Asked, Imported
+    from archlint.importers.importing import Imported, SourceRequest
     from archlint.importers.selection.record import Choice
 
 
@@ -34,7 +34,7 @@ STAND_IN_MANIFEST = b"archlint: 1\nfrom: auto\n"
 class FromFiles:
     """The deployment files and options that `--from` and `--with` ask for."""
 
-    asked: tuple[Asked, ...]
+    asked: tuple[SourceRequest, ...]
     objective: str | None
     choice: Choice
 
@@ -98,7 +98,7 @@ class Request:
     prices: tuple[Path, ...] = ()
     other_paths: tuple[str, ...] = ()
     """The paths of `--others`. If there are none, the configurations name them."""
-    others: Others = NO_OTHERS
+    others: OtherSystems = NO_OTHERS
     """The other teams' systems, once they are read."""
     from_files: FromFiles | None = None
     environment: str | None = None

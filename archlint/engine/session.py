@@ -18,7 +18,7 @@ from archlint.engine.request import Request, changes_cited_code, settings_finder
 from archlint.engine.suppression.admission import Admits, admit_all
 from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import names_of, read_sources
-from archlint.engine.trials import Linked
+from archlint.engine.trials import LinkedManifests
 from archlint.files.discovery import NoteCallback, ignore_note, is_manifest, may_cite_code, repository_paths, shown_path
 from archlint.files.files import Files
 from archlint.files.live_manifests import is_live
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.findings.results import Report
     from archlint.engine.gate.edits.edited_sides import SideChecker
-    from archlint.engine.gate.loading.sides import Side
+    from archlint.engine.gate.loading.sides import CheckedRevision
     from archlint.engine.registry.registry import Registry
     from archlint.engine.suppression.baseline import Baseline
     from archlint.files.discovery import Source
@@ -226,7 +226,9 @@ def _audit(
     return with_tried_fixes(report, sources, request, registry=registry, linked=linked)
 
 
-def _with_accepted_risks(report: Report, sources: Sequence[Source], request: Request, linked: Linked | None) -> Report:
+def _with_accepted_risks(
+    report: Report, sources: Sequence[Source], request: Request, linked: LinkedManifests | None
+) -> Report:
     """Return the report with the accepted risks, if they are asked for or another system may have accepted some."""
     marks = [ACCEPTED]
     if linked is not None and len(sources) > 1:
@@ -254,7 +256,7 @@ def _side_checker_for(
 
 def _check_whole_or_in_parts(
     sources: Sequence[Source], request: Request, settings_of: SettingsOf, registry: Registry, admits: Admits
-) -> tuple[Report, Linked | None]:
+) -> tuple[Report, LinkedManifests | None]:
     """Return the report of `check_sources`, and the linked systems.
 
     A large workspace is checked system by system, cached and on several cores, and is never linked as a whole.
@@ -285,25 +287,25 @@ def _resolve_revision(request: Request) -> Request:
 
 def check_side(
     settings_of: SettingsOf, registry: Registry, sources: Sequence[Source], request: Request, admits: Admits
-) -> Side:
+) -> CheckedRevision:
     """Check one side of a comparison, and return its report, sources and drafts."""
-    from archlint.engine.gate.loading.sides import Side
+    from archlint.engine.gate.loading.sides import CheckedRevision
 
     report, linked = _check_whole_or_in_parts(sources, request, settings_of, registry, admits)
     if linked is None:
-        return Side(report, sources, {}, request)
-    return Side(report, sources, linked.drafts.of, request, linked.analyses)
+        return CheckedRevision(report, sources, {}, request)
+    return CheckedRevision(report, sources, linked.drafts.of, request, linked.analyses)
 
 
 def both_sides(request: Request) -> tuple[tuple[Request, Sequence[Source]], tuple[Request, Sequence[Source]]]:
     """Return the request and manifests for the base, and those for the head, of a run with `new_since`."""
-    from archlint.engine.gate.one_production import older_side_input
+    from archlint.engine.gate.one_production import input_for_base
 
     request = _resolve_revision(request)
     assert request.revision is not None
     revision = request.revision
     request, sources = _read_manifests(request, ignore_note)
-    return older_side_input(revision, sources, request), (request, sources)
+    return input_for_base(revision, sources, request), (request, sources)
 
 
 def _apply_baselines(baselines: Sequence[Baseline], report: Report, request: Request) -> Report:

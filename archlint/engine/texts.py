@@ -26,13 +26,13 @@ from archlint.files.discovery import (
 )
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.live_manifests import is_live
-from archlint.manifest.loading import Loaded, load_document, refused, with_pasted_answers
+from archlint.manifest.loading import Loaded, failed_load, load_document, with_pasted_answers
 from archlint.manifest.manifest import reads_files
 from archlint.manifest.text.reader import Document, read
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.live.joining import Joined
+    from archlint.engine.live.joining import JoinedManifest
     from archlint.manifest.overrides import Overrides
 
 _MAX_KEPT_COPIES = 1000
@@ -76,7 +76,7 @@ def find_manifests(request: Request, note: NoteCallback = ignore_note) -> list[P
 
     named_paths = [Path(path) for path in request.paths] or [Path()]
     # A path that is named may be untracked.
-    tree = request.revision.newer.with_untracked if request.revision else request.tree
+    tree = request.revision.head.with_untracked if request.revision else request.tree
     exclusion = GitExclusion(request.exclude, tree)
     start_paths = without_excluded(named_paths, exclusion, tree) if request.force_exclude else named_paths
     roots = [repository_root(path) for path in start_paths] if request.workspace else []
@@ -112,7 +112,7 @@ def load_sources(sources: Iterable[Source], request: Request, drafts: Drafts) ->
     return files, tuple(dict.fromkeys(text for loaded in files for text in loaded.assumptions))
 
 
-def join_with_files(manifest: Loaded, request: Request) -> tuple[Loaded, Joined | None]:
+def join_with_files(manifest: Loaded, request: Request) -> tuple[Loaded, JoinedManifest | None]:
     """Return a valid manifest joined with its deployment files, and the draft; a plain manifest has no draft.
 
     Raises UsageError if the files give no whole system.
@@ -168,7 +168,7 @@ def _load_source(source: Source, request: Request, drafts: Drafts, overrides: Ov
     except JoinError as error:
         if error.is_unread:
             drafts.unread.append(source.name)
-        return refused(document, error.problems)
+        return failed_load(document, error.problems)
     drafts.of[source.name] = draft
     return load_document(draft.document, overrides)
 

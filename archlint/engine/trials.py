@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Generic, TypeVar
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.filling import read_settings
 from archlint.engine.live.drafts import Drafts
-from archlint.engine.reporting.building import Checked
+from archlint.engine.reporting.building import RunInput
 from archlint.engine.running.worse import Effect
 from archlint.engine.system_checks import SystemChecker, all_checks
 from archlint.knowledge.dates import tables_outdated_on
@@ -59,7 +59,7 @@ class Trials(Generic[_Edit]):
 
 
 @dataclass(frozen=True, slots=True)
-class Linked:
+class LinkedManifests:
     """The manifests of a run as linked systems, with their analyses."""
 
     files: list[Loaded]
@@ -87,11 +87,13 @@ class Linked:
             facts |= dated_facts_used(system, draft.production if draft else None, settings_of(file).checks)
         return tuple(sorted(facts))
 
-    def as_checked(self, settings_of: SettingsOf, registry: Registry) -> Checked:
+    def as_checked(self, settings_of: SettingsOf, registry: Registry) -> RunInput:
         """Return the record of what this run checks: its files, systems, selected checks and assumptions."""
         checks = all_checks([settings_of(file.document.name) for file in self.files])
         today = self.analyses.today
-        return Checked(self.files, self.workspace, checks, today, self.assumptions, registry.rules(checks), settings_of)
+        return RunInput(
+            self.files, self.workspace, checks, today, self.assumptions, registry.rules(checks), settings_of
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,33 +104,35 @@ class TrialScope:
     is_affected: Callable[[Element], bool]
 
 
-def link_files(files: list[Loaded], request: Request, catalogue: Catalogue) -> Linked:
+def link_files(files: list[Loaded], request: Request, catalogue: Catalogue) -> LinkedManifests:
     """Link loaded manifests into systems, read their technology settings, and set up their analyses."""
     return _link(files, catalogue, request.today, all(file.document.layers for file in files))
 
 
-def link_alone(document: Document, catalogue: Catalogue, today: date, known: Known | None = None) -> Linked:
+def link_alone(document: Document, catalogue: Catalogue, today: date, known: Known | None = None) -> LinkedManifests:
     """Validate one manifest, and link it without the other systems. `known` saves validating equal parts again."""
     return _link([load_document(document, known=known)], catalogue, today, bool(document.layers))
 
 
-def _link(files: list[Loaded], catalogue: Catalogue, today: date, drafted: bool) -> Linked:
+def _link(files: list[Loaded], catalogue: Catalogue, today: date, drafted: bool) -> LinkedManifests:
     workspace = link(files, catalogue)
     read_settings(workspace, catalogue)
-    return Linked(files, workspace, Analyses(workspace.systems, catalogue, today, drafted))
+    return LinkedManifests(files, workspace, Analyses(workspace.systems, catalogue, today, drafted))
 
 
-def _link_copy(files: list[Loaded], original: Analyses) -> Linked:
+def _link_copy(files: list[Loaded], original: Analyses) -> LinkedManifests:
     return _link(files, original.knowledge, original.today, original.drafted)
 
 
-def with_edits(systems: Linked, edited: Iterable[Loaded]) -> Linked:
+def with_edits(systems: LinkedManifests, edited: Iterable[Loaded]) -> LinkedManifests:
     """Return a copy of the systems in which the edited manifests take the place of those with their names."""
     by_name = {file.document.name: file for file in (*systems.files, *edited)}
     return replace(_link_copy(list(by_name.values()), systems.analyses), drafts=systems.drafts)
 
 
-def run_named_checks(copy: Linked, checks: Collection[Check], settings_of: SettingsOf, timeout: float = 0) -> Outcomes:
+def run_named_checks(
+    copy: LinkedManifests, checks: Collection[Check], settings_of: SettingsOf, timeout: float = 0
+) -> Outcomes:
     """Run these checks on all systems of a copy. No ignore or waiver applies, and the messages are not for showing."""
     analyses = copy.analyses
     return SystemChecker(analyses.systems.values(), settings_of, analyses, timeout, {}, is_trial=True).run(checks)
@@ -141,15 +145,15 @@ def analyses_with_multiplier(multiplier: LoadMultiplier, analyses: Analyses) -> 
     return _link_copy(files, analyses).analyses
 
 
-def analyses_without_figures(analyses: Analyses, paths: Mapping[System, list[Path]]) -> Analyses | None:
+def analyses_without_values(analyses: Analyses, paths: Mapping[System, list[Path]]) -> Analyses | None:
     """Return the analyses of a copy of the systems without the values at these paths, or None if it is invalid."""
-    from archlint.manifest.origins import without_figures
+    from archlint.manifest.origins import without_values
 
     files = []
     for system in analyses.systems.values():
         if system not in paths:
             files.append(Loaded(system.document, system.manifest))
-        elif document := without_figures(system.document, paths[system]):
+        elif document := without_values(system.document, paths[system]):
             files.append(load_document(document))
     reduced = _link_copy(files, analyses).analyses
     return reduced if len(reduced.systems) == len(analyses.systems) else None

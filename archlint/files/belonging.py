@@ -57,10 +57,10 @@ def tracked_tree(environment: Mapping[str, str]) -> Tree:
         return DISK
     from archlint.files.checkout import Checkout
     from archlint.files.git import repository_around
-    from archlint.files.newer import Newer
+    from archlint.files.newer import HeadRevision
 
     repository = repository_around(Path(root))
-    return Newer(Checkout(repository), commit_of_hook(repository, environment)).tree
+    return HeadRevision(Checkout(repository), commit_of_hook(repository, environment)).tree
 
 
 def _is_root(folder: str) -> bool:

@@ -84,7 +84,7 @@ def why_outside(path: str, root: str, tree: Tree = DISK) -> str | None:
     return None
 
 
-def refuse_link_out(path: str | os.PathLike[str], tree: Tree = DISK) -> None:
+def reject_link_out(path: str | os.PathLike[str], tree: Tree = DISK) -> None:
     """Raise UsageError if a link on the way to a path that the user named leads out of its repository."""
     cwd = os.getcwd()
     named_path = os.fspath(path)

@@ -9,7 +9,7 @@ from functools import lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from archlint.files.boundary import GIT, is_second_worktree, refuse_link_out, root_of, why_outside
+from archlint.files.boundary import GIT, is_second_worktree, reject_link_out, root_of, why_outside
 from archlint.files.errors import UsageError
 from archlint.files.tree import DISK, Tree
 from archlint.records import dataclass
@@ -78,8 +78,8 @@ def discover(
     """
     by_real_path: dict[str, Path] = {}
     for path in paths:
-        refuse_missing(path, tree)
-        refuse_link_out(path, tree)
+        require_existing(path, tree)
+        reject_link_out(path, tree)
         for manifest in _manifests_below(path, exclusion, note, tree) if tree.is_folder(str(path)) else (path,):
             by_real_path.setdefault(tree.real(str(manifest)), manifest)
     return sorted(by_real_path.values(), key=os.path.abspath)
@@ -93,7 +93,7 @@ def searched_paths(paths: Iterable[str], stdin_filename: str | None) -> list[str
     return [(stdin_filename or ".") if path == STANDARD_INPUT else path for path in paths] or ["."]
 
 
-def refuse_missing(path: Path, tree: Tree = DISK) -> None:
+def require_existing(path: Path, tree: Tree = DISK) -> None:
     """Raise UsageError if the path does not exist."""
     if not tree.has(os.fspath(path)):
         raise UsageError(f"{path}: no such file or folder")
@@ -103,7 +103,7 @@ def without_excluded(paths: Iterable[Path], exclusion: Exclusion, tree: Tree = D
     """Return the paths that are not excluded and lie in no excluded folder. Raises UsageError for a missing path."""
     included = []
     for path in paths:
-        refuse_missing(path, tree)
+        require_existing(path, tree)
         if not exclusion.leaves_out_path_or_parent(os.path.abspath(path)):
             included.append(path)
     return included

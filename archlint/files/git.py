@@ -260,7 +260,7 @@ class Repository:
 
     def resolve(self, revision: str) -> str:
         """Return the id of the commit that a revision names. Raises UsageError if there is none."""
-        refuse_invalid_revision(revision)
+        reject_invalid_revision(revision)
         process = self._git("rev-parse", "--verify", "--quiet", "--end-of-options", revision + "^{commit}")
         if process.returncode == 0 and not process.stdout.startswith(b"^"):  # `^main` is all but main
             return _decode_line(process.stdout)
@@ -307,7 +307,7 @@ class Repository:
         return _stdout_or_raise(process)
 
 
-def refuse_invalid_revision(revision: str) -> None:
+def reject_invalid_revision(revision: str) -> None:
     """Raise UsageError for a text that cannot be a revision, and that git might take for an option."""
     if revision.startswith("-") or not revision.isprintable() or not revision.strip():
         raise UsageError(f"invalid git revision `{revision}`")

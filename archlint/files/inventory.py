@@ -51,7 +51,7 @@ class Entry:
     reason: str = ""
     advice: str = ""
     """How the user can get it read."""
-    is_refused: bool = False
+    is_rejected: bool = False
     """For an unread entry: whether the deployment tool also fails there, as on a syntax error or a missing file."""
     is_other_version: bool = False
     """For an unread remote chart or module: whether the disk has it, but from another source or version."""
@@ -88,7 +88,7 @@ class UnreadInput:
     """The lines that feed the unread part. Empty if the whole file or folder does."""
     form: str = ""
     """For a folder in a format without a reader: the row of `unread_forms.tsv` that says which files count."""
-    is_refused: bool = False
+    is_rejected: bool = False
     is_other_version: bool = False
     declared_in: str = ""
     """The absolute path of the part that it feeds. The next fields are those of that part's `Gap`."""

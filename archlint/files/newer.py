@@ -12,10 +12,10 @@ from archlint.files.overlay import File, Node, Overlay
 from archlint.files.tree import DISK, Tree
 
 if TYPE_CHECKING:
-    from archlint.files.sparse import LeftOut
+    from archlint.files.sparse import SparseFiles
 
 
-class Newer:
+class HeadRevision:
     """The head of a comparison: `commit`, or the working tree if that is empty.
 
     With `is_hook`, untracked files and uncommitted work in submodules do not count. `base` is the commit that it is
@@ -58,7 +58,7 @@ class Newer:
         return {blob.path: blob.id for blob in blobs if blob.mode == SUBMODULE}
 
     @cached_property
-    def sparse(self) -> LeftOut | None:
+    def sparse(self) -> SparseFiles | None:
         """Return what a sparse checkout leaves out, or None if all is checked out."""
         if not self.checkout.index.skipped:
             return None

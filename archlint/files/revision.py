@@ -18,9 +18,9 @@ from typing import Protocol
 from archlint.files.checkout import Checkout
 from archlint.files.discovery import is_discovered
 from archlint.files.errors import UsageError
-from archlint.files.git import HEAD, LINK, SUBMODULE, Blob, Repository, refuse_invalid_revision, repository_around
+from archlint.files.git import HEAD, LINK, SUBMODULE, Blob, Repository, reject_invalid_revision, repository_around
 from archlint.files.hook import base_of_hook, base_of_push, commit_of_hook, is_hook, is_push
-from archlint.files.newer import Newer
+from archlint.files.newer import HeadRevision
 from archlint.files.overlay import File, Node, Overlay, differing_paths
 from archlint.files.tree import Tree
 
@@ -52,19 +52,19 @@ class Difference(Protocol):
 class Revision:
     """The files of a commit, by their paths in the working tree. Files outside the repository are read from disk.
 
-    `revision` is its name for people, and `newer` is what it is compared with. Where there is no older state, as before
-    the first commit, `commit` is empty and the files are those of `newer`. `merged` are the commits whose findings the
+    `revision` is its name for people, and `head` is what it is compared with. Where there is no older state, as before
+    the first commit, `commit` is empty and the files are those of `head`. `merged` are the commits whose findings the
     change takes over; None means those that are being merged into HEAD.
     """
 
-    def __init__(self, revision: str, commit: str, newer: Newer, merged: Sequence[str] | None = ()) -> None:
+    def __init__(self, revision: str, commit: str, head: HeadRevision, merged: Sequence[str] | None = ()) -> None:
         self.revision = revision
         self.commit = commit
-        self.newer = newer
+        self.head = head
         self.label = f"{revision}:"
         self._merged = merged
-        self._checkout = newer.checkout
-        self.repository = newer.checkout.repository
+        self._checkout = head.checkout
+        self.repository = head.checkout.repository
         blobs = self._checkout.blobs(commit).values() if commit else ()
         self._blobs = {blob.path: blob for blob in blobs if blob.mode != SUBMODULE}
         self._submodules = {blob.path: blob.id for blob in blobs if blob.mode == SUBMODULE}
@@ -81,7 +81,7 @@ class Revision:
     @property
     def now(self) -> Tree:
         """Return the files of the head."""
-        return self.newer.tree
+        return self.head.tree
 
     @cached_property
     def tree(self) -> Overlay:
@@ -89,7 +89,7 @@ class Revision:
         head_nodes = self.now.nodes if isinstance(self.now, Overlay) else {}
         if not self.commit:
             return Overlay(head_nodes, self.label)
-        sparse = self.newer.sparse
+        sparse = self.head.sparse
         nodes = {**sparse.nodes, **self._nodes} if sparse else dict(self._nodes)
         for path in filter(self.now.is_file, self.filtered):
             nodes.pop(path, None)
@@ -100,12 +100,12 @@ class Revision:
     @property
     def _nodes(self) -> Mapping[str, Node]:
         """Return what the commit has at each absolute path where the working tree may differ."""
-        return self._checkout.nodes_at(self.commit) if self.commit else self.newer.nodes
+        return self._checkout.nodes_at(self.commit) if self.commit else self.head.nodes
 
     @cached_property
     def _differing(self) -> list[str]:
         """Return the absolute paths where the two sides may differ."""
-        return differing_paths(self._nodes, self.newer.nodes)
+        return differing_paths(self._nodes, self.head.nodes)
 
     @cached_property
     def filtered(self) -> dict[str, str]:
@@ -113,9 +113,7 @@ class Revision:
 
         A filter is a program, so archlint runs none, and `tree` has these files as they are now.
         """
-        files = (
-            path for path in self._differing if isinstance(self._nodes.get(path, self.newer.nodes.get(path)), File)
-        )
+        files = (path for path in self._differing if isinstance(self._nodes.get(path, self.head.nodes.get(path)), File))
         edited = {self._relative_path(path): path for path in files}
         tracked = [relative for relative in edited if relative is not None and relative in self._blobs]
         filters = self.repository.filters(tracked)
@@ -136,14 +134,14 @@ class Revision:
     def moved_submodules(self) -> list[str]:
         """Return the absolute paths of the submodules whose commit has changed and that are not checked out."""
         old = self._submodules
-        new = self.newer.submodules
+        new = self.head.submodules
         moved = (path for path in sorted(old | new) if old.get(path) != new.get(path))
         return [self._checkout.location(path) for path in moved if not self._checkout.is_checked_out(path)]
 
     @property
     def not_fetched(self) -> Sequence[str]:
         """Return the paths from the root that a sparse, partial clone does not have. Neither side has them."""
-        return self.newer.sparse.not_fetched if self.newer.sparse else ()
+        return self.head.sparse.not_fetched if self.head.sparse else ()
 
     @cached_property
     def changed(self) -> list[str]:
@@ -170,7 +168,7 @@ class Revision:
         """
         if self.not_fetched:
             return True
-        commit = self.newer.commit
+        commit = self.head.commit
         if not commit or any(map(is_discovered, self.paths)):
             return False
         return commit != self._checkout.resolve(HEAD)
@@ -187,7 +185,7 @@ class Revision:
     def other_parents(self) -> list[Revision]:
         """Return the revisions whose findings the change takes over by a merge."""
         commits = self._checkout.merge_heads if self._merged is None else self._merged
-        return [Revision(commit, commit, self.newer) for commit in commits]
+        return [Revision(commit, commit, self.head) for commit in commits]
 
     @cached_property
     def paths(self) -> Sequence[str]:
@@ -250,13 +248,13 @@ class Revision:
     def is_file(self, path: str) -> bool:
         """Return whether the commit has a file at this path. For a path outside of the repository, ask the disk."""
         relative = self._relative_path(path)
-        return self.newer.with_untracked.is_file(path) if relative is None else self.target(relative) is not None
+        return self.head.with_untracked.is_file(path) if relative is None else self.target(relative) is not None
 
     def content(self, path: str, at_most: int = -1) -> bytes:
         """Return the first `at_most` bytes of a file in the commit, or all for -1. Raises OSError if it is missing."""
         relative = self._relative_path(path)
         if relative is None:
-            return self.newer.with_untracked.content(path, at_most)
+            return self.head.with_untracked.content(path, at_most)
         file = self.target(relative)
         if file is None:
             raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path)
@@ -283,7 +281,7 @@ def revision_of(name: str, places: Iterable[str]) -> Revision:
 
     Raises UsageError if the places are in several repositories, or if git cannot find the revision.
     """
-    refuse_invalid_revision(name)
+    reject_invalid_revision(name)
     repository, *others = dict.fromkeys(
         repository_around(_nearest_folder(Path(os.path.realpath(place)))) for place in places
     )
@@ -300,7 +298,7 @@ def revision_of(name: str, places: Iterable[str]) -> Revision:
         name = _local_or_remote(checkout, name)
     base = "" if name == HEAD and not checkout.head else checkout.base(name, head_commit)
     is_in_merge = name == HEAD and not head_commit
-    return Revision(name, base, Newer(checkout, head_commit, in_hook, base), None if is_in_merge else ())
+    return Revision(name, base, HeadRevision(checkout, head_commit, in_hook, base), None if is_in_merge else ())
 
 
 def _local_or_remote(checkout: Checkout, name: str) -> str:
@@ -322,7 +320,7 @@ def _before_push(checkout: Checkout, pushed: str) -> Revision:
     base = repository.resolve(name) if (name := base_of_push(os.environ)) else ""
     # What a merge or a rebase has brought from any remote is not the work of this push.
     brought = repository.published_ancestors(pushed, base) if base else []
-    head = Newer(checkout, pushed, is_hook=True, base=base)
+    head = HeadRevision(checkout, pushed, is_hook=True, base=base)
     return Revision(base[:_SHORT_COMMIT_LENGTH] or "the remote", base, head, brought)
 
 

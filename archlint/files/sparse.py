@@ -18,14 +18,14 @@ _CONFIGURATIONS = ("archlint.toml", ".archlint-baseline.json")
 
 
 @dataclass(frozen=True, slots=True)
-class LeftOut:
+class SparseFiles:
     """What is not checked out: `nodes` by absolute path, and the paths of git that a partial clone has not fetched."""
 
     nodes: dict[str, Node]
     not_fetched: list[str]
 
 
-def left_out(checkout: Checkout, changed: Collection[str]) -> LeftOut:
+def left_out(checkout: Checkout, changed: Collection[str]) -> SparseFiles:
     """Return the tracked files that are not on the disk.
 
     A partial clone fetches only archlint's own files and the `changed` paths: the rest may be gigabytes.
@@ -46,7 +46,7 @@ def left_out(checkout: Checkout, changed: Collection[str]) -> LeftOut:
     for batch in _batches(readable):
         reader = BlobReader(checkout.repository, batch)
         nodes |= {checkout.location(blob.path): node_of(blob, reader) for blob in batch}
-    return LeftOut(nodes, not_fetched)
+    return SparseFiles(nodes, not_fetched)
 
 
 def _is_own_file(path: str) -> bool:

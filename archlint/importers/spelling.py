@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.files.inventory import Contents
-from archlint.importers.reading.expanded import Applied, ExpandedFile
+from archlint.importers.reading.expanded import AppliedObjects, ExpandedFile
 from archlint.importers.reading.packing import entries_in
 from archlint.importers.selection.environments import cluster_in, is_place, kind_of, words_of
 from archlint.production.charts import RenderedChart
@@ -73,7 +73,7 @@ def spell_without_name(
         for key, value, file, *spans in entries_in(parts)
     ]
     charts = [_spell_chart(chart) for production in productions for chart in production.charts.values()]
-    targets = [file.target for file in files if isinstance(file, Applied)]
+    targets = [file.target for file in files if isinstance(file, AppliedObjects)]
     targets += (twin.target for production in productions for twin in production.twins)
     texts = (repr(values), *(file.text for file in file_numbers))
     ordered_paths = (

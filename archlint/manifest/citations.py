@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from archlint.knowledge.languages import is_source_code, language_of
 from archlint.manifest.defaults import merge_defaults
-from archlint.manifest.origins import ORIGINS, holders, place_of_origin, values_named
+from archlint.manifest.origins import ORIGINS, elements_with_origins, place_of_origin, values_named
 from archlint.manifest.text.comments import all_comments
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
@@ -77,11 +77,11 @@ def cited_values(document: Document) -> list[CitedValue]:
     """Return each citation of a manifest as it is written. An entry under `origins` overrides a `# from` comment."""
     data = merge_defaults(document.data or {})
     values: list[CitedValue] = []
-    for holder, fields in holders(data):
+    for holder, fields in elements_with_origins(data):
         values += _citations_in_origins(holder, fields[ORIGINS], data)
     if "# from " not in document.text or document.data is None:
         return values
-    overridden = {(holder, route) for holder, fields in holders(data) for route in fields[ORIGINS]}
+    overridden = {(holder, route) for holder, fields in elements_with_origins(data) for route in fields[ORIGINS]}
     from_comments = [
         value for value in _citations_in_comments(document) if (value.holder, value.route) not in overridden
     ]

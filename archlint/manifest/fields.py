@@ -34,14 +34,14 @@ VALUE_ERROR: ErrorType = "archlint_value"
 JsonSchema = dict[str, Any]
 
 
-def refusal(message: str, kind: ErrorType = VALUE_ERROR) -> PydanticCustomError:
+def validation_error(message: str, kind: ErrorType = VALUE_ERROR) -> PydanticCustomError:
     """Return the error that a validator raises for an invalid value."""
     # Pass the message as context, so that pydantic doesn't treat its braces as placeholders.
     return PydanticCustomError(kind, "{problem}", {"problem": message})
 
 
 def _as_pydantic_error(error: ValueError) -> PydanticCustomError:
-    return refusal(str(error), UNIT_ERROR if getattr(error, "kind", None) == "unit" else VALUE_ERROR)
+    return validation_error(str(error), UNIT_ERROR if getattr(error, "kind", None) == "unit" else VALUE_ERROR)
 
 
 @dataclass(frozen=True, slots=True)

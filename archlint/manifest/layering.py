@@ -10,8 +10,8 @@ from collections.abc import Iterator
 from typing import Any, Protocol
 
 from archlint.manifest.field_paths import format_route, item_name, target_holder, targets_of_link
-from archlint.manifest.layers import DEPLOYED, FROM, MISREAD, Copy, Layers
-from archlint.manifest.matching import Matching, Node, components_of
+from archlint.manifest.layers import DEPLOYED, FROM, MISREAD, CopiedValue, Layers
+from archlint.manifest.matching import DraftNode, Matching, components_of
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.names import normal
 from archlint.manifest.origins import ORIGINS
@@ -26,7 +26,7 @@ _GUESSED_CALL_FIELDS = ("required", "async", "access")
 """Fields of a call that a draft guesses. It cannot tell which of them it has guessed."""
 
 
-class Values(Protocol):
+class ValueComparer(Protocol):
     """Facts about values that the trees do not show. `written` is a path of the manifest, `source` of the draft."""
 
     def is_weak(self, source: Path) -> bool:
@@ -42,7 +42,9 @@ class Values(Protocol):
         """Return the name of the drafted setting that sets the field, and whether both agree; None if none does."""
 
 
-def merge_with_draft(stated: dict[str, Any], matching: Matching, values: Values) -> tuple[dict[str, Any], Layers]:
+def merge_with_draft(
+    stated: dict[str, Any], matching: Matching, values: ValueComparer
+) -> tuple[dict[str, Any], Layers]:
     """Return the manifest merged with its draft, without `from`, and the record of where each value came from.
 
     `stated` must be valid.
@@ -73,7 +75,7 @@ def _replaced(tree: Any, path: Path, value: Any) -> Any:
     return copy
 
 
-def _shorten_topic_references(stated: dict[str, Any], draft: Node) -> None:
+def _shorten_topic_references(stated: dict[str, Any], draft: DraftNode) -> None:
     """Shorten a drafted `broker/topic` to `broker` where the manifest does, if it's the broker's only topic."""
     for section, name, fields in components_of(stated):
         for field, key in (("consumes", "from"), ("publishes", "to")):
@@ -85,12 +87,12 @@ def _shorten_topic_references(stated: dict[str, Any], draft: Node) -> None:
                     reference.value = broker
 
 
-def _has_one_topic(broker: str, stated: dict[str, Any], draft: Node) -> bool:
+def _has_one_topic(broker: str, stated: dict[str, Any], draft: DraftNode) -> bool:
     declared = stated.get("brokers", {}).get(broker, {}).get("topics", ())
     return len({*declared, *_children(draft, ("brokers", broker, "topics"))}) == 1
 
 
-def _children(node: Node, path: Path) -> Any:
+def _children(node: DraftNode, path: Path) -> Any:
     """Return the mapping or list at `path`, or an empty tuple."""
     try:
         return node.at(path).value
@@ -118,7 +120,7 @@ def naming_field(joined: Any) -> dict[str, Any]:
     return {key: joined[key] for key in keys[:1]}
 
 
-def _with_routes(copy: Copy, data: dict[str, Any]) -> Copy:
+def _with_routes(copy: CopiedValue, data: dict[str, Any]) -> CopiedValue:
     """Return the copy with the routes of its fields and the text of the drafted value filled in."""
     field, source_route = (format_route(path[2:], value_at(data, path[:2])) for path in (copy.path, copy.by))
     drafted = copy.drafted or f"`{copy.by[-1]}: {_as_yaml_text(value_at(data, copy.by))}`"
@@ -130,25 +132,25 @@ def _with_routes(copy: Copy, data: dict[str, Any]) -> Copy:
 class _Merge:
     """One merge. In its methods, `path` leads into the joined tree, and `written` into the manifest."""
 
-    def __init__(self, values: Values) -> None:
+    def __init__(self, values: ValueComparer) -> None:
         self._values = values
         self.drafted: dict[Path, Path] = {}
-        self.copies: list[Copy] = []
+        self.copies: list[CopiedValue] = []
         self.shared: set[Path] = set()
 
-    def declared_link(self, stated: dict[str, Any], settings: Node, path: Path) -> dict[str, Any]:
+    def declared_link(self, stated: dict[str, Any], settings: DraftNode, path: Path) -> dict[str, Any]:
         """Return a link that only the manifest has, with the settings that the files have for it."""
         fields = _without_naming_fields(settings, stated)
         if "group" in stated:  # it chose the settings, so it is not a copy
             fields.value.pop("group", None)
         return self._merge_fields(stated, fields, path, path)
 
-    def top(self, stated: dict[str, Any], draft: Node) -> dict[str, Any]:
+    def top(self, stated: dict[str, Any], draft: DraftNode) -> dict[str, Any]:
         """Return the joined tree: all sections of the manifest and of the draft, merged."""
         data = {}
         for key in dict.fromkeys((*stated, *draft.value)):
             stated_section = stated.get(key, {})
-            drafted = draft.value.get(key, Node({}, (key,)))
+            drafted = draft.value.get(key, DraftNode({}, (key,)))
             if key in COMPONENTS:
                 data[key] = self._merge_components(key, stated_section, drafted.value)
             elif key == "flows":
@@ -161,7 +163,7 @@ class _Merge:
                 )
         return data
 
-    def _merge_components(self, section: str, stated: dict[str, Any], drafted: dict[str, Node]) -> dict[str, Any]:
+    def _merge_components(self, section: str, stated: dict[str, Any], drafted: dict[str, DraftNode]) -> dict[str, Any]:
         """Return the merged components of a section, without those that set `deployed: none`."""
         joined = {}
         for name, fields in stated.items():
@@ -176,7 +178,7 @@ class _Merge:
             name: self._take_from_draft(node, (section, name)) for name, node in drafted.items() if name not in joined
         }
 
-    def _merge_component(self, stated: dict[str, Any], drafted: Node, path: Path) -> dict[str, Any]:
+    def _merge_component(self, stated: dict[str, Any], drafted: DraftNode, path: Path) -> dict[str, Any]:
         _align_drafted_edges(stated, drafted)
         joined = self._merge_mapping(stated, drafted, path, path)
         return self._without_configured(joined, path, drafted.source) if "settings" in drafted.value else joined
@@ -198,7 +200,7 @@ class _Merge:
             setting_name, is_same = setting
             setting_path = (*field_path[:2], "settings", setting_name)
             self.copies.append(
-                Copy(
+                CopiedValue(
                     path=field_path,
                     written=field_path,
                     by=setting_path,
@@ -209,7 +211,7 @@ class _Merge:
             )
         return remaining
 
-    def _merge_flows(self, stated: dict[str, Any], drafted: dict[str, Node]) -> dict[str, Any]:
+    def _merge_flows(self, stated: dict[str, Any], drafted: dict[str, DraftNode]) -> dict[str, Any]:
         """Return the merged flows. A declared flow replaces the drafted flow with the same entry."""
         flows = {name: dict(flow) for name, flow in stated.items()}
         for name, node in drafted.items():
@@ -237,15 +239,17 @@ class _Merge:
             field_path = (*path, key)
             value = _as_yaml_text(stated[key])
             self.copies.append(
-                Copy(path=field_path, written=field_path, by=field_path, stated=value, drafted=value, is_same=True)
+                CopiedValue(
+                    path=field_path, written=field_path, by=field_path, stated=value, drafted=value, is_same=True
+                )
             )
 
-    def _take_from_draft(self, drafted: Node, path: Path) -> Any:
+    def _take_from_draft(self, drafted: DraftNode, path: Path) -> Any:
         """Return the drafted value as plain data, and record where each of its parts is in the draft."""
         self.drafted.update((part_path, node.source) for part_path, node in drafted.walk(path))
         return drafted.plain()
 
-    def _merge_value(self, stated: Any, drafted: Node, path: Path, written: Path) -> Any:
+    def _merge_value(self, stated: Any, drafted: DraftNode, path: Path, written: Path) -> Any:
         """Return the merge of a declared and a drafted value, by the rule for their kind of field."""
         is_collection = isinstance(stated, dict | list) and isinstance(drafted.value, dict | list)
         if is_collection and isinstance(stated, list):
@@ -253,20 +257,20 @@ class _Merge:
         if is_collection and path[-1] == _PROBES_KEY:
             return self._merge_probes(stated, drafted, path, written)
         if path[-1] == "partition_key" and isinstance(stated, dict) and isinstance(drafted.value, str):
-            return self._merge_mapping(stated, Node({"name": drafted}, drafted.source), path, written)
+            return self._merge_mapping(stated, DraftNode({"name": drafted}, drafted.source), path, written)
         if is_collection and (path[-1] in EDGE_KEYS or path[-2:] == ("indexes", "keys")):
             return self._merge_items(stated, drafted, path, [(*written, index) for index in range(len(stated))])
         if isinstance(stated, dict) and isinstance(drafted.value, dict):
             return self._merge_mapping(stated, drafted, path, written)
         return self._choose_value(stated, drafted, path, written)
 
-    def _merge_mapping(self, stated: dict[str, Any], drafted: Node, path: Path, written: Path) -> dict[str, Any]:
+    def _merge_mapping(self, stated: dict[str, Any], drafted: DraftNode, path: Path, written: Path) -> dict[str, Any]:
         if drafted.source and path[0] != "system":
             self.drafted[path] = drafted.source
         self.shared.add(written)
         return self._merge_fields(stated, drafted, path, written)
 
-    def _merge_fields(self, stated: dict[str, Any], drafted: Node, path: Path, written: Path) -> dict[str, Any]:
+    def _merge_fields(self, stated: dict[str, Any], drafted: DraftNode, path: Path, written: Path) -> dict[str, Any]:
         joined = dict(stated)
         for key, node in drafted.value.items():
             if key not in stated:
@@ -275,16 +279,16 @@ class _Merge:
                 joined[key] = self._merge_value(stated[key], node, (*path, key), (*written, key))
         return joined
 
-    def _merge_probes(self, stated: Any, drafted: Node, path: Path, written: Path) -> Any:
+    def _merge_probes(self, stated: Any, drafted: DraftNode, path: Path, written: Path) -> Any:
         """Return the merged health checks: a mapping for one probe, a list for several."""
-        probes = drafted if isinstance(drafted.value, list) else Node([drafted], drafted.source)
+        probes = drafted if isinstance(drafted.value, list) else DraftNode([drafted], drafted.source)
         if isinstance(stated, list):
             return self._merge_items(stated, probes, path, [(*written, index) for index in range(len(stated))])
         if len(probes.value) == 1 and _is_twin(stated, probes.value[0].plain()):
             return self._merge_mapping(stated, probes.value[0], path, written)
         return self._merge_items([stated], probes, path, [written])
 
-    def _merge_items(self, stated: list[Any], drafted: Node, path: Path, written: list[Path]) -> list[Any]:
+    def _merge_items(self, stated: list[Any], drafted: DraftNode, path: Path, written: list[Path]) -> list[Any]:
         """Return the declared items, each merged with its match in the draft, followed by the other drafted items."""
         self.drafted[path] = drafted.source
         joined = []
@@ -304,7 +308,7 @@ class _Merge:
             self._take_from_draft(node, (*path, index)) for index, node in enumerate(unmatched, len(stated))
         ]
 
-    def _choose_value(self, stated: Any, drafted: Node, path: Path, written: Path) -> Any:
+    def _choose_value(self, stated: Any, drafted: DraftNode, path: Path, written: Path) -> Any:
         """Return the declared or the drafted value, whichever takes precedence, and record a redundant copy.
 
         The draft wins, unless its value is weak (such as a default or an estimate), it is less exact, or the field is
@@ -318,7 +322,9 @@ class _Merge:
             return stated
         manifest_wins = _manifest_decides(path) or all(map(self._values.is_weak, leaves))
         if is_same or not manifest_wins:
-            self.copies.append(Copy(path, written, path, _as_yaml_text(stated), _as_yaml_text(drafted_value), is_same))
+            self.copies.append(
+                CopiedValue(path, written, path, _as_yaml_text(stated), _as_yaml_text(drafted_value), is_same)
+            )
         return stated if manifest_wins else self._take_from_draft(drafted, path)
 
 
@@ -348,29 +354,29 @@ def _is_twin(stated: dict[str, Any], drafted: dict[str, Any]) -> bool:
     return stated.get("kind", drafted.get("kind")) == drafted.get("kind", stated.get("kind"))
 
 
-def _without_naming_fields(drafted: Node, stated: dict[str, Any]) -> Node:
+def _without_naming_fields(drafted: DraftNode, stated: dict[str, Any]) -> DraftNode:
     """Return the drafted item without the fields that only identify it, such as `to` and `name`."""
     naming = {"to", "from", "on", "name", "any_of"}
     if "kind" in stated and not _targets(stated):  # probes are identified by their kind
         naming.add("kind")
-    return Node({key: node for key, node in drafted.value.items() if key not in naming}, drafted.source)
+    return DraftNode({key: node for key, node in drafted.value.items() if key not in naming}, drafted.source)
 
 
-def _align_drafted_edges(stated: dict[str, Any], drafted: Node) -> None:
+def _align_drafted_edges(stated: dict[str, Any], drafted: DraftNode) -> None:
     """Change the drafted edges so that they do not duplicate edges that the manifest declares more exactly.
 
     A drafted call moves to the operations that make it. A bare dependency is dropped if a declared edge has its target.
     """
-    calls = drafted.value.get("calls", Node([], ()))
-    moved: set[Node] = set()
+    calls = drafted.value.get("calls", DraftNode([], ()))
+    moved: set[DraftNode] = set()
     for name, operation in stated.get("operations", {}).items():
         operation_calls = [
             node for node in calls.value if any(_is_twin(call, node.plain()) for call in operation.get("calls", ()))
         ]
         if operation_calls:
-            operations = drafted.value.setdefault("operations", Node({}, drafted.source))
-            holder = operations.value.setdefault(name, Node({}, drafted.source))
-            holder.value.setdefault("calls", Node(operation_calls, calls.source))
+            operations = drafted.value.setdefault("operations", DraftNode({}, drafted.source))
+            holder = operations.value.setdefault(name, DraftNode({}, drafted.source))
+            holder.value.setdefault("calls", DraftNode(operation_calls, calls.source))
             moved.update(operation_calls)
     direct_targets = {target for call in stated.get("calls", ()) for target in _targets(call)}
     if moved:

@@ -14,7 +14,7 @@ ELSEWHERE = "elsewhere"
 
 
 @dataclass(frozen=True, slots=True)
-class Copy:
+class CopiedValue:
     """A value set by both the manifest and the files, as written. They only differ where the files take precedence.
 
     `path` is in the joined tree, `written` in the manifest. `by` leads to the files' value: to `path`, or to a setting.
@@ -78,7 +78,7 @@ class Layers:
     places: Mapping[Path, str] = field(default_factory=dict)
     configured: frozenset[str] = frozenset()
     unread: tuple[str, ...] = ()
-    copies: tuple[Copy, ...] = ()
+    copies: tuple[CopiedValue, ...] = ()
     orphans: tuple[Orphan, ...] = ()
     shared: frozenset[Path] = frozenset()
     idle: tuple[tuple[Path, str], ...] = ()

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from archlint.manifest.manifest import Manifest
     from archlint.manifest.overrides import Applied, OverrideError, Overrides
     from archlint.manifest.pasted.answers import Join
-    from archlint.manifest.pasted.scanning import Pasted
+    from archlint.manifest.pasted.scanning import PastedLine
 
 _QUOTED = r"`[^`]*`|(?<!\w)'[^']*'(?!\w)"
 _MAX_ADDED_QUOTES = 10
@@ -39,7 +39,7 @@ class Loaded:
     problems: tuple[Problem, ...] = ()
     assumptions: tuple[str, ...] = ()
     unmatched: tuple[OverrideError, ...] = ()
-    pasted: tuple[Pasted, ...] = ()
+    pasted: tuple[PastedLine, ...] = ()
     """The pasted answers and questions, if the file is valid without them."""
 
 
@@ -62,16 +62,16 @@ def load_document(document: Document, overrides: Overrides | None = None, known:
     return with_pasted_answers(without_pasted(document, pasted), pasted) if pasted else loaded
 
 
-def with_pasted_answers(rest: Document, pasted: Sequence[Pasted], join: Join | None = None) -> Loaded:
+def with_pasted_answers(rest: Document, pasted: Sequence[PastedLine], join: Join | None = None) -> Loaded:
     """Return the problems of the rest of a manifest, and one for each pasted answer.
 
     Only with `join` can it say which answers a live manifest would reject.
     """
-    from archlint.manifest.pasted.answers import Recorder, problem_of
+    from archlint.manifest.pasted.answers import AnswerRecorder, problem_of
 
     own_problems = _load_as_written(replace(rest, text=rest.spans.text)).problems
     can_try = not own_problems and (join is not None or not reads_files(rest.data))
-    rejections = Recorder(rest, join).record(pasted) if can_try else {}
+    rejections = AnswerRecorder(rest, join).record(pasted) if can_try else {}
     lines = [line for line in pasted if not line.is_report_text]
     problems = [without_secrets(problem_of(line, rest, rejections.get(line))) for line in lines]
     in_order = sorted((*own_problems, *problems), key=_problem_sort_key)
@@ -128,7 +128,7 @@ def _load_with_overrides(document: Document, overrides: Overrides) -> Loaded:
     return replace(loaded, assumptions=tuple(applied.assumptions), unmatched=tuple(applied.unmatched))
 
 
-def refused(document: Document, problems: list[Problem]) -> Loaded:
+def failed_load(document: Document, problems: list[Problem]) -> Loaded:
     """Return the result of loading a file that has no manifest, because the caller found these problems."""
     return _load_result(document, None, problems)
 

@@ -25,7 +25,7 @@ _HOSTED_SECTIONS = ("brokers", "datastores", "caches")
 _MAX_SIMILAR_NAMES = 3
 
 
-class Node:
+class DraftNode:
     """A value of the draft with its original path, which it keeps when it moves. Collections hold nodes."""
 
     __slots__ = ("source", "value")
@@ -35,7 +35,7 @@ class Node:
         self.source = source
 
     @classmethod
-    def of(cls, value: Any, source: Path = ()) -> Node:
+    def of(cls, value: Any, source: Path = ()) -> DraftNode:
         """Wrap a plain tree in nodes. The origins of the components are left out."""
         if isinstance(value, dict):
             keys = (key for key in value if key != ORIGINS or len(source) > 2)
@@ -50,18 +50,18 @@ class Node:
             return {key: node.plain() for key, node in self.value.items()}
         return [node.plain() for node in self.value] if isinstance(self.value, list) else self.value
 
-    def walk(self, path: Path = ()) -> Iterator[tuple[Path, Node]]:
+    def walk(self, path: Path = ()) -> Iterator[tuple[Path, DraftNode]]:
         """Yield this node and every node below it, each with its path."""
         yield path, self
         if isinstance(self.value, dict | list):
             for step, node in self.value.items() if isinstance(self.value, dict) else enumerate(self.value):
                 yield from node.walk((*path, step))
 
-    def at(self, path: Path) -> Node:
+    def at(self, path: Path) -> DraftNode:
         """Return the node at a path below this node."""
         return self.value[path[0]].at(path[1:]) if path else self
 
-    def drop(self, removed: set[Node], depth: int = 0) -> None:
+    def drop(self, removed: set[DraftNode], depth: int = 0) -> None:
         """Remove these nodes from the tree, and the fields that become empty. `depth` is the length of its path."""
         if not isinstance(self.value, dict | list):
             return
@@ -94,9 +94,9 @@ class Matching:
         self._stand_ins = {path[1] for path in stand_ins}
         self._stated = stated
         self._sections = {name: section for section, name, _ in components_of(draft)}
-        self.tree = Node.of(draft)
+        self.tree = DraftNode.of(draft)
         self.names: dict[str, str] = {}
-        self.link_settings: dict[Path, Node] = {}
+        self.link_settings: dict[Path, DraftNode] = {}
         """The drafted fields for each link that only the manifest has, by the link's path."""
         self.orphans: list[Orphan] = []
         self.idle: list[tuple[Path, str]] = []
@@ -169,7 +169,7 @@ class Matching:
         nodes = {name: self.tree.value[self._sections[name]].value.pop(name) for name in matches}
         for name in self.names:
             section, stated_name = matches[name]
-            holder = self.tree.value.setdefault(section, Node({}, (section,)))
+            holder = self.tree.value.setdefault(section, DraftNode({}, (section,)))
             holder.value[stated_name] = _fit_to_section(nodes[name], str(section))
         self._rename_flows()
         self._drop_misread()
@@ -180,7 +180,7 @@ class Matching:
             return
         from archlint.manifest.references import references
 
-        removed: set[Node] = set()
+        removed: set[DraftNode] = set()
         for kind, path, text in references(self.tree.plain()):
             component, slash, topic = text.partition("/")
             new_name = names.get(text, names.get(component)) if kind == "component" else None
@@ -199,9 +199,9 @@ class Matching:
     def _drop_misread(self) -> None:
         """Remove the drafted fields that the manifest lists under `misread`, and record entries that match nothing."""
         topics = self._drafted_topics()
-        removed = set[Node]()
+        removed = set[DraftNode]()
         for section, name, fields in components_of(self._stated):
-            drafted = self.tree.at((section, name)) if name in self.names.values() else Node({}, ())
+            drafted = self.tree.at((section, name)) if name in self.names.values() else DraftNode({}, ())
             for index, route in enumerate(fields.get(MISREAD, ())):
                 try:
                     paths = resolve_all(parse_route(route), drafted.plain(), top=f"'{name}'")
@@ -222,11 +222,11 @@ def topics_in(data: dict[str, Any]) -> set[str]:
     return {f"{name}/{topic}" for name, broker in data.get("brokers", {}).items() for topic in broker.get("topics", ())}
 
 
-def _fit_to_section(component: Node, section: str) -> Node:
+def _fit_to_section(component: DraftNode, section: str) -> DraftNode:
     """Return the component with only the fields that the section has, `replicas` and `nodes` swapped as needed."""
     field_plans, _, _ = MODELS[SECTIONS[section].model]
     section_keys = {key for key, *_ in field_plans}
     fields = {
         key if key in section_keys else _OTHER_NAME_OF_COUNT.get(key): node for key, node in component.value.items()
     }
-    return Node({key: node for key, node in fields.items() if key in section_keys}, component.source)
+    return DraftNode({key: node for key, node in fields.items() if key in section_keys}, component.source)

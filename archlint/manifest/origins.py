@@ -30,7 +30,7 @@ _MAX_REMOVAL_ROUNDS = 4
 
 
 @dataclass(frozen=True, slots=True)
-class FigureOrigin:
+class ValueOrigin:
     """Where the value at `path` comes from. `text` begins with `read`, `default`, `measured` or `estimated`."""
 
     path: Path
@@ -97,26 +97,26 @@ class FigureOrigin:
         return match[1] if match else ""
 
 
-def origins_of(document: Document) -> dict[Path, FigureOrigin]:
+def origins_of(document: Document) -> dict[Path, ValueOrigin]:
     """Return the origin of each value that has one, by path. If two routes match, the more specific one wins."""
-    origins: dict[Path, FigureOrigin] = {}
+    origins: dict[Path, ValueOrigin] = {}
     data = merge_defaults(document.data or {}) if ORIGINS in document.text else {}
-    for holder, fields in holders(data):
+    for holder, fields in elements_with_origins(data):
         for route in sorted(fields[ORIGINS], key=_exactness):
             for path in _paths_named(route, holder, data):
-                origins[path] = FigureOrigin(path, fields[ORIGINS][route])
+                origins[path] = ValueOrigin(path, fields[ORIGINS][route])
     if (layers := document.layers) is None:
         return origins
     drafted = {path: text for path, text in layers.origins.items() if value_at(document.data, path) is not ABSENT}
     # An `origins` entry never overrides a deployment file.
     declared = {path: origin for path, origin in origins.items() if path not in layers.drafted}
-    return declared | {path: FigureOrigin(path, text) for path, text in drafted.items()}
+    return declared | {path: ValueOrigin(path, text) for path, text in drafted.items()}
 
 
 def unused_origin_routes(document: Document) -> Iterator[tuple[Path, str]]:
     """Yield (element path, route) for each `origins` entry that matches no value."""
     filled = merge_defaults(document.data or {})
-    for path, fields in holders(document.data or {}):
+    for path, fields in elements_with_origins(document.data or {}):
         yield from ((path, route) for route in fields[ORIGINS] if not _paths_named(route, path, filled))
 
 
@@ -134,7 +134,7 @@ def values_named(route: str, holder: Path, data: dict[str, Any]) -> list[Path]:
 
 def _paths_named(route: str, holder: Path, data: dict[str, Any]) -> list[Path]:
     """Return the paths of the leaf values that a route under the `origins` of the holder names."""
-    return _paths_found(figures_at, route, holder, data)
+    return _paths_found(leaf_values_at, route, holder, data)
 
 
 def _paths_found(
@@ -148,16 +148,16 @@ def _paths_found(
     return [path for path in find(route, data) if path[0] not in _WITH_OWN_ORIGINS]
 
 
-def imported_origin(document: Document, path: Path) -> FigureOrigin | None:
+def imported_origin(document: Document, path: Path) -> ValueOrigin | None:
     """Return the origin that `# from FILE:LINE` gives on a field's line, or None.
 
     For a joined document, it is the place where the deployment files set the field.
     """
     if document.layers is not None and len(path) > 2 and path in document.layers.places:
-        return FigureOrigin(path, f"read {document.layers.places[path]}")
+        return ValueOrigin(path, f"read {document.layers.places[path]}")
     place = document.spans.key_place(path) if len(path) > 2 else None
     comment = _import_place_on_line(document, place.line) if place else None
-    return FigureOrigin(path, f"read {comment}") if comment else None
+    return ValueOrigin(path, f"read {comment}") if comment else None
 
 
 def imported_from(document: Document, path: Path) -> str | None:
@@ -174,7 +174,7 @@ def _import_place_on_line(document: Document, line: int) -> str | None:
     return comment and comment[1]
 
 
-def holders(data: dict[str, Any]) -> Iterator[tuple[Path, dict[str, Any]]]:
+def elements_with_origins(data: dict[str, Any]) -> Iterator[tuple[Path, dict[str, Any]]]:
     """Yield the path and fields of the system, and of each component or flow, that sets `origins`."""
     for section, content in data.items():
         if not isinstance(content, dict) or section == "defaults":
@@ -187,7 +187,7 @@ def holders(data: dict[str, Any]) -> Iterator[tuple[Path, dict[str, Any]]]:
                 yield path, fields
 
 
-def figures_at(route: str, fields: dict[str, Any]) -> list[Path]:
+def leaf_values_at(route: str, fields: dict[str, Any]) -> list[Path]:
     """Return the paths of the leaf values that a route names in these fields.
 
     For a mapping, or with `*`, these are the numbers and quantities below it, if there are any.
@@ -226,7 +226,7 @@ def _resolve_in_any_twin(parts: tuple[FieldPathStep, ...], fields: dict[str, Any
     ]
 
 
-def without_figures(document: Document, paths: list[Path]) -> Document | None:
+def without_values(document: Document, paths: list[Path]) -> Document | None:
     """Return the document without the values at `paths`, or None if that leaves no valid manifest."""
     from archlint.manifest.validation import validate  # the hook reads origins without validating
 

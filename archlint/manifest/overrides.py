@@ -20,7 +20,7 @@ from archlint.manifest.field_paths import (
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.short_forms import extendable, long_form_at
-from archlint.manifest.text.spans import Found, SpanIndex
+from archlint.manifest.text.spans import PathMatch, SpanIndex
 from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
 from archlint.records import dataclass, field
 
@@ -95,7 +95,7 @@ class AssumedSpans(SpanIndex):
         super().__init__(spans.text, spans.nodes)
         self._changed = frozenset(changed)
 
-    def _follow(self, path: Path) -> tuple[int, Found]:
+    def _follow(self, path: Path) -> tuple[int, PathMatch]:
         """Follow the path in the text only as far as the first changed value; the rest counts as found there."""
         changed_length = next((length for length in range(1, len(path)) if path[:length] in self._changed), len(path))
         length, location = super()._follow(path[:changed_length])

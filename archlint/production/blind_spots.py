@@ -13,14 +13,14 @@ from archlint.records import dataclass
 class LostPart:
     """A file or folder that is no longer read. `vanished` lists what only the base revision has.
 
-    `is_refused` means that the tool which deploys it fails on it too.
+    `is_rejected` means that the tool which deploys it fails on it too.
     """
 
     at: Origin
     path: str
     reason: str
     advice: str
-    is_refused: bool
+    is_rejected: bool
     vanished: tuple[str, ...]
 
 

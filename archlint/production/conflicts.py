@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterator, Mapping
 from functools import cache
 
-from archlint.analysis.precautions.table import KEY, UNSET, Target, find_precaution
+from archlint.analysis.precautions.table import KEY, UNSET, PrecautionTarget, find_precaution
 from archlint.fix import UNSPECIFIED, Precaution
 from archlint.knowledge.parsing import rows_of
 from archlint.production.certainty import GUESS, Guess, is_certain, is_whole
@@ -55,7 +55,7 @@ class Correction(NamedTuple):
     def as_companion(self) -> str:
         return f"Also {self.instruction}, because {self.reason}."
 
-    def precaution(self, target: Target, path: str) -> Precaution | None:
+    def precaution(self, target: PrecautionTarget, path: str) -> Precaution | None:
         return find_precaution(target, KEY + self.key, UNSPECIFIED, self.value, path)
 
 

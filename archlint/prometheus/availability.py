@@ -7,7 +7,14 @@ from contextlib import suppress
 
 from archlint.analysis.availability.measurements import FIELD, strictest_objective
 from archlint.prometheus.edges import calls_to
-from archlint.prometheus.figures import SCRAPE_TOLERANCE, TOLERANCE, Figure, format_time, format_window, may_be_chance
+from archlint.prometheus.figures import (
+    SCRAPE_TOLERANCE,
+    TOLERANCE,
+    MetricValue,
+    format_time,
+    format_window,
+    may_be_chance,
+)
 from archlint.prometheus.history import History
 from archlint.prometheus.matching import AmbiguousError, Matching, setting_line
 from archlint.prometheus.outages import uncounted_outages
@@ -22,7 +29,7 @@ from archlint.system.elements import Component, Element, Service, stated
 
 def service_availability(
     service: Service, own_traffic: Traffic, served: Mapping[Element, Traffic], matching: Matching
-) -> Figure | None:
+) -> MetricValue | None:
     """Return the availability of a service that has metrics of its own, or None with a note."""
     history = matching.history
     # Only totals are compared, so the rate of each view is not queried.
@@ -48,7 +55,7 @@ def service_availability(
     )
 
 
-def callee_availability(component: Component, callers: Sequence[Traffic], matching: Matching) -> Figure | None:
+def callee_availability(component: Component, callers: Sequence[Traffic], matching: Matching) -> MetricValue | None:
     """Return the availability of a component from the metrics of its callers, or None with a note."""
     if not _shows_failures(component, callers[0], matching):
         return None
@@ -120,7 +127,7 @@ def _shows_failures(component: Component, traffic: Traffic, matching: Matching) 
     return not label
 
 
-def _certain_availability(component: Component, traffics: Sequence[Traffic], matching: Matching) -> Figure | None:
+def _certain_availability(component: Component, traffics: Sequence[Traffic], matching: Matching) -> MetricValue | None:
     """Return the availability in this traffic, or None with a note if too few requests failed to tell it."""
     if _may_be_chance(component, traffics, matching.history):
         failures, requests = _failures_and_requests(traffics, matching.history)

@@ -4,16 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from archlint.knowledge.metrics.figures import PoolMetrics, figure_rules
+from archlint.knowledge.metrics.figures import PoolMetrics, field_metric_rules
 from archlint.knowledge.metrics.mapping import PER_SECOND, unit_of
 from archlint.manifest.grammar import decimal
 from archlint.manifest.names import normal
 from archlint.prometheus.edges import Edges
 from archlint.prometheus.exporters import pooler_wait
-from archlint.prometheus.figures import SCRAPE_TOLERANCE, Basis, Figure, manifest_value, quantity, spread_of
+from archlint.prometheus.figures import (
+    SCRAPE_TOLERANCE,
+    MeasurementBasis,
+    MetricValue,
+    manifest_value,
+    quantity,
+    spread_of,
+)
 from archlint.prometheus.matching import Matching
 from archlint.prometheus.requests import MANY_FAILURES, attempts_of
-from archlint.prometheus.traffic import Traffic, basis_of, tries_per_request
+from archlint.prometheus.traffic import Traffic, attempts_per_request, basis_of
 from archlint.queries.monitoring.promql import one_of
 from archlint.records import dataclass
 from archlint.system.elements import NONE, Call, Component, Datastore, Element, Service, stated
@@ -26,7 +33,7 @@ class _Pool:
     matchers: str
 
 
-class CallFigures:
+class CallMeasurer:
     """Measures the outgoing calls of services. `served` is the traffic of components and flows, including retries."""
 
     def __init__(self, matching: Matching, served: Mapping[Element, Traffic], edges: Edges) -> None:
@@ -35,7 +42,7 @@ class CallFigures:
         self._served = served
         self._edges = edges
 
-    def of_caller(self, caller: Service) -> Iterator[Figure]:
+    def of_caller(self, caller: Service) -> Iterator[MetricValue]:
         """Yield the pool size, hold time and frequency of each call of a service. Raises AmbiguousError."""
         pools = self._pools(caller)
         for call in caller.calls:
@@ -54,7 +61,7 @@ class CallFigures:
 
     # -- share and per_request
 
-    def _frequency(self, call: Call, counted: str, failed: str | None) -> Iterator[Figure]:
+    def _frequency(self, call: Call, counted: str, failed: str | None) -> Iterator[MetricValue]:
         """Yield the `share` or `per_request` of a call, without its retries, if there is enough data.
 
         `counted` and `failed` are the queries for the rates of all attempts and of failed attempts.
@@ -76,7 +83,7 @@ class CallFigures:
             return
         failure_share = history.total(failed) / calls if failed else 0
         max_attempts = attempts_of(call)
-        mean_attempts = tries_per_request(failure_share, max_attempts or 1)
+        mean_attempts = attempts_per_request(failure_share, max_attempts or 1)
         if max_attempts is None and calls > request_count:  # written as `per_request`, retries would count twice
             mean_attempts = calls / max(request_count, calls * (1 - failure_share))
             if failure_share > MANY_FAILURES:
@@ -116,7 +123,7 @@ class CallFigures:
     def _pools(self, caller: Service) -> dict[Call, _Pool]:
         """Return the connection pool of each call of a service, from the first pool metrics that have data."""
         series = self._matching.series(caller)
-        for metrics in figure_rules().pools:
+        for metrics in field_metric_rules().pools:
             for matchers in series.as_caller(["$service", 'application="$name"']):
                 for metric in (f"{metrics.hold}_count", metrics.size):
                     selector = f"{self._matching.metric(metric)}{{{matchers}}}"
@@ -149,18 +156,20 @@ class CallFigures:
             )
         return pools
 
-    def _pool_size(self, call: Call, pool: _Pool) -> Iterator[Figure]:
+    def _pool_size(self, call: Call, pool: _Pool) -> Iterator[MetricValue]:
         """Yield the measured `pool.size`: the newest value of the pool's size metric, if it is above 0."""
         query = f"max({self._matching.metric(pool.metrics.size)}{{{pool.matchers}}})"
         points, covered, day = self._history.newest_levels(query)
         if points and (size := round(points[max(points)])) > 0:
-            yield Figure(call, "pool.size", size, size, size, Basis(query, day.end, day.seconds, covered))
+            yield MetricValue(
+                call, "pool.size", size, size, size, MeasurementBasis(query, day.end, day.seconds, covered)
+            )
 
     def _hold_rate_query(self, pool: _Pool, suffix: str) -> str:
         """Return the query for the rate of the `count` or the `sum` of a pool's hold time histogram."""
         return f"sum(rate({self._matching.metric(f'{pool.metrics.hold}_{suffix}')}{{{pool.matchers}}}[5m]))"
 
-    def _hold_time(self, call: Call, pool: _Pool) -> Figure | None:
+    def _hold_time(self, call: Call, pool: _Pool) -> MetricValue | None:
         """Return the measured `pool.hold`: the mean time that a call holds a connection, or None without data."""
         history = self._history
         uses = self._hold_rate_query(pool, "count")
@@ -176,7 +185,7 @@ class CallFigures:
             hold, basis = self._without_wait(pooler, hold, basis)
         return quantity(call, "pool.hold", hold, "duration", basis, count)
 
-    def _without_wait(self, pooler: Component, hold: float, basis: Basis) -> tuple[float, Basis]:
+    def _without_wait(self, pooler: Component, hold: float, basis: MeasurementBasis) -> tuple[float, MeasurementBasis]:
         """Return the hold time in seconds without the wait at a pooler, and the basis with a remark on that."""
         # A client holds its connection while it waits at the pooler. The pooler's wait is the mean of all its clients.
         wait = pooler_wait(pooler, self._matching)
@@ -186,7 +195,7 @@ class CallFigures:
         return hold - wait, basis_of(basis.query, basis.covered, self._history, remark)
 
 
-def _calls_per_request(call: Call, ratio: float, calls: float, basis: Basis) -> Figure:
+def _calls_per_request(call: Call, ratio: float, calls: float, basis: MeasurementBasis) -> MetricValue:
     """Return the measured calls per request as either `per_request` or `share`."""
     # Only the product of `share` and `per_request` can be measured. It goes to the field that the manifest leaves open.
     share = call.spec.share or 1
@@ -197,7 +206,7 @@ def _calls_per_request(call: Call, ratio: float, calls: float, basis: Basis) -> 
     share = min(1, ratio / per_request)
     spread = spread_of(calls)
     value = "100%" if share * SCRAPE_TOLERANCE >= 1 else f"{decimal(100 * share, 3)}%"
-    return Figure(call, "share", value, share / (1 + spread), share * (1 + spread), basis)
+    return MetricValue(call, "share", value, share / (1 + spread), share * (1 + spread), basis)
 
 
 def _is_pool_of(name: str, call: Call) -> bool:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from archlint.importers.drafting.draft import Draft, Section
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.observed import Graph, is_bare_address
+from archlint.importers.drafting.observed import ObservedGraph, is_bare_address
 from archlint.importers.reading.files import ParsedFile
-from archlint.knowledge.metrics.figures import figure_rules
+from archlint.knowledge.metrics.figures import field_metric_rules
 from archlint.knowledge.metrics.mapping import Convention
 from archlint.production.parts import Origin
 from archlint.prometheus.edges import conventions_of_callers, is_public
@@ -21,7 +21,7 @@ _MAX_JOBS = 100
 
 def draft_observed(draft: Draft, matching: Matching) -> None:
     """Add the services, stores, brokers, queues and calls that the metrics show to the draft."""
-    graph = Graph()
+    graph = ObservedGraph()
     scraped: set[tuple[str, Row]] = set()
     for name, rows in sorted(matching.servers().items(), key=lambda server: (len(server[0]), server[0])):
         # Another job may scrape the same instances.
@@ -46,14 +46,14 @@ def draft_observed(draft: Draft, matching: Matching) -> None:
                 broker.topic(queue, _MEASURED)
 
 
-def _add_other_services(graph: Graph, matching: Matching) -> None:
+def _add_other_services(graph: ObservedGraph, matching: Matching) -> None:
     """Add the scraped jobs whose request metrics follow no known convention, and note the jobs without any.
 
     The measurement later prints a line of configuration for each added job.
     """
     servers = matching.servers()
     known_names = {*servers, *(name_in(row, ["job"]) for rows in servers.values() for _, row in rows)}
-    targets = [target for exporter in figure_rules().exporters for target in matching.targets(exporter)]
+    targets = [target for exporter in field_metric_rules().exporters for target in matching.targets(exporter)]
     programs = {matching.program_of(dict(row)) for row in matching.history.rows('up{job!=""}', matching.naming)}
     non_exporters = programs - set(map(matching.program_of, targets))
     remaining = [(matchers, job) for matchers, job in non_exporters if job not in known_names]
@@ -66,7 +66,7 @@ def _add_other_services(graph: Graph, matching: Matching) -> None:
             )
 
 
-def _add_calls(graph: Graph, convention: Convention, matching: Matching) -> None:
+def _add_calls(graph: ObservedGraph, convention: Convention, matching: Matching) -> None:
     """Add the calls that callers count in this convention to the graph, with their callers and targets."""
     callers = matching.naming_labels(convention.caller)
     callees = matching.naming_labels(convention.service)

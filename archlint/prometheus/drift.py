@@ -12,14 +12,14 @@ from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import value_at
 from archlint.manifest.units import Ranged
 from archlint.prometheus.edges import Edges, unstated_calls
-from archlint.prometheus.figures import Figure
+from archlint.prometheus.figures import MetricValue
 from archlint.system.elements import NONE, System, stated
 from archlint.system.fields import shown
 
 _ROUNDING = 1e-9
 
 
-def drift_from(system: System, measurements: Iterable[Figure], edges: Edges) -> list[Drift]:
+def drift_from(system: System, measurements: Iterable[MetricValue], edges: Edges) -> list[Drift]:
     """Return the declared values that differ from the measured ones, and the undeclared calls, in manifest order."""
     drifts = list(differences(system, measurements))
     for caller, callee in unstated_calls(system, edges):
@@ -29,7 +29,7 @@ def drift_from(system: System, measurements: Iterable[Figure], edges: Edges) -> 
     return sorted(drifts, key=lambda drift: (drift.place, drift.route))
 
 
-def differences(system: System, measurements: Iterable[Figure]) -> Iterator[Drift]:
+def differences(system: System, measurements: Iterable[MetricValue]) -> Iterator[Drift]:
     """Yield a drift for each declared value that lies outside of the range that the measurement allows."""
     data = merge_defaults(system.document.data or {})
     for measurement in measurements:

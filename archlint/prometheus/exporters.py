@@ -9,14 +9,14 @@ from collections.abc import Iterator, Sequence
 from itertools import accumulate, groupby, pairwise
 
 from archlint.analysis.technology import logical_stores, runs, server_of
-from archlint.knowledge.metrics.figures import Exporter, FigureRule, figure_rules
+from archlint.knowledge.metrics.figures import Exporter, FieldMetricRule, field_metric_rules
 from archlint.knowledge.words import word_set
 from archlint.prometheus.client import Points
-from archlint.prometheus.figures import TOLERANCE, Basis, Figure, manifest_value, proportion, quantity
+from archlint.prometheus.figures import TOLERANCE, MeasurementBasis, MetricValue, manifest_value, proportion, quantity
 from archlint.prometheus.history import DAY, Backlog, History
 from archlint.prometheus.matching import MAX_LISTED, Matching, setting_line
 from archlint.prometheus.partitions import hottest_key
-from archlint.prometheus.traffic import basis_of, mean_figure, peak_figure
+from archlint.prometheus.traffic import basis_of, measure_mean, measure_peak
 from archlint.queries.monitoring.promql import MATCHER, first_selector, metric_of, one_of, with_matchers
 from archlint.records import replace
 from archlint.system.elements import Broker, Component, Consume, Element, Topic, stated
@@ -27,7 +27,7 @@ _SHORTEST_SLOPE = 0.95 * DAY
 _GENERIC_DATABASE_WORDS = word_set("any database") | {"store"}
 
 
-def exported_figures(component: Component, matching: Matching) -> Iterator[Figure]:
+def exporter_measurements(component: Component, matching: Matching) -> Iterator[MetricValue]:
     """Yield the measurements that exporters show for a component, and for a broker's topics and their consumers.
 
     Raises AmbiguousError.
@@ -49,7 +49,7 @@ def exported_figures(component: Component, matching: Matching) -> Iterator[Figur
 
 def _topic_measurements(
     field: str, element: Element, topic: Topic, kinds: set[str], matching: Matching
-) -> list[Figure]:
+) -> list[MetricValue]:
     """Measure a topic or its consumer. If the broker is monitored and `field` is missing, note why."""
     measurements = list(_element_measurements(element, topic.broker, kinds, matching))
     exporter = matching.series(topic.broker).exporter
@@ -135,12 +135,16 @@ def _rule_kinds(kind: str, count: int) -> set[str]:
     return {kind, f"only-{kind}"} if count == 1 else {kind}
 
 
-def _rules(host: Component, kinds: set[str]) -> Iterator[FigureRule]:
+def _rules(host: Component, kinds: set[str]) -> Iterator[FieldMetricRule]:
     """Yield the measurement rules for these kinds of element that apply to the technology of the host."""
-    return (rule for rule in figure_rules().figures if rule.of in kinds and (not rule.runs or runs(host, *rule.runs)))
+    return (
+        rule for rule in field_metric_rules().figures if rule.of in kinds and (not rule.runs or runs(host, *rule.runs))
+    )
 
 
-def _element_measurements(element: Element, host: Component, kinds: set[str], matching: Matching) -> Iterator[Figure]:
+def _element_measurements(
+    element: Element, host: Component, kinds: set[str], matching: Matching
+) -> Iterator[MetricValue]:
     """Measure each field with the first rule that gives a value, and note why other fields are not measured.
 
     `host` is the component whose exporter has the metrics: the element itself, or its broker.
@@ -181,13 +185,13 @@ def _element_measurements(element: Element, host: Component, kinds: set[str], ma
             matching.note(f"couldn't measure `{field}` for '{element.name}' because {reason}")
 
 
-def _counts_too_few(rule: FigureRule, history: History) -> bool:
+def _counts_too_few(rule: FieldMetricRule, history: History) -> bool:
     """Return whether the rule's query counts clearly less than its lower bound `at_least`."""
     # The two counters are read at different times, so they may differ by a few.
     return history.total(rule.at_least) > history.total(rule.query) * (1 + TOLERANCE / 2) + _COUNT_TOLERANCE
 
 
-def _note_missing(rules: Sequence[FigureRule], component: Component, matching: Matching) -> None:
+def _note_missing(rules: Sequence[FieldMetricRule], component: Component, matching: Matching) -> None:
     """Note the fields whose metric has no series. An exporter may show it only with an option or in another release."""
     for field in dict.fromkeys(rule.field for rule in rules if rule.runs and _can_state(component, rule.field)):
         metric = matching.metric(metric_of(next(rule.query for rule in rules if rule.field == field)))
@@ -205,7 +209,9 @@ def _can_state(element: Element, field: str) -> bool:
     return bool(stated(spec, "replication") or stated(spec, "replica_of") or (stated(spec, "nodes") or 1) > 1)
 
 
-def _filled_rules(rule: FigureRule, element: Element, host: Component, matching: Matching) -> Iterator[FigureRule]:
+def _filled_rules(
+    rule: FieldMetricRule, element: Element, host: Component, matching: Matching
+) -> Iterator[FieldMetricRule]:
     """Yield the rule with this element's names filled into its queries, once for each variant that has data."""
     series = matching.series(host)
     topic = None
@@ -283,15 +289,15 @@ def _distinctive_words(name: str) -> set[str]:
     return set(re.split("[-_]", name.lower())) - _GENERIC_DATABASE_WORDS
 
 
-def _measure_by_rule(element: Element, rule: FigureRule, history: History) -> Figure | None:
+def _measure_by_rule(element: Element, rule: FieldMetricRule, history: History) -> MetricValue | None:
     """Run a filled rule and reduce its samples as its `take` says. Return None without data."""
     if rule.take in ("peak", "mean"):
         rate = history.rate(rule.query)
         if rate is None or rate.peak <= 0:
             return None
         if rule.take == "peak":
-            return peak_figure(element, rule.field, rate, history)
-        return mean_figure(element, rule.field, rule.query, rate, history)
+            return measure_peak(element, rule.field, rate, history)
+        return measure_mean(element, rule.field, rule.query, rate, history)
     if rule.take == "ratio":
         part, whole, basis = _ratio(rule, history)
         return proportion(element, rule.field, part, whole, basis) if whole >= 1 and part >= 0 else None
@@ -301,19 +307,19 @@ def _measure_by_rule(element: Element, rule: FigureRule, history: History) -> Fi
         return hottest_key(element, rule, history)
     if rule.take in ("last", "median"):
         points, covered, day = history.newest_levels(rule.query)
-        return _gauge_measurement(element, rule, points, Basis(rule.query, day.end, day.seconds, covered))
+        return _gauge_measurement(element, rule, points, MeasurementBasis(rule.query, day.end, day.seconds, covered))
     points, covered = history.levels(rule.query)
     return _gauge_measurement(element, rule, points, basis_of(rule.query, covered, history))
 
 
-def _ratio(rule: FigureRule, history: History) -> tuple[float, float, Basis]:
+def _ratio(rule: FieldMetricRule, history: History) -> tuple[float, float, MeasurementBasis]:
     """Return the totals of the rule's `query` and of its `per` over the window, and the basis of their ratio."""
     rate = history.rate(rule.per)
     query = history.total_query(f"({rule.query}) / ({rule.per})")
     return history.total(rule.query), history.total(rule.per), basis_of(query, rate.covered if rate else 0, history)
 
 
-def _backlog_wait_measurement(element: Element, rule: FigureRule, history: History) -> Figure | None:
+def _backlog_wait_measurement(element: Element, rule: FieldMetricRule, history: History) -> MetricValue | None:
     """Measure the longest time that messages waited, or return None. It is never 0 if a message waited."""
     leaving = history.rate(rule.per)
     if leaving is None:
@@ -328,7 +334,7 @@ def _backlog_wait_measurement(element: Element, rule: FigureRule, history: Histo
     basis = basis_of(f"{rule.query} against {leaving.query}", covered, history, f"sampled every {step}s")
     low = wait / (1 + TOLERANCE) - step
     high = wait * (1 + TOLERANCE) + step
-    return Figure(element, rule.field, manifest_value(wait, rule.unit), low, high, basis)
+    return MetricValue(element, rule.field, manifest_value(wait, rule.unit), low, high, basis)
 
 
 def longest_wait(backlog: Backlog) -> float:
@@ -372,7 +378,9 @@ def _standstills(backlog: Backlog, backlog_times: Sequence[int]) -> Iterator[flo
             yield before + len(steps) + 0.5
 
 
-def _gauge_measurement(element: Element, rule: FigureRule, points: Points, basis: Basis) -> Figure | None:
+def _gauge_measurement(
+    element: Element, rule: FieldMetricRule, points: Points, basis: MeasurementBasis
+) -> MetricValue | None:
     """Measure a gauge's last value, slope, median, p99 or maximum. Return None if it is not above 0."""
     if not points:
         return None
@@ -404,4 +412,4 @@ def _gauge_measurement(element: Element, rule: FigureRule, points: Points, basis
             return quantity(element, rule.field, value, rule.unit, basis)
         low = value
         high = value
-    return Figure(element, rule.field, manifest_value(value, rule.unit), low, high, basis, rule.shows)
+    return MetricValue(element, rule.field, manifest_value(value, rule.unit), low, high, basis, rule.shows)

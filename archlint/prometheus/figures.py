@@ -27,7 +27,7 @@ _ORIGIN = re.compile(r"measured (\S++) on \S++ over (\d{1,9})([dhm])(?:, (\d{1,3
 
 
 @dataclass(frozen=True, slots=True)
-class Basis:
+class MeasurementBasis:
     """A measurement's source: a query over `seconds` up to the Unix time `end`. `covered` seconds have data."""
 
     query: str
@@ -46,7 +46,7 @@ class Basis:
 
 
 @dataclass(frozen=True, slots=True)
-class Figure:
+class MetricValue:
     """A measured value for one field of an element.
 
     `value` is written as in a manifest. `low` and `high` are in the canonical unit: a value between them is no drift.
@@ -58,7 +58,7 @@ class Figure:
     value: str | float
     low: float
     high: float
-    basis: Basis
+    basis: MeasurementBasis
     level: str = ""
 
     @property
@@ -91,14 +91,14 @@ def earlier_measurement(origin: str) -> EarlierMeasurement | None:
 
 
 def quantity(
-    element: Element, field: str, value: float, unit: Dimension, basis: Basis, events: float = math.inf
-) -> Figure:
+    element: Element, field: str, value: float, unit: Dimension, basis: MeasurementBasis, events: float = math.inf
+) -> MetricValue:
     """Return a measured rate, mean or size. The fewer `events` it is based on, the wider its range."""
     spread = spread_of(events)
-    return Figure(element, field, manifest_value(value, unit), value / (1 + spread), value * (1 + spread), basis)
+    return MetricValue(element, field, manifest_value(value, unit), value / (1 + spread), value * (1 + spread), basis)
 
 
-def proportion(element: Element, field: str, part: float, whole: float, basis: Basis) -> Figure:
+def proportion(element: Element, field: str, part: float, whole: float, basis: MeasurementBasis) -> MetricValue:
     """Return the measured share `part / whole`. If it is 100%, the value is written as a range."""
     share = min(1.0, max(0.0, part / whole))
     # The uncertainty comes from the rarer outcome: 99.9% is far from 99%.
@@ -107,7 +107,7 @@ def proportion(element: Element, field: str, part: float, whole: float, basis: B
     value = manifest_value(share, "fraction")
     if share == 1:
         value = f"{format_quantity(max(0, 1 - max(spread, 1e-8)), 'fraction').removesuffix('%')}..100%"
-    return Figure(element, field, value, share - spread, share + spread, basis)
+    return MetricValue(element, field, value, share - spread, share + spread, basis)
 
 
 def may_be_chance(failures: int, requests: int, objective: float) -> bool:

@@ -42,7 +42,7 @@ Row = frozenset[tuple[str, str]]
 
 
 @dataclass(frozen=True, slots=True)
-class Span:
+class TimeSpan:
     """A time range in Unix time. `start` is not part of it."""
 
     start: int
@@ -55,14 +55,14 @@ class Span:
     def has(self, timestamp: int) -> bool:
         return self.start < timestamp <= self.end
 
-    def without(self, gaps: Iterable[Span]) -> list[Span]:
+    def without(self, gaps: Iterable[TimeSpan]) -> list[TimeSpan]:
         """Return the parts of the span that lie in none of the gaps."""
         parts = []
         start = self.start
         for gap in sorted(gaps, key=lambda gap: gap.start):
-            parts.append(Span(start, min(gap.start, self.end)))
+            parts.append(TimeSpan(start, min(gap.start, self.end)))
             start = max(start, gap.end)
-        return [part for part in (*parts, Span(start, self.end)) if part.seconds > 0]
+        return [part for part in (*parts, TimeSpan(start, self.end)) if part.seconds > 0]
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,7 +70,7 @@ class Rate:
     """A counter over the window. `covered` seconds of `span` have data; two samples are `interval` seconds apart."""
 
     query: str
-    span: Span
+    span: TimeSpan
     covered: float
     interval: int
     peak: float
@@ -93,31 +93,31 @@ class Backlog:
 
 
 class History:
-    def __init__(self, client: Client, window: Span, mapping: MetricMapping) -> None:
+    def __init__(self, client: Client, window: TimeSpan, mapping: MetricMapping) -> None:
         self.client = client
         self.window = window
         self._mapping = mapping
-        self.jumps: dict[str, list[Span]] = {}
+        self.jumps: dict[str, list[TimeSpan]] = {}
         """By selector, the times in which a counter jumps without events. No peak and no total includes them."""
-        self._totals: dict[tuple[str, tuple[Span, ...]], dict[Row, Points]] = {}
+        self._totals: dict[tuple[str, tuple[TimeSpan, ...]], dict[Row, Points]] = {}
         self._minutes: dict[str, set[int]] = {}
-        self._newest: dict[str, Span | None] = {}
+        self._newest: dict[str, TimeSpan | None] = {}
         self._rates: dict[str, Rate | None] = {}
         self._levels: dict[str, tuple[Points, float]] = {}
-        self._values: dict[tuple[str, str, Span], list[str]] = {}
+        self._values: dict[tuple[str, str, TimeSpan], list[str]] = {}
         self._timeouts: set[tuple[str, int]] = set()
         """The metric of each query that has timed out, and how many halvings it had left."""
 
     @cached_property
-    def _stored_by_day(self) -> dict[Span, frozenset[str]]:
+    def _stored_by_day(self) -> dict[TimeSpan, frozenset[str]]:
         """Return the metric names, as the server stores them, for each day of the window, newest first."""
         start = self.window.start
-        days = [Span(max(start, end - DAY), end) for end in range(self.window.end, start, -DAY)]
+        days = [TimeSpan(max(start, end - DAY), end) for end in range(self.window.end, start, -DAY)]
         names = self.client.each(lambda day: frozenset(self.client.names(day.start, day.end)), days)
         return dict(zip(days, names, strict=True))
 
     @property
-    def last_day(self) -> Span:
+    def last_day(self) -> TimeSpan:
         """Return the newest day of the window."""
         return next(iter(self._stored_by_day))
 
@@ -130,7 +130,7 @@ class History:
         )
 
     @cached_property
-    def _names_by_day(self) -> dict[Span, frozenset[str]]:
+    def _names_by_day(self) -> dict[TimeSpan, frozenset[str]]:
         """Return the metric names, as queries write them, for each day of the window."""
         return {day: self._query_names(stored) for day, stored in self._stored_by_day.items()}
 
@@ -147,14 +147,14 @@ class History:
         """Return whether the index has a series for the selector on any day of the window."""
         return any(self._days_with(selector))
 
-    def _days_with(self, selector: str) -> Iterator[Span]:
+    def _days_with(self, selector: str) -> Iterator[TimeSpan]:
         """Yield the days on which the index has a series for the selector, newest first."""
         # Servers limit the time range of one request, so each day is queried alone.
         days = self._days_with_metric(selector)
         yield from (day for day in days[:1] if self.names_of(selector, day))
         yield from (day for day in self._possible_days(selector, days[1:]) if self.names_of(selector, day))
 
-    def _possible_days(self, selector: str, days: Sequence[Span]) -> Sequence[Span]:
+    def _possible_days(self, selector: str, days: Sequence[TimeSpan]) -> Sequence[TimeSpan]:
         """Return the days that remain after dropping those on which no label value fits the selector."""
         if self.spelling.selectors(selector) != [selector]:
             return days
@@ -171,13 +171,13 @@ class History:
                 ]
         return days
 
-    def _label_values(self, label: str, selector: str, day: Span) -> list[str]:
+    def _label_values(self, label: str, selector: str, day: TimeSpan) -> list[str]:
         """Return the values of a label on one day, from the index. `selector` has the names that the server stores."""
         if (key := (label, selector, day)) not in self._values:
             self._values[key] = self.client.values(label, day.start, day.end, selector)
         return self._values[key]
 
-    def names_of(self, selector: str, day: Span) -> frozenset[str]:
+    def names_of(self, selector: str, day: TimeSpan) -> frozenset[str]:
         """Return the names of the metrics that match a selector on one day, as queries write them."""
         selectors = self.spelling.selectors(selector)
         return self._query_names(name for stored in selectors for name in self._label_values("__name__", stored, day))
@@ -193,7 +193,7 @@ class History:
         """Return the sorted values of a label in a selector's series, on the newest day with data."""
         return sorted(value for row in self.rows(selector, [label]) for name, value in row if name == label)
 
-    def newest_day(self, selector: str) -> Span | None:
+    def newest_day(self, selector: str) -> TimeSpan | None:
         """Return the last day on which the selector has a sample, or None."""
         if selector not in self._newest:
             self.rows(selector, ())
@@ -202,7 +202,7 @@ class History:
     def rows(self, selector: str, labels: Iterable[str]) -> set[Row]:
         """Return the combinations of values that these labels have in a selector's series, on its newest day."""
         if selector in self._newest:
-            days: Iterable[Span] = list(filter(None, [self._newest[selector]]))
+            days: Iterable[TimeSpan] = list(filter(None, [self._newest[selector]]))
         else:
             days = self._days_with(selector)
         query = f"count by ({', '.join(dict.fromkeys(labels))}) (count_over_time({selector}[{self.tile}s]))"
@@ -234,7 +234,7 @@ class History:
         if not points:
             return None
         covered = self._covered_seconds(points, step, seconds - 2 * interval)
-        span = Span(min(points) - step, max(points))
+        span = TimeSpan(min(points) - step, max(points))
         points = self._without_jumps(query, points, step, interval)
         if not points:
             return None
@@ -253,7 +253,7 @@ class History:
             refined = points
             if step > _FINE_STEP:
                 highest_at = max(points, key=points.__getitem__)
-                around = Span(highest_at - seconds, min(highest_at + seconds, self.window.end))
+                around = TimeSpan(highest_at - seconds, min(highest_at + seconds, self.window.end))
                 fine_points = self._points(rate_over(query, seconds), [around], _FINE_STEP)
                 refined = points | _outside(fine_points, self._jumps_of(query))
             spike = highest_spike(refined, seconds)
@@ -263,7 +263,7 @@ class History:
             if not is_jump:
                 return refined
             # In the scrape after a fall, the counter catches up.
-            jump = Span(spike.first - seconds, spike.last + interval + _FINE_STEP)
+            jump = TimeSpan(spike.first - seconds, spike.last + interval + _FINE_STEP)
             self.jumps.setdefault(first_selector(query), []).append(jump)
             points = _outside(points, [jump])
         return points
@@ -274,14 +274,14 @@ class History:
             return False
         for before in (seconds, _LONGEST_FALL):
             # An earlier jump must not explain this spike too.
-            span = Span(spike.first - before, spike.last).without(self._jumps_of(query))[-1]
+            span = TimeSpan(spike.first - before, spike.last).without(self._jumps_of(query))[-1]
             counted = sum(count for _, count in self._increase(query, span))
             moved = sum(count for _, count in self._increase(as_difference(query), span))
             if spike.is_false_restart(span.seconds, counted, moved):
                 return True
         return False
 
-    def _jumps_of(self, query: str) -> tuple[Span, ...]:
+    def _jumps_of(self, query: str) -> tuple[TimeSpan, ...]:
         """Return the known jumps of the series of a query. The other counters of a program jump with its requests."""
         matchers = matchers_of(query)
         return tuple(
@@ -301,7 +301,7 @@ class History:
             self._levels[query] = points, self._covered_seconds(points, step, 0)
         return self._levels[query]
 
-    def newest_levels(self, query: str) -> tuple[Points, float, Span]:
+    def newest_levels(self, query: str) -> tuple[Points, float, TimeSpan]:
         """Return the points of a gauge on its newest day, the seconds that have data, and that day."""
         day = self.newest_day(first_selector(query))
         points, step = self._sample(query, MINUTE, [day] if day else [])
@@ -328,7 +328,7 @@ class History:
             peak_at = max(highs, key=highs.__getitem__, default=0)
             if not highs.get(peak_at):
                 break
-            span = Span(
+            span = TimeSpan(
                 max(peak_at - _SECONDS_AROUND_PEAK, self.window.start),
                 min(peak_at + _SECONDS_AROUND_PEAK, self.window.end),
             )
@@ -340,7 +340,7 @@ class History:
         return backlogs, covered
 
     def _sample_backlogs(
-        self, waiting: str, leaving: Rate, step: int, seconds: int, days: Sequence[Span]
+        self, waiting: str, leaving: Rate, step: int, seconds: int, days: Sequence[TimeSpan]
     ) -> list[Backlog]:
         """Return each queue's backlog on these days, every `step` seconds, with rates over a range of `seconds`."""
         rates = self._points_by_labels(leaving.query.replace(f"[{leaving.range}s]", f"[{seconds}s]"), step, days)
@@ -349,7 +349,7 @@ class History:
             for row, points in self._points_by_labels(waiting, step, days).items()
         ]
 
-    def _points_by_labels(self, query: str, step: int, days: Sequence[Span]) -> dict[Row, Points]:
+    def _points_by_labels(self, query: str, step: int, days: Sequence[TimeSpan]) -> dict[Row, Points]:
         """Return the points of each series of a query on these days, by the labels of the series."""
         rows: dict[Row, Points] = {}
         for series in self.client.each(lambda day: self._series(query, day, step), days):
@@ -367,7 +367,7 @@ class History:
         if (query, jumps) not in self._totals:
             rows = self._points_by_labels(increase_over(query, self.tile), self.tile, self._days_with_metric(query))
             for end in range(self.window.end, self.window.start, -self.tile):
-                hour = Span(end - self.tile, end)
+                hour = TimeSpan(end - self.tile, end)
                 # Recount each hour that contains a counter jump.
                 if hour.without(jumps) != [hour]:
                     counts = self.counted_in(query, hour)
@@ -389,7 +389,7 @@ class History:
         """Return the query that `total` sends for a sum of rates: its increase over one `tile`."""
         return increase_over(query, self.tile)
 
-    def counted_in(self, query: str, span: Span) -> list[tuple[Labels, float]]:
+    def counted_in(self, query: str, span: TimeSpan) -> list[tuple[Labels, float]]:
         """Return the labels of each series of a rate query, and how many events it counted in the span.
 
         The time of a jump counts like the rest of the span. A series then comes once for each part of that rest.
@@ -402,9 +402,9 @@ class History:
             for labels, count in self._increase(query, part)
         ]
 
-    def _increase(self, query: str, span: Span) -> list[tuple[Labels, float]]:
+    def _increase(self, query: str, span: TimeSpan) -> list[tuple[Labels, float]]:
         """Return the labels of each series of a rate query, and its increase in the span as the server gives it."""
-        series = self._series(increase_over(query, span.seconds), Span(span.end - MINUTE, span.end), MINUTE, 0)
+        series = self._series(increase_over(query, span.seconds), TimeSpan(span.end - MINUTE, span.end), MINUTE, 0)
         return [(labels, value) for labels, points in series for value in points.values()]
 
     @property
@@ -414,24 +414,24 @@ class History:
         seconds = self.window.seconds
         return HOUR if seconds % HOUR == 0 else seconds
 
-    def _days_with_metric(self, query: str) -> list[Span]:
+    def _days_with_metric(self, query: str) -> list[TimeSpan]:
         """Return the days on which the server has the metric of the query."""
         metric = metric_of(query)
         return [day for day, names in self._names_by_day.items() if metric in names]
 
-    def _scrape_interval(self, selector: str, day: Span) -> int:
+    def _scrape_interval(self, selector: str, day: TimeSpan) -> int:
         """Return the scrape interval in seconds, estimated from the most samples that a series has in five minutes."""
         step = min(2 * MINUTE, day.seconds)
         samples = max(self._points(f"max(count_over_time({selector}[5m]))", [day], step).values(), default=1)
         return min(_SCRAPE_INTERVALS, key=lambda interval: abs(math.log(interval * max(samples, 1) / 300)))
 
-    def _sample(self, query: str, step: int, days: Sequence[Span]) -> tuple[Points, int]:
+    def _sample(self, query: str, step: int, days: Sequence[TimeSpan]) -> tuple[Points, int]:
         """Return the points of a query and their step. Data that covers only a short time is sampled in fine steps."""
         step = min(step, self.window.seconds)
         points = self._points(query, days, step)
         if not points or max(points) - min(points) > _SHORT_DATA_SECONDS:
             return points, step
-        span = Span(max(min(points) - 2 * step, self.window.start), min(max(points) + step, self.window.end))
+        span = TimeSpan(max(min(points) - 2 * step, self.window.start), min(max(points) + step, self.window.end))
         return self._points(query, [span], _FINE_STEP), _FINE_STEP
 
     def _covered_seconds(self, points: Points, step: int, lingering: int) -> float:
@@ -440,14 +440,14 @@ class History:
         endings = sum(later - earlier > step for earlier, later in pairwise(times))
         return min(self.window.seconds, max(step, len(points) * step - endings * lingering)) if points else 0
 
-    def _points(self, query: str, days: Sequence[Span], step: int) -> Points:
+    def _points(self, query: str, days: Sequence[TimeSpan], step: int) -> Points:
         """Return the values of a query on these days by Unix time, with all its series merged."""
         series_by_day = self.client.each(lambda day: self._series(query, day, step), reversed(days))
         return {
             timestamp: value for series in series_by_day for _, points in series for timestamp, value in points.items()
         }
 
-    def _series(self, query: str, span: Span, step: int, halvings: int = _HALVINGS) -> list[tuple[Labels, Points]]:
+    def _series(self, query: str, span: TimeSpan, step: int, halvings: int = _HALVINGS) -> list[tuple[Labels, Points]]:
         """Return the series of a query over a span. If it is too large or too slow, query each half of the span."""
         steps = max(1, span.seconds // step)
         can_halve = halvings > 0 and steps > 1
@@ -462,11 +462,11 @@ class History:
                 if isinstance(error, TimedOutError):
                     self._timeouts.add(attempt)
         middle = span.end - steps // 2 * step
-        halves = (Span(span.start, middle), Span(middle, span.end))
+        halves = (TimeSpan(span.start, middle), TimeSpan(middle, span.end))
         return [series for half in halves for series in self._series(query, half, step, halvings - 1)]
 
 
-def _outside(points: Points, spans: Sequence[Span]) -> Points:
+def _outside(points: Points, spans: Sequence[TimeSpan]) -> Points:
     """Return the points that lie in none of the spans."""
     for span in spans:
         points = {timestamp: value for timestamp, value in points.items() if not span.has(timestamp)}

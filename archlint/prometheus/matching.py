@@ -7,7 +7,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from archlint.knowledge.metrics.figures import Exporter, figure_rules
+from archlint.knowledge.metrics.figures import Exporter, field_metric_rules
 from archlint.knowledge.metrics.mapping import Convention, MetricMapping
 from archlint.prometheus.history import History, Row
 from archlint.queries.monitoring.promql import MATCHER, first_selector, metric_of, one_of, with_matchers
@@ -27,7 +27,7 @@ class AmbiguousError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Scraped:
+class ScrapedExporter:
     """The exporters of one technology in one job, or in one program of a shared job."""
 
     exporter: Exporter
@@ -169,11 +169,11 @@ class Matching:
                     return template
         return ""
 
-    def exporters(self) -> Iterator[Scraped]:
+    def exporters(self) -> Iterator[ScrapedExporter]:
         """Yield the scraped exporters of each technology, except for a second job that scrapes the same instances."""
         rows = (dict(row) for rows in self._matched.values() for row in rows)
         matched = {(row.get("job"), row.get("instance", row.get("job"))) for row in rows}
-        for exporter in figure_rules().exporters:
+        for exporter in field_metric_rules().exporters:
             targets = self.targets(exporter)
             programs = defaultdict[tuple[str, str], dict[str, bool]](dict)
             copies = _duplicate_values(targets, "job")
@@ -184,7 +184,7 @@ class Matching:
                     programs[self.program_of(target)][instance] = (job, instance) in matched
             for (matchers, name), instances in sorted(programs.items()):
                 unmatched = tuple(instance for instance, is_matched in instances.items() if not is_matched)
-                yield Scraped(exporter, name, matchers, tuple(instances), unmatched)
+                yield ScrapedExporter(exporter, name, matchers, tuple(instances), unmatched)
 
     def targets(self, exporter: Exporter, matchers: str = "") -> list[dict[str, str]]:
         """Return the labels of each scraped instance of an exporter. Without `instance`, the job is used for it."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from archlint.prometheus.history import MINUTE, History, Span
+from archlint.prometheus.history import MINUTE, History, TimeSpan
 from archlint.prometheus.matching import Matching
 from archlint.prometheus.traffic import Traffic, counted_in
 from archlint.queries.monitoring.promql import first_selector, rate_over
@@ -17,7 +17,7 @@ _TARGETS = 'up{job!=""}'
 
 def uncounted_outages(
     service: Service, own_traffic: Traffic | None, views: Sequence[Traffic], matching: Matching
-) -> list[Span]:
+) -> list[TimeSpan]:
     """Return the times in which the service was not up, and none of the views counted its requests.
 
     `own_traffic` is the traffic by its own metrics. `views` are all who count its requests.
@@ -67,7 +67,7 @@ def _minutes_without_metrics(own_traffic: Traffic, instance_queries: Sequence[st
     }
 
 
-def _spans_of(minutes: Iterable[int]) -> list[Span]:
+def _spans_of(minutes: Iterable[int]) -> list[TimeSpan]:
     """Return a span for each run of minutes that follow each other."""
     runs: list[list[int]] = []
     for minute in sorted(minutes):
@@ -75,18 +75,18 @@ def _spans_of(minutes: Iterable[int]) -> list[Span]:
             runs[-1].append(minute)
         else:
             runs.append([minute])
-    return [Span(run[0] - MINUTE, run[-1]) for run in runs]
+    return [TimeSpan(run[0] - MINUTE, run[-1]) for run in runs]
 
 
-def _covers_outage(view: Traffic, outage: Span, history: History) -> bool:
+def _covers_outage(view: Traffic, outage: TimeSpan, history: History) -> bool:
     """Return whether a view has counted the requests of an outage, as failed or as answered."""
     margin = view.rate.range
-    around = Span(outage.start - margin, min(outage.end + margin, history.window.end))
+    around = TimeSpan(outage.start - margin, min(outage.end + margin, history.window.end))
     failed = counted_in(view.failed, around, history)
     during = counted_in(view.counted, around, history) * outage.seconds / around.seconds
     if failed > during / 2:
         return True
     # A service may answer although its scrapes fail. It may still have run in the first minute.
-    inside = Span(outage.start + MINUTE, outage.end)
+    inside = TimeSpan(outage.start + MINUTE, outage.end)
     usual = history.total(view.counted) / view.rate.covered * inside.seconds
     return inside.seconds > 0 and counted_in(view.counted, inside, history) > usual / 2

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections import defaultdict
 
 from archlint.analysis.load.partitions.busiest_units import key_share_at
-from archlint.knowledge.metrics.figures import FigureRule
+from archlint.knowledge.metrics.figures import FieldMetricRule
 from archlint.manifest.grammar import decimal
-from archlint.prometheus.figures import Figure, spread_of
+from archlint.prometheus.figures import MetricValue, spread_of
 from archlint.prometheus.history import History, Rate, Row
 from archlint.prometheus.traffic import basis_of, busiest_span
 from archlint.system.elements import NONE, Element, present, stated
@@ -20,7 +20,7 @@ _ENOUGH_MESSAGES = 500
 """Fewer messages may be one batch, which a producer sends to one partition whatever the keys are."""
 
 
-def hottest_key(topic: Element, rule: FigureRule, history: History) -> Figure | None:
+def hottest_key(topic: Element, rule: FieldMetricRule, history: History) -> MetricValue | None:
     """Return the measured share of a topic's hottest key, or None for one partition or too few messages."""
     whole = history.rate(rule.per)
     busiest = history.rate(f"max({rule.query})")
@@ -41,8 +41,8 @@ def hottest_key(topic: Element, rule: FigureRule, history: History) -> Figure | 
     written = stated(topic.spec, rule.field)
     # Even partitions do not show that no key repeats. Then, and without a key, the share is only reported.
     if written == NONE or (written is None and low <= 0):
-        return Figure(topic, rule.field, _percent(share), low, high, basis, "share of the busiest partition")
-    return Figure(topic, rule.field, _percent(key_share_at(share, len(counts)) * split), min(low, 1), high, basis)
+        return MetricValue(topic, rule.field, _percent(share), low, high, basis, "share of the busiest partition")
+    return MetricValue(topic, rule.field, _percent(key_share_at(share, len(counts)) * split), min(low, 1), high, basis)
 
 
 def _counts_at_peak(query: str, busiest: Rate, history: History) -> list[float]:

@@ -7,22 +7,22 @@ import statistics
 from collections.abc import Iterator, Mapping, Sequence
 
 from archlint.prometheus.availability import callee_availability, service_availability
-from archlint.prometheus.figures import TOLERANCE, Figure, manifest_value
+from archlint.prometheus.figures import TOLERANCE, MetricValue, manifest_value
 from archlint.prometheus.history import DAY, HOUR, History
 from archlint.prometheus.matching import Matching
 from archlint.prometheus.routes import note_mixed_flows, note_probes, probes_of
 from archlint.prometheus.traffic import (
     Traffic,
+    attempts_per_request,
     basis_of,
     counted_at_peak,
     failure_share,
-    mean_figure,
     mean_time,
-    peak_figure,
+    measure_mean,
+    measure_peak,
     percentiles,
-    refuse_unshared_workers,
+    reject_unshared_workers,
     traffic_of,
-    tries_per_request,
     with_data,
 )
 from archlint.prometheus.unmatched import note_own_metrics
@@ -48,7 +48,7 @@ def attempts_of(call: Call) -> int | None:
     return attempts if isinstance(attempts, int) else None
 
 
-class RequestFigures:
+class RequestMeasurer:
     """Measures the requests that components and flows get.
 
     `served` is the traffic of each measured component and flow, including retries. `counted` are the components that
@@ -62,7 +62,7 @@ class RequestFigures:
         self.counted: set[Component] = set()
         self.sources: dict[Component, list[Requests]] = {}
 
-    def of_server(self, component: Component, callers: Callers) -> Iterator[Figure]:
+    def of_server(self, component: Component, callers: Callers) -> Iterator[MetricValue]:
         """Yield the measurements of a service or network and of the flows that enter it. Raises AmbiguousError.
 
         If the component has no request metrics, they come from the metrics of its callers.
@@ -74,7 +74,7 @@ class RequestFigures:
         sources = with_data(series.possibly_served(), series, self._matching)
         traffic = traffic_of(sources, self._history)
         if sources:
-            refuse_unshared_workers(sources[0], series, self._history)
+            reject_unshared_workers(sources[0], series, self._history)
             note_probes(component, traffic.sources[0] if traffic else sources[0], self._matching)
         if traffic is None:
             if sources or any(probes_of(source, self._history) for source in series.served()):
@@ -104,7 +104,7 @@ class RequestFigures:
         if isinstance(component, Service):
             yield from self._service_measurements(component, traffic, sources, list(callers.values()))
 
-    def of_callee(self, component: Component, callers: Callers) -> Iterator[Figure]:
+    def of_callee(self, component: Component, callers: Callers) -> Iterator[MetricValue]:
         """Yield the load, latency and availability of a component from the metrics of its callers.
 
         The load is known only if all callers count their calls.
@@ -125,7 +125,7 @@ class RequestFigures:
 
     def _service_measurements(
         self, service: Service, traffic: Traffic, sources: Sequence[Requests], callers: Sequence[Sequence[Requests]]
-    ) -> Iterator[Figure]:
+    ) -> Iterator[MetricValue]:
         """Yield the service time, latency and availability of a service."""
         server_sources = [source for source in sources if source.convention.counted_by == "server"]
         proxies = [source for source in sources if source.convention.counted_by != "server"]
@@ -150,7 +150,7 @@ class RequestFigures:
 
     def _latency(
         self, component: Component, sources: Sequence[Requests], traffic: Traffic, service_time: float
-    ) -> Iterator[Figure]:
+    ) -> Iterator[MetricValue]:
         """Yield the mean and the percentiles of the latency at the peak, from the first source that has times.
 
         A mean below `service_time` does not describe all requests, so it is left out.
@@ -163,7 +163,7 @@ class RequestFigures:
                 yield from percentiles(component, source, traffic, self._history)
                 return
 
-    def _flow_measurements(self, entry: Component, traffic: Traffic, *, is_whole: bool) -> Iterator[Figure]:
+    def _flow_measurements(self, entry: Component, traffic: Traffic, *, is_whole: bool) -> Iterator[MetricValue]:
         """Yield the load of each flow that enters at this component, and note the flows that cannot be told apart.
 
         `is_whole` says that all of the traffic comes from flows.
@@ -185,18 +185,18 @@ class RequestFigures:
             yield from self._load(flow, "", flow_traffic)
         note_mixed_flows(entry, unmeasured, traffic.sources[0], self._matching)
 
-    def _load(self, element: Element, prefix: str, traffic: Traffic) -> Iterator[Figure]:
+    def _load(self, element: Element, prefix: str, traffic: Traffic) -> Iterator[MetricValue]:
         """Yield the peak and mean load without retries. `prefix` goes before the field names `peak` and `mean`."""
         history = self._history
         at_peak, on_average = self._mean_attempts(element, [traffic]) if isinstance(element, Component) else (1, 1)
         for measurement in (
-            peak_figure(element, f"{prefix}peak", traffic.rate, history, at_peak),
-            mean_figure(element, f"{prefix}mean", traffic.counted, traffic.rate, history, on_average),
+            measure_peak(element, f"{prefix}peak", traffic.rate, history, at_peak),
+            measure_mean(element, f"{prefix}mean", traffic.counted, traffic.rate, history, on_average),
         ):
             # Traces may be sampled, so a load from spans is only a lower bound.
             yield replace(measurement, high=math.inf) if traffic.sources[0].convention.from_spans else measurement
 
-    def _load_by_callers(self, component: Component, traffics: Sequence[Traffic]) -> Iterator[Figure]:
+    def _load_by_callers(self, component: Component, traffics: Sequence[Traffic]) -> Iterator[MetricValue]:
         """Yield the peak and mean load of a component as the sum of its callers' traffic."""
         if len(traffics) == 1:
             yield from self._load(component, "load.", traffics[0])
@@ -204,8 +204,8 @@ class RequestFigures:
         query = f"sum({' or '.join(f'rate({traffic.sources[0].counted}[5m])' for traffic in traffics)})"
         if rate := self._history.rate(query):
             at_peak, on_average = self._mean_attempts(component, traffics)
-            yield peak_figure(component, "load.peak", rate, self._history, at_peak)
-            yield mean_figure(component, "load.mean", query, rate, self._history, on_average)
+            yield measure_peak(component, "load.peak", rate, self._history, at_peak)
+            yield measure_mean(component, "load.mean", query, rate, self._history, on_average)
 
     def _mean_attempts(self, component: Component, traffics: Sequence[Traffic]) -> tuple[float, float]:
         """Return the attempts per original request at the peak and on average, for the caller that retries least."""
@@ -226,9 +226,9 @@ class RequestFigures:
             return 1, 1
         failed = sum(counted_at_peak(traffic.failed, traffic, history) for traffic in traffics)
         at_peak = failed / max(1, sum(counted_at_peak(traffic.counted, traffic, history) for traffic in traffics))
-        return tries_per_request(at_peak, attempts), tries_per_request(failing, attempts)
+        return attempts_per_request(at_peak, attempts), attempts_per_request(failing, attempts)
 
-    def growth(self, system: System) -> Figure | None:
+    def growth(self, system: System) -> MetricValue | None:
         """Return the monthly growth of the load of all entry services together, or None with too little data.
 
         Each of the last seven days is compared with the same weekday, some weeks earlier.
@@ -252,7 +252,7 @@ class RequestFigures:
         spread = max(TOLERANCE * growth, (monthly[-2] - monthly[1]) / 2, 0.01)
         query = self._history.total_query(" + ".join(f"({traffic.counted})" for traffic in entries))
         basis = basis_of(query, len(days) * DAY, self._history, f"the last week compared with {days_apart}d earlier")
-        return Figure(system, "growth", manifest_value(growth, "growth"), growth - spread, growth + spread, basis)
+        return MetricValue(system, "growth", manifest_value(growth, "growth"), growth - spread, growth + spread, basis)
 
 
 def _requests_by_day(entries: Sequence[Traffic], history: History) -> dict[int, float]:
@@ -266,6 +266,6 @@ def _requests_by_day(entries: Sequence[Traffic], history: History) -> dict[int, 
     return days
 
 
-def _measured_value(measurement: Figure) -> float:
+def _measured_value(measurement: MetricValue) -> float:
     """Return the measured value of a quantity: the geometric mean of its low and high bounds."""
     return math.sqrt(measurement.low * measurement.high)

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.phrases import closest_name
-from archlint.prometheus.figures import Figure, proportion
+from archlint.prometheus.figures import MetricValue, proportion
 from archlint.prometheus.history import History
 from archlint.prometheus.matching import MAX_LISTED, Matching, setting_line, toml_line
 from archlint.prometheus.traffic import Traffic, availability
@@ -84,7 +84,9 @@ def route_matcher(label: str, path: str) -> str:
     return f'{label}=~"{_ID.sub("[^/]+", escape_for_string(path, is_pattern=True))}"'
 
 
-def is_misleading(overall: Figure, traffic: Traffic, served: Mapping[Element, Traffic], matching: Matching) -> bool:
+def is_misleading(
+    overall: MetricValue, traffic: Traffic, served: Mapping[Element, Traffic], matching: Matching
+) -> bool:
     """Return whether a service's overall availability gives one of its flows the wrong verdict. If so, note it."""
     service = overall.element
     history = matching.history
@@ -92,7 +94,7 @@ def is_misleading(overall: Figure, traffic: Traffic, served: Mapping[Element, Tr
     objectives = {flow: objective for flow in flows if (objective := stated(SloScope.objective(flow), "availability"))}
     if len(flows) < 2:
         return False
-    parts: dict[str, Figure] = {}
+    parts: dict[str, MetricValue] = {}
     misleads = False
     for flow, objective in objectives.items():
         if flow.entry is service and flow in served:
@@ -117,7 +119,7 @@ def is_misleading(overall: Figure, traffic: Traffic, served: Mapping[Element, Tr
     return misleads
 
 
-def _disagree(part: Figure, overall: Figure, objective: float) -> bool:
+def _disagree(part: MetricValue, overall: MetricValue, objective: float) -> bool:
     """Return whether the two availabilities differ clearly, and only one of them meets the objective."""
     overall_value = _midpoint(overall)
     if part.low <= overall_value <= part.high:
@@ -125,11 +127,13 @@ def _disagree(part: Figure, overall: Figure, objective: float) -> bool:
     return (_midpoint(part) >= objective) != (overall_value >= objective)
 
 
-def _midpoint(measurement: Figure) -> float:
+def _midpoint(measurement: MetricValue) -> float:
     return (measurement.low + measurement.high) / 2
 
 
-def _availability_by_route(overall: Figure, traffic: Traffic, history: History) -> Iterator[tuple[str, Figure]]:
+def _availability_by_route(
+    overall: MetricValue, traffic: Traffic, history: History
+) -> Iterator[tuple[str, MetricValue]]:
     """Yield each route with its availability. Yield nothing if the failures have no route label."""
     source = traffic.sources[0]
     label, _ = routes_of(source, history)

@@ -14,15 +14,15 @@ from archlint.manifest.formatting import format_quantity
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.public_names import PublicNames, declared_names
 from archlint.prometheus.alert_settings import warn_of_requests_without_alerts
-from archlint.prometheus.calls import CallFigures
+from archlint.prometheus.calls import CallMeasurer
 from archlint.prometheus.client import Client
 from archlint.prometheus.components import draft_observed
 from archlint.prometheus.edges import Edges, find_edges
-from archlint.prometheus.exporters import exported_figures
-from archlint.prometheus.figures import Figure, format_time, format_window
-from archlint.prometheus.history import MINUTE, History, Span
+from archlint.prometheus.exporters import exporter_measurements
+from archlint.prometheus.figures import MetricValue, format_time, format_window
+from archlint.prometheus.history import MINUTE, History, TimeSpan
 from archlint.prometheus.matching import AmbiguousError, Matching
-from archlint.prometheus.requests import Callers, RequestFigures
+from archlint.prometheus.requests import Callers, RequestMeasurer
 from archlint.prometheus.traffic import Traffic
 from archlint.prometheus.unmatched import note_unmatched
 from archlint.queries.monitoring.series import unused_names
@@ -37,7 +37,7 @@ _MIN_COVERED_SHARE = 0.9
 class Monitoring:
     """The measurements of one run against a server. All methods raise UsageError if the server fails."""
 
-    def __init__(self, client: Client, window: Span, mapping: MetricMapping, catalogue: Catalogue) -> None:
+    def __init__(self, client: Client, window: TimeSpan, mapping: MetricMapping, catalogue: Catalogue) -> None:
         self._history = History(client, window, mapping)
         self._catalogue = catalogue
         self._mapping = mapping
@@ -75,15 +75,15 @@ class Monitoring:
             raise UsageError(f"Prometheus has no data in the {window} window; check --until and --tenant")
         return Matching(self._history, self._mapping)
 
-    def figures(self, system: System) -> list[Figure]:
+    def measurements(self, system: System) -> list[MetricValue]:
         """Return all measurements of a system, and note what could not be measured."""
         self._manifests.append(system.document.data)
         matching = self._matching
         for note in unused_names(matching.mapping, [system]):
             matching.note(note)
         edges = self.edges(system)
-        requests = RequestFigures(matching)
-        calls = CallFigures(matching, requests.served, edges)
+        requests = RequestMeasurer(matching)
+        calls = CallMeasurer(matching, requests.served, edges)
         components = [
             component for component in system.components.values() if not isinstance(component, Topic | Users | Job)
         ]
@@ -121,14 +121,14 @@ class Monitoring:
         ]
 
     def _component_measurements(
-        self, component: Component, callers: Callers, requests: RequestFigures, calls: CallFigures
-    ) -> Iterator[Figure]:
+        self, component: Component, callers: Callers, requests: RequestMeasurer, calls: CallMeasurer
+    ) -> Iterator[MetricValue]:
         """Yield the measurements of one component: of its requests, from its exporter, and of its outgoing calls."""
         if isinstance(component, Service | Network):
             yield from requests.of_server(component, callers)
         else:
             yield from requests.of_callee(component, callers)
-        for measurement in exported_figures(component, self._matching):
+        for measurement in exporter_measurements(component, self._matching):
             if not (component in requests.served and measurement.field.startswith("load.")):
                 yield measurement
         if isinstance(component, Service):

@@ -11,7 +11,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
-from archlint.knowledge.metrics.figures import figure_rules
+from archlint.knowledge.metrics.figures import field_metric_rules
 from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.prometheus.client import Client
 from archlint.queries.monitoring.promql import MATCHER, STRING, metric_of
@@ -68,14 +68,14 @@ class Spelling:
         settings = (mapping.settings, *mapping.components.values())
         self._histograms = {
             *(convention.histogram for convention in mapping.conventions),
-            *(pool.hold for pool in figure_rules().pools),
+            *(pool.hold for pool in field_metric_rules().pools),
             *(setting["histogram"].removesuffix("_bucket") for setting in settings if "histogram" in setting),
         }
         self._wanted_names = {*self._histograms, *mapping.rename.values()}
         self._wanted_names |= {
             name for convention in mapping.conventions for name in (convention.requests, convention.failures)
         }
-        self._wanted_names |= {pool.size for pool in figure_rules().pools}
+        self._wanted_names |= {pool.size for pool in field_metric_rules().pools}
         self._forms: defaultdict[str, list[_StoredMetric]] = defaultdict(list)
         self._plain: defaultdict[str, list[str]] = defaultdict(list)
         for name in sorted(stored):

@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
 from archlint.manifest.grammar import decimal
-from archlint.prometheus.figures import TOLERANCE, Basis, Figure, proportion, quantity
-from archlint.prometheus.history import HOUR, MINUTE, History, Rate, Span
+from archlint.prometheus.figures import TOLERANCE, MeasurementBasis, MetricValue, proportion, quantity
+from archlint.prometheus.history import HOUR, MINUTE, History, Rate, TimeSpan
 from archlint.prometheus.matching import AmbiguousError, Matching
 from archlint.queries.monitoring.promql import first_selector, increase_over, negate, with_matchers
 from archlint.queries.monitoring.series import Requests, Series, first_of
@@ -43,14 +43,14 @@ class Traffic:
         return _first_above_zero([source.failure_rate() for source in self.sources])
 
     @property
-    def busiest(self) -> Span:
+    def busiest(self) -> TimeSpan:
         return busiest_span(self.rate)
 
 
-def busiest_span(rate: Rate) -> Span:
+def busiest_span(rate: Rate) -> TimeSpan:
     """Return the time span that ends at the peak and has enough requests for a mean, at most an hour."""
     seconds = min(HOUR, max(rate.range, ENOUGH_REQUESTS / max(rate.peak, 1e-9)))
-    return Span(rate.peak_at - math.ceil(seconds), rate.peak_at)
+    return TimeSpan(rate.peak_at - math.ceil(seconds), rate.peak_at)
 
 
 def _first_above_zero(queries: Sequence[str]) -> str:
@@ -77,7 +77,7 @@ def with_data(candidates: Iterable[Requests], series: Series, matching: Matching
     return sources
 
 
-def refuse_unshared_workers(source: Requests, series: Series, history: History) -> None:
+def reject_unshared_workers(source: Requests, series: Series, history: History) -> None:
     """Raise AmbiguousError if each scrape of a service shows the counters of only one of its workers."""
     # Each jump from the counter of one worker to that of another looks like a restart.
     for query in series.named("unshared-workers"):
@@ -127,7 +127,7 @@ def _extend_traffic(traffic: Traffic, source: Requests, other_rate: Rate | None)
     known_rate = traffic.rate
     if other_rate is None:
         return traffic
-    span = Span(min(known_rate.span.start, other_rate.span.start), max(known_rate.span.end, other_rate.span.end))
+    span = TimeSpan(min(known_rate.span.start, other_rate.span.start), max(known_rate.span.end, other_rate.span.end))
     added = other_rate.covered * min(1, (span.seconds - known_rate.span.seconds) / other_rate.span.seconds)
     if added < _MIN_ADDED_SHARE * known_rate.covered:
         return traffic
@@ -138,12 +138,12 @@ def _extend_traffic(traffic: Traffic, source: Requests, other_rate: Rate | None)
     return Traffic((*traffic.sources, source), rate)
 
 
-def basis_of(query: str, covered: float, history: History, remark: str = "") -> Basis:
+def basis_of(query: str, covered: float, history: History, remark: str = "") -> MeasurementBasis:
     """Return the basis of a measurement: the query over the whole window, of which `covered` seconds have data."""
-    return Basis(query, history.window.end, history.window.seconds, covered, remark)
+    return MeasurementBasis(query, history.window.end, history.window.seconds, covered, remark)
 
 
-def peak_figure(element: Element, field: str, rate: Rate, history: History, attempts: float = 1) -> Figure:
+def measure_peak(element: Element, field: str, rate: Rate, history: History, attempts: float = 1) -> MetricValue:
     """Return the peak of a rate, divided by the `attempts` per original request."""
     is_coarse = rate.interval >= MINUTE
     remarks = [f"a lower bound, scraped every {rate.interval}s"] if is_coarse else []
@@ -154,7 +154,9 @@ def peak_figure(element: Element, field: str, rate: Rate, history: History, atte
     return replace(measurement, high=measurement.high * 2 * rate.interval / MINUTE) if is_coarse else measurement
 
 
-def mean_figure(element: Element, field: str, query: str, rate: Rate, history: History, attempts: float = 1) -> Figure:
+def measure_mean(
+    element: Element, field: str, query: str, rate: Rate, history: History, attempts: float = 1
+) -> MetricValue:
     """Return the mean of a rate over the time that has data, divided by the `attempts` per original request."""
     total = history.total(query)
     basis = basis_of(history.total_query(query), rate.covered, history, "".join(_retry_remarks(attempts)))
@@ -166,13 +168,13 @@ def _retry_remarks(attempts: float) -> list[str]:
     return [f"divided by {attempts:.2f} attempts per request"] if round(attempts, 2) > 1 else []
 
 
-def tries_per_request(failing: float, attempts: int) -> float:
+def attempts_per_request(failing: float, attempts: int) -> float:
     """Return the expected attempts per request, if each fails with probability `failing`, up to `attempts`."""
     failing = min(failing, 1)
     return float(attempts) if failing == 1 else (1 - failing**attempts) / (1 - failing)
 
 
-def availability(element: Element, traffics: Sequence[Traffic], history: History) -> Figure | None:
+def availability(element: Element, traffics: Sequence[Traffic], history: History) -> MetricValue | None:
     """Return the share of successful attempts in all this traffic, or None without requests."""
     total = sum(history.total(traffic.counted) for traffic in traffics)
     failed = sum(history.total(traffic.failed) for traffic in traffics)
@@ -191,7 +193,7 @@ def failure_share(traffics: Sequence[Traffic], history: History) -> float:
     return failed and failed / max(1, sum(history.total(traffic.counted) for traffic in traffics))
 
 
-def counted_in(query: str, span: Span, history: History) -> float:
+def counted_in(query: str, span: TimeSpan, history: History) -> float:
     """Return how many events all series of a rate query counted in a span."""
     return sum(count for _, count in history.counted_in(query, span))
 
@@ -203,7 +205,7 @@ def counted_at_peak(query: str, traffic: Traffic, history: History) -> float:
 
 def mean_time(
     element: Element, field: str, sources: Iterable[Requests], traffic: Traffic, history: History
-) -> Figure | None:
+) -> MetricValue | None:
     """Return the mean request time at the traffic's peak, from the first source that timed requests, or None."""
     for source in sources:
         count = counted_at_peak(source.timed_rate(), traffic, history)
@@ -213,7 +215,7 @@ def mean_time(
     return None
 
 
-def percentiles(element: Element, source: Requests, traffic: Traffic, history: History) -> Iterator[Figure]:
+def percentiles(element: Element, source: Requests, traffic: Traffic, history: History) -> Iterator[MetricValue]:
     """Yield the p50, p90 and p99 of the latency at the traffic's peak, each as the range of its bucket.
 
     A percentile is left out if it lies above the last bound, or if less than one request lies above it.
@@ -234,7 +236,9 @@ def percentiles(element: Element, source: Requests, traffic: Traffic, history: H
             value = f"{decimal(low * factor, 6)}..{decimal(high * factor, 6)}{unit}"
             # The buckets of a native histogram are finer than what a percentile keeps from week to week.
             margin = (1 + TOLERANCE) ** 2
-            yield Figure(element, f"latency.{name}", value, min(low, high / margin), max(high, low * margin), basis)
+            yield MetricValue(
+                element, f"latency.{name}", value, min(low, high / margin), max(high, low * margin), basis
+            )
 
 
 def _float_or_nan(text: str) -> float:
@@ -244,6 +248,6 @@ def _float_or_nan(text: str) -> float:
         return math.nan
 
 
-def _basis_at_peak(query: str, traffic: Traffic, history: History) -> Basis:
+def _basis_at_peak(query: str, traffic: Traffic, history: History) -> MeasurementBasis:
     """Return the basis of a measurement that is measured in the busiest span of the traffic."""
     return basis_of(increase_over(query, traffic.busiest.seconds), traffic.rate.covered, history, "at peak")

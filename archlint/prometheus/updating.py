@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 
 from archlint.analysis.load.partition_keys import OWN_KEY
 from archlint.editing.live_values import edited_under
-from archlint.editing.values import Edited
+from archlint.editing.values import EditedManifest
 from archlint.engine.request import Request
 from archlint.engine.texts import join_with_files
 from archlint.manifest.defaults import merge_defaults
@@ -21,7 +21,7 @@ from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.prometheus.drift import differences
 from archlint.prometheus.edges import unstated_calls
-from archlint.prometheus.figures import Figure, earlier_measurement
+from archlint.prometheus.figures import MetricValue, earlier_measurement
 from archlint.prometheus.run import Monitoring
 from archlint.records import dataclass
 from archlint.system.elements import NONE, Component, Service, System, stated
@@ -31,13 +31,13 @@ _MIN_DATA_SHARE = 0.5
 
 
 @dataclass(frozen=True, slots=True)
-class Updated:
+class UpdatedManifest:
     manifest: Loaded
     measured: int
     notes: list[str]
 
 
-def updated(manifest: Loaded, monitoring: Monitoring, request: Request | None = None) -> Updated:
+def updated(manifest: Loaded, monitoring: Monitoring, request: Request | None = None) -> UpdatedManifest:
     """Return the manifest with the measured calls, values and their origins written into it.
 
     `request` joins a live manifest with its files, whose values are never written. Raises UsageError if the server
@@ -52,7 +52,7 @@ def updated(manifest: Loaded, monitoring: Monitoring, request: Request | None = 
     new_calls = _new_calls(system, unstated_calls(system, monitoring.edges(system)))
     with_calls = edited_under(manifest, system.document, new_calls)
     system = system_of(with_calls.manifest)
-    measurements = monitoring.figures(system)
+    measurements = monitoring.measurements(system)
     notes = [_level_note(measurement) for measurement in measurements if measurement.level]
     to_write, unwritten = [], []
     for measurement in measurements:
@@ -72,7 +72,7 @@ def updated(manifest: Loaded, monitoring: Monitoring, request: Request | None = 
     }
     with_origins = edited_under(with_measurements.manifest, system.document, origins)
     notes += _left_out_note(system, with_calls, with_measurements, with_origins)
-    return Updated(with_origins.manifest, len(measurements), [*monitoring.notes, *notes])
+    return UpdatedManifest(with_origins.manifest, len(measurements), [*monitoring.notes, *notes])
 
 
 def _new_calls(system: System, pairs: Iterable[tuple[Service, Component]]) -> dict[Path, object]:
@@ -90,26 +90,26 @@ def _new_calls(system: System, pairs: Iterable[tuple[Service, Component]]) -> di
     return values
 
 
-def _path_and_value(measurement: Figure, system: System) -> tuple[Path, object]:
+def _path_and_value(measurement: MetricValue, system: System) -> tuple[Path, object]:
     """Return where a measurement is written, and what. A partition key that has only a name becomes a mapping."""
     if name := _bare_key_name(measurement, system):
         return measurement.path[:-1], {"name": name, measurement.path[-1]: measurement.value}
     return measurement.path, measurement.value
 
 
-def _bare_key_name(measurement: Figure, system: System) -> str | None:
+def _bare_key_name(measurement: MetricValue, system: System) -> str | None:
     """Return NAME if the measurement belongs to a key that is written as `partition_key: NAME`, else None."""
     key = value_at(system.document.data, measurement.path[:-1])
     return key if measurement.path[-2] == OWN_KEY and isinstance(key, str) and key != NONE else None
 
 
-def _origin_path(measurement: Figure, system: System) -> Path:
+def _origin_path(measurement: MetricValue, system: System) -> Path:
     """Return the path of the manifest entry that holds the origin of a measurement."""
     holder = measurement.path[: 1 if measurement.element is system else 2]
     return (*holder, ORIGINS, format_route(measurement.path[len(holder) :], value_at(system.document.data, holder)))
 
 
-def _may_write(measurement: Figure, system: System) -> bool:
+def _may_write(measurement: MetricValue, system: System) -> bool:
     """Return whether a measurement may be written, because it would replace nothing that the user typed.
 
     The user may have typed a value at its path, under `defaults` or as a setting of the technology, or `none` above it.
@@ -132,7 +132,7 @@ def _may_write(measurement: Figure, system: System) -> bool:
     return measurement.field in ("share", "per_request") or stated(measurement.element.spec, measurement.field) is None
 
 
-def _note_if_less_data(measurement: Figure, system: System) -> str | None:
+def _note_if_less_data(measurement: MetricValue, system: System) -> str | None:
     """Return a note if the manifest's value is based on much more data than the new one, else None."""
     data = system.document.data
     earlier = earlier_measurement(str(value_at(data, _origin_path(measurement, system))))
@@ -150,7 +150,7 @@ def _note_if_less_data(measurement: Figure, system: System) -> str | None:
     )
 
 
-def _note_if_planned_peak_is_higher(measurement: Figure, system: System) -> str | None:
+def _note_if_planned_peak_is_higher(measurement: MetricValue, system: System) -> str | None:
     """Return a note if a new `load.peak` is below the peak that the user typed for a flow, else None."""
     data = system.document.data
     if measurement.field != "load.peak" or value_at(data, measurement.path) is not ABSENT:
@@ -167,7 +167,7 @@ def _note_if_planned_peak_is_higher(measurement: Figure, system: System) -> str 
     return None
 
 
-def _level_note(measurement: Figure) -> str:
+def _level_note(measurement: MetricValue) -> str:
     """Return a note with the highest measured level, such as the most messages that waited."""
     owner = measurement.element.component
     subject = f"'{measurement.element.name}'"
@@ -176,7 +176,7 @@ def _level_note(measurement: Figure) -> str:
     return f"{measurement.level} for {subject} peaked at {measurement.value}"
 
 
-def _left_out_note(system: System, *results: Edited) -> Iterator[str]:
+def _left_out_note(system: System, *results: EditedManifest) -> Iterator[str]:
     """Yield one note that lists the paths which were not written because a YAML alias shares them."""
     routes = [format_route(path, system.document.data) for result in results for path in result.left_out]
     if routes:

@@ -11,27 +11,27 @@ from archlint.engine.linting import load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.session import both_sides
-from archlint.engine.trials import Linked
+from archlint.engine.trials import LinkedManifests
 from archlint.files.discovery import Source
 from archlint.files.inventory import ProductionPair
 from archlint.queries.bottlenecks import CapacityLimit
 from archlint.queries.cost_change import Bill, CostChange, bill_of
 from archlint.queries.headroom import MAX_MULTIPLE, headroom
-from archlint.queries.slo import Promised, objectives
+from archlint.queries.slo import FlowSloResult, objectives
 from archlint.records import dataclass, replace
 from archlint.system.elements import System
 
 
 @dataclass(frozen=True, slots=True)
 class FlowSummary:
-    """A flow in one revision. `wall` is its first bottleneck, and `cost` is None if unknown.
+    """A flow in one revision. `bottleneck` is its lowest limit, and `cost` is None if unknown.
 
     `measured` is true if any load and capacity along its path is known. `is_cut` means the change removes a host that
     it calls, so its results exclude that host.
     """
 
-    promised: Promised
-    wall: CapacityLimit | None
+    slo: FlowSloResult
+    bottleneck: CapacityLimit | None
     cost: FlowCost | None
     measured: bool = True
     is_cut: bool = False
@@ -47,14 +47,14 @@ class FlowChange:
 
 
 @dataclass(frozen=True, slots=True)
-class ChangedFigures:
+class FlowAndCostChanges:
     """The flows of both revisions, with removed ones last, and the cost of each system in the head revision."""
 
     flows: tuple[FlowChange, ...]
     costs: tuple[CostChange, ...]
 
 
-def changed_figures(request: Request, since: Since) -> ChangedFigures:
+def flow_and_cost_changes(request: Request, since: Since) -> FlowAndCostChanges:
     """Return each flow's results and each system's cost, before and after a change.
 
     Flows come only from the first production environment, whose load the manifest declares.
@@ -70,10 +70,10 @@ def changed_figures(request: Request, since: Since) -> ChangedFigures:
         summary = after.flows.get(key) or before.flows[key]
         # Skip a system that couldn't be read, or its flows would look added or removed.
         if all(revision.is_whole or system in revision.bills for revision in (before, after)):
-            change = FlowChange(summary.promised.flow, before.flows.get(key), after.flows.get(key))
+            change = FlowChange(summary.slo.flow, before.flows.get(key), after.flows.get(key))
             flows.append(_without_false_saving(change, costs.get(system)))
     other_environments = (_cost_of_production(request, pair) for pair in since.other_productions)
-    return ChangedFigures(tuple(flows), (*costs.values(), *filter(None, other_environments)))
+    return FlowAndCostChanges(tuple(flows), (*costs.values(), *filter(None, other_environments)))
 
 
 def _with_new_names(before: _RevisionResults, edits: Iterable[ListedEdit]) -> _RevisionResults:
@@ -96,12 +96,12 @@ def _with_new_names(before: _RevisionResults, edits: Iterable[ListedEdit]) -> _R
     flows = {}
     for (old_system, name), flow in before.flows.items():
         system = systems.get(old_system, old_system)
-        bottleneck = flow.wall
+        bottleneck = flow.bottleneck
         if bottleneck is not None and (system, bottleneck.component) in component_names:
             label = "/".join(component_names[system, bottleneck.component])
             bottleneck = replace(bottleneck, component=label.removeprefix(f"{system}/"))
         new_key = flow_names.get((system, name), (system, name))
-        flows[new_key] = replace(flow, wall=bottleneck)
+        flows[new_key] = replace(flow, bottleneck=bottleneck)
     bills = {systems.get(system, system): bill for system, bill in before.bills.items()}
     return replace(before, flows=flows, bills=bills)
 
@@ -193,7 +193,7 @@ def _analyse_revision(
     return _RevisionResults(flows, bills, is_whole=len(systems) == len(sources))
 
 
-def _unread_parts(linked: Linked, system: System) -> list[str]:
+def _unread_parts(linked: LinkedManifests, system: System) -> list[str]:
     """Return the names of the deployment files and modules of a system that were not read."""
     draft = linked.drafts.of.get(system.document.name)
     if draft is None or draft.inventory is None:

@@ -34,7 +34,7 @@ class PricedItem:
 
 
 @dataclass(frozen=True, slots=True)
-class Usage:
+class UsageCharge:
     """A charge of `usd` per `unit` for usage that the manifest doesn't declare. Set `fields` to include it."""
 
     component: str
@@ -115,7 +115,7 @@ class SystemPrice:
     components: tuple[ComponentPrice, ...]
     transfers: tuple[PricedItem, ...]
     flows: tuple[FlowPrice, ...]
-    usage: tuple[Usage, ...]
+    usage: tuple[UsageCharge, ...]
     unpriced: tuple[OpenPrice, ...]
     transfer_needs: tuple[str, ...] = ()
     regions: tuple[PricedRegion, ...] = ()
@@ -240,8 +240,8 @@ def _transfer_part(transfer: Transfer) -> PricedItem:
     return PricedItem(transfer.what, transfer.cost, transfer.cost, transfer.source)
 
 
-def _usage_costs(costs: ComponentCost) -> Iterator[Usage]:
+def _usage_costs(costs: ComponentCost) -> Iterator[UsageCharge]:
     """Yield the costs of a component that depend on usage that the manifest doesn't declare."""
     for part in costs.dependent:
         fields = tuple(f"{route_of(costs.component)}.{field}" for field in part.fields)
-        yield Usage(costs.component.label, part.what, part.usd, part.unit, fields)
+        yield UsageCharge(costs.component.label, part.what, part.usd, part.unit, fields)

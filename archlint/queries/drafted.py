@@ -10,13 +10,13 @@ from archlint.engine.live.ignore_comments import comments_in
 from archlint.engine.request import STAND_IN_MANIFEST, FromFiles, Imports, with_files
 from archlint.engine.session import Request, run
 from archlint.files.discovery import Source
-from archlint.importers.importing import Asked, Imported
+from archlint.importers.importing import Imported, SourceRequest
 from archlint.importers.selection.record import Choice
 from archlint.records import replace
 
 
 def check_from(
-    sources: Sequence[Asked],
+    sources: Sequence[SourceRequest],
     request: Request,
     stdin: bytes | None = None,
     objective: str | None = None,

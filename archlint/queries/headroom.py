@@ -43,7 +43,7 @@ DISK_HORIZON_MONTHS = 120
 
 
 @dataclass(frozen=True, slots=True)
-class Filling:
+class FillingDisk:
     """A disk, which fills with data regardless of load. `used` is today's share, and it fills in `month` (YYYY-MM)."""
 
     component: str
@@ -58,7 +58,7 @@ class Filling:
 
 
 @dataclass(frozen=True, slots=True)
-class Behind:
+class LaggingConsumers:
     """Consumers that start to lag `at` this multiple of the `peak`.
 
     `handled` is the topic's total messages per second at which the busiest consumer is saturated.
@@ -96,7 +96,7 @@ class Headroom:
 
     to: float
     limits: tuple[CapacityLimit, ...]
-    disks: tuple[Filling, ...]
+    disks: tuple[FillingDisk, ...]
     missing: tuple[str, ...]
     assumptions: tuple[str, ...] = ()
     loaded: bool = True
@@ -109,7 +109,7 @@ class Headroom:
     open: tuple[OpenLimit, ...] = ()
     not_compared: tuple[str, ...] = ()
     assumed_loads: tuple[str, ...] = ()
-    behind: tuple[Behind, ...] = ()
+    behind: tuple[LaggingConsumers, ...] = ()
     faults: tuple[Fault, ...] = ()
     _at_full_scale: tuple[str, ...] = ()
     _autoscaled: tuple[str, ...] = ()
@@ -225,7 +225,7 @@ def _assumed_consumer_rates(components: Iterable[Component], load: Load) -> Iter
                 yield component, f"{usage}. Set `per_instance` to include it"
 
 
-def _falling_behind(load: Load, loss: Scenario) -> Iterator[Behind]:
+def _falling_behind(load: Load, loss: Scenario) -> Iterator[LaggingConsumers]:
     """Yield the consumer groups that may build a backlog, with the load multiple at which they start to lag."""
     for system in load.systems.values():
         for consume in system.consumes:
@@ -234,7 +234,9 @@ def _falling_behind(load: Load, loss: Scenario) -> Iterator[Behind]:
             group = usage_while_up(consume, load, loss)
             # The demand is below the peak if messages are allowed to wait.
             if group is not None and group.limit and exceeds(group.peak, group.demand):
-                yield Behind(consume.consumer.label, group.limit / group.peak, group.peak, group.limit, group.is_uneven)
+                yield LaggingConsumers(
+                    consume.consumer.label, group.limit / group.peak, group.peak, group.limit, group.is_uneven
+                )
 
 
 def _near_limit(components: Iterable[Component], sweep: Sweep) -> Iterator[tuple[str, float]]:
@@ -357,7 +359,7 @@ def _stopped_by_a_zone(analyses: Analyses) -> list[str]:
     return sorted(stopped)
 
 
-def _filling_disks(analyses: Analyses) -> Iterator[Filling]:
+def _filling_disks(analyses: Analyses) -> Iterator[FillingDisk]:
     """Yield the disks that fill up within ten years, for stores that declare their disk and growth (OPS041)."""
     for system in analyses.own_systems:
         for store in system.datastores.values():
@@ -369,4 +371,4 @@ def _filling_disks(analyses: Analyses) -> Iterator[Filling]:
             forecast = forecast_for(store, use.value.months, analyses.today)
             if forecast.month is not None:
                 share = use.value.data / use.value.disk if use.value.disk else 1.0
-                yield Filling(store.label, share, route_of(store, "disk.size"), forecast.month, forecast)
+                yield FillingDisk(store.label, share, route_of(store, "disk.size"), forecast.month, forecast)

@@ -16,8 +16,16 @@ from archlint.analysis.requests.paths import Entry
 from archlint.analysis.unhandled_messages import Unhandled, unhandled_in
 from archlint.analysis.values import Known
 from archlint.plugin import show
-from archlint.queries.impact_flows import FAILING, QUIET, STATES, FlowStates, ejection_text, pool_text, slots_text
-from archlint.queries.impact_flows import Affected as Affected
+from archlint.queries.impact_flows import (
+    FAILING,
+    QUIET,
+    STATES,
+    FlowStates,
+    ejection_text,
+    pool_text,
+    worker_shortage_text,
+)
+from archlint.queries.impact_flows import AffectedFlow as Affected
 from archlint.queries.impact_losses import LostMessages, idle_consumers, lost_messages
 from archlint.queries.impact_notes import notes, overload_text
 from archlint.queries.impact_timeline import Cause, Stage, causes, overall_state, stages
@@ -32,7 +40,7 @@ from archlint.system.elements import Client, Component, External, Job
 
 
 @dataclass(frozen=True, slots=True)
-class Failed:
+class CascadingFailure:
     """A component hit by a cascading failure. `rejected` is the share of requests it can no longer serve."""
 
     JSON_KEYS: ClassVar[dict[str, str]] = {"rejected": "refused"}
@@ -69,7 +77,7 @@ class Impact:
     lost: tuple[str, ...]
     slow: bool
     flows: tuple[Affected, ...]
-    failed: tuple[Failed, ...]
+    failed: tuple[CascadingFailure, ...]
     call: tuple[str, ...]
     first: tuple[str, ...]
     leave: tuple[str, ...]
@@ -229,24 +237,28 @@ def _loss_labels(loss: Loss) -> tuple[LabelParts, ...]:
     return (*map(label_parts, loss.components), *instances, *map(label_parts, domains))
 
 
-def _secondary_failures(cascade: Cascade) -> Iterator[Failed]:
+def _secondary_failures(cascade: Cascade) -> Iterator[CascadingFailure]:
     """Yield the components that the failure cascades to, by overload, a full pool, ejection or worker exhaustion."""
     for overload in cascade.overloaded.values():
         use = overload.final.use
         text = overload_text(overload)
-        yield Failed(overload.component.label, "overload", use.load, use.capacity, overload.refused, text)
+        yield CascadingFailure(overload.component.label, "overload", use.load, use.capacity, overload.refused, text)
     pools = (pool for pool in cascade.full_pools.values() if _stops_healthy_calls(pool, cascade))
     # Report a pooler once, even if several calls share it.
     for pool in {pool.server or pool.call: pool for pool in pools}.values():
         demand = pool.size if pool.demand == math.inf else pool.demand
-        yield Failed((pool.server or pool.call.caller).label, "pool", demand, pool.size, pool.refused, pool_text(pool))
+        yield CascadingFailure(
+            (pool.server or pool.call.caller).label, "pool", demand, pool.size, pool.refused, pool_text(pool)
+        )
     for ejection in cascade.ejected.values():
-        yield Failed(
+        yield CascadingFailure(
             ejection.component.label, "ejection", ejection.late, 0.0, ejection.refused, ejection_text(ejection)
         )
     for shortage in cascade.out_of_slots.values():
         demand = shortage.slots if shortage.waiting == math.inf else shortage.waiting
-        yield Failed(shortage.component.label, "slots", demand, shortage.slots, shortage.refused, slots_text(shortage))
+        yield CascadingFailure(
+            shortage.component.label, "slots", demand, shortage.slots, shortage.refused, worker_shortage_text(shortage)
+        )
 
 
 def _stops_healthy_calls(pool: FullPool, cascade: Cascade) -> bool:

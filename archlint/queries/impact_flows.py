@@ -11,7 +11,7 @@ from typing import Literal, TypeAlias, get_args
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.cascades.cascade import Cascade, OutOfSlots, answers_after
-from archlint.analysis.cascades.ejection import Ejected
+from archlint.analysis.cascades.ejection import EjectedComponent
 from archlint.analysis.cascades.expiry import Expired, Timely
 from archlint.analysis.cascades.minimal_sets import failing_between
 from archlint.analysis.cascades.occupancy import FullPool
@@ -50,7 +50,7 @@ _Effect: TypeAlias = tuple[State, tuple[str, ...], str]
 
 
 @dataclass(frozen=True, slots=True)
-class Affected:
+class AffectedFlow:
     """A flow after the failure. Shares refer to its requests, `rate` is per second at peak, and times are in seconds.
 
     `path` lists the components from the entry point to the one that stops responding. `budget_used` is the error budget
@@ -137,7 +137,7 @@ class FlowStates:
         """Return the finder of the paths on which requests wait longest."""
         return SlowPaths(self._timely.delays)
 
-    def of(self, entry: Flow | Component) -> Affected:
+    def of(self, entry: Flow | Component) -> AffectedFlow:
         """Return the effect of the loss on a flow or entry: state, failing share, cause and use of error budget."""
         answers = self._cascade.answers
         full = self._full_responses
@@ -163,7 +163,7 @@ class FlowStates:
         risk_reason = ""
         if state in FAILING and risk is not None:
             _, _, risk_reason = risk
-        return Affected(
+        return AffectedFlow(
             flow=entry.label,
             state=state,
             failing=failing,
@@ -411,7 +411,7 @@ class FlowStates:
         """Return why a service has no free workers. Name the pooler if calls to a healthy store wait there."""
         healthy = (call for call in shortage.calls if not any(map(end.answers.is_down, call.targets)))
         pooler = next(filter(None, map(end.full_servers.get, healthy)), None)
-        return slots_text(shortage) if pooler is None else pool_text(pooler)
+        return worker_shortage_text(shortage) if pooler is None else pool_text(pooler)
 
     def _labels(self, path: Iterable[Component]) -> tuple[str, ...]:
         return tuple(map(self._label, path))
@@ -482,7 +482,7 @@ def _timeout_text(expired: Expired) -> str:
     return f"'{expired.component.label}' takes {takes} to respond, but {waiter} out after {limit}"
 
 
-def slots_text(shortage: OutOfSlots) -> str:
+def worker_shortage_text(shortage: OutOfSlots) -> str:
     """Return in words which calls wait, and how they exhaust a service's workers."""
     called = " and ".join(dict.fromkeys(map(name_targets, shortage.calls)))
     name = f"'{shortage.component.label}'"
@@ -495,7 +495,7 @@ def slots_text(shortage: OutOfSlots) -> str:
     return f"calls to {called} need {show(shortage.waiting, 'workers')}{other}, but {name} has {show(shortage.slots)}"
 
 
-def ejection_text(ejection: Ejected) -> str:
+def ejection_text(ejection: EjectedComponent) -> str:
     """Return in words why a load balancer ejects all instances of a service."""
     network = ejection.balancer.network.label
     limit = show(ejection.balancer.timeout, "s")

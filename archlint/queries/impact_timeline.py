@@ -15,13 +15,13 @@ from archlint.analysis.requests.paths import Entry, only_provider
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.phrases import listed
 from archlint.plugin import show
-from archlint.queries.impact_flows import FAILING, QUIET, STATES, Affected
+from archlint.queries.impact_flows import FAILING, QUIET, STATES, AffectedFlow
 from archlint.records import dataclass, replace
 from archlint.system.elements import Cache, Component, stated
 
 MOST_CAUSES = 10
 
-FlowsByEntry = Mapping[Entry, Affected]
+FlowsByEntry = Mapping[Entry, AffectedFlow]
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,7 +31,7 @@ class Stage:
     by: Literal["now", "automatic", "expiry", "person"]
     after: float | None
     events: tuple[str, ...]
-    flows: tuple[Affected, ...]
+    flows: tuple[AffectedFlow, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +61,7 @@ def stages(moments: Sequence[tuple[Moment, FlowsByEntry]]) -> tuple[Stage, ...]:
     return (now, *later) if later else ()
 
 
-def _differs(after: Affected, before: Affected) -> bool:
+def _differs(after: AffectedFlow, before: AffectedFlow) -> bool:
     """Return whether a flow's failing share has changed, or users no longer notice the loss."""
     has_recovered = after.state in QUIET and before.state not in (*QUIET, "at risk")
     return has_recovered or abs(after.failing - before.failing) > SLIGHT
@@ -94,7 +94,9 @@ def _event_text(event: Event) -> str:
     return f"{name} fails over{target_text}" if event.automatic else f"{name} is failed over{target_text} manually"
 
 
-def overall_state(lasting: Affected, moments: Sequence[tuple[Moment, Affected]], events: list[Event]) -> Affected:
+def overall_state(
+    lasting: AffectedFlow, moments: Sequence[tuple[Moment, AffectedFlow]], events: list[Event]
+) -> AffectedFlow:
     """Return a flow's state over the whole outage, including failures before or after its `lasting` state."""
     (start, at_first) = moments[0]
     (_, at_last) = moments[-1]

@@ -15,7 +15,7 @@ from archlint.analysis.requests.paths import Entry
 from archlint.manifest.formatting import rounded_down
 from archlint.plugin import show
 from archlint.queries.concurrency_advice import concurrency_advice
-from archlint.queries.recovery.step import NO_COST, Step
+from archlint.queries.recovery.step import NO_COST, RecoveryStep
 from archlint.queries.trials import OverrideTrials
 from archlint.system.elements import Component, given
 from archlint.system.naming import name_targets
@@ -57,7 +57,7 @@ def contact_of(component: Component, owner: str | None) -> str:
     return "; ".join(filter(None, parts))
 
 
-def step_text(component: Component, step: Step, trials: OverrideTrials | None) -> str:
+def step_text(component: Component, step: RecoveryStep, trials: OverrideTrials | None) -> str:
     """Return a recovery step with its component, its cost and any finding that forbids it."""
     sentences = [f"'{component.label}': {step.do}"]
     if step.cost != NO_COST:
@@ -68,7 +68,7 @@ def step_text(component: Component, step: Step, trials: OverrideTrials | None) -
     return ". ".join(sentences)
 
 
-def _objections(component: Component, step: Step, trials: OverrideTrials) -> list[str]:
+def _objections(component: Component, step: RecoveryStep, trials: OverrideTrials) -> list[str]:
     from archlint.queries.graph import part_of
     from archlint.queries.recovery.objections import FORBIDDEN, objection_to
 

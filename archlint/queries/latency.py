@@ -23,7 +23,7 @@ NAMED = 5
 
 
 @dataclass(frozen=True, slots=True)
-class Waited:
+class SlowCall:
     """A component called `calls` times in sequence per request. `seconds` is one call's latency at the quantile.
 
     `needs` is the latency in seconds at which the declared calls would meet the SLO with no other change. It is None if
@@ -55,7 +55,7 @@ class Latency:
     least: float
     most: float | None
     met: bool | None
-    spenders: tuple[Waited, ...] = ()
+    spenders: tuple[SlowCall, ...] = ()
     mean: float | None = None
     _typical_network_time: float = 0.0
     _timeout_note: str = ""
@@ -103,12 +103,12 @@ def _time_between_regions(analyses: Analyses, flow: Flow, path: Path, limit: Lat
     return max([analyses.time_between_regions(flow, limit.name), *waits])
 
 
-def _slowest_calls(path: Path, q: float, target: float, *, met: bool) -> tuple[Waited, ...]:
+def _slowest_calls(path: Path, q: float, target: float, *, met: bool) -> tuple[SlowCall, ...]:
     """Return a path's slowest calls, slowest first. Only the first gets the latency that would meet the target."""
     steps = path.longest(q, partial(_declared_seconds, q), NAMED)
     needs = None if met or not steps else _seconds_needed(path, q, target, steps[0])
     return tuple(
-        Waited(
+        SlowCall(
             step.call.called,
             _declared_seconds(q, step) / step.part.rounds,
             step.part.rounds,

@@ -19,7 +19,7 @@ from archlint.queries.cost import Cost, cost, with_full_resources
 from archlint.queries.graph import Graph, graph, part_of, with_finding_counts, with_usage_of_limits
 from archlint.queries.headroom import MAX_MULTIPLE, Headroom, headroom, with_tried_values
 from archlint.queries.impact import Impact, impact_and_states
-from archlint.queries.obligations.answer import Row, rows
+from archlint.queries.obligations.answer import ObligationRow, rows
 from archlint.queries.obligations.claims import obligations
 from archlint.queries.ranking import RankedSet, Ranking, entries, ranking
 from archlint.queries.slo import Objectives, objectives
@@ -58,7 +58,7 @@ class Review:
     headroom: Headroom
     ranking: Ranking
     outages: tuple[Outage, ...]
-    obligations: tuple[Row, ...]
+    obligations: tuple[ObligationRow, ...]
     flow_owners: Mapping[str, str]
     cost: Cost
     waivers: tuple[WaiverSpec, ...]

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from archlint.queries.headroom import Headroom
     from archlint.queries.impact import Impact
     from archlint.queries.ranking import Ranking
-    from archlint.queries.slo import Objectives, Promised
+    from archlint.queries.slo import FlowSloResult, Objectives
 
 SURE = 0.9
 """Below this chance to meet a target, about one month a year misses it."""
@@ -65,7 +65,7 @@ def objectives_severity(objectives: Objectives) -> Severity | None:
     )
 
 
-def _is_at_risk(flow: Promised) -> bool:
+def _is_at_risk(flow: FlowSloResult) -> bool:
     """Return whether a failure may overload the flow, or its best-case chance of meeting the SLO is below `SURE`."""
     if flow.overloading and not flow.met:
         return True

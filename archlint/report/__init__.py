@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from archlint.engine.findings.results import Report
-    from archlint.queries.changes import ChangedFigures
+    from archlint.queries.changes import FlowAndCostChanges
 
 FORMATS: dict[str, str] = {
     "text": "archlint.report.findings.text",
@@ -51,7 +51,7 @@ class RenderOptions:
     statistics: bool = False
     quiet: bool = False
     fixable_errors: int = 0
-    value_changes: Callable[[], ChangedFigures] | None = None
+    value_changes: Callable[[], FlowAndCostChanges] | None = None
     objective: str | None = None
     fix_arguments: tuple[str, ...] = ()
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.phrases import as_sentence, counted, listed, listed_names
 from archlint.plugin import ERROR, INFO, WARNING
 from archlint.report.comment_heading import NO_FINDINGS_IN
-from archlint.report.findings.changed_files import not_judged_lines, unused_lines
+from archlint.report.findings.changed_files import unchecked_file_lines, unused_lines
 from archlint.report.findings.not_checked import HEADING, missing_field_lines, not_checked_line
 from archlint.report.style import paint, visible, wrapped, wrapped_line
 from archlint.report.verdict import verdict_of
@@ -61,7 +61,7 @@ def _change_lines(report: Report) -> list[str]:
     return [
         *change_lines(report, report.since),
         *unused_lines(report),
-        *not_judged_lines(report),
+        *unchecked_file_lines(report),
         headline(report, report.since),
     ]
 
@@ -80,9 +80,13 @@ def inventory_lines(report: Report) -> list[str]:
     step = [f"{report.exclude_step}."] if report.exclude_step else []
     if report.inventory is None:
         return step
-    from archlint.report.inventory import full_lines, productions_not_judged
+    from archlint.report.inventory import full_lines, unchecked_production_lines
 
-    return [*full_lines(report.inventory), *step, *(() if report.since else productions_not_judged(report.inventory))]
+    return [
+        *full_lines(report.inventory),
+        *step,
+        *(() if report.since else unchecked_production_lines(report.inventory)),
+    ]
 
 
 def other_system_lines(report: Report) -> Iterator[str]:

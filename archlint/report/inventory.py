@@ -39,7 +39,7 @@ def _name_environments(names: Sequence[str], width: int) -> str:
     return f"environment {quoted}" if len(names) == 1 else f"environments {quoted}"
 
 
-def productions_not_judged(contents: Contents) -> Iterator[str]:
+def unchecked_production_lines(contents: Contents) -> Iterator[str]:
     """Yield a line that names the other production environments, because a run reads only one."""
     if others := contents.other_productions:
         names = _name_environments(others, _WIDTH)

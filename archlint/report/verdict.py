@@ -44,7 +44,7 @@ def verdict_of(report: Report, fail_on: str) -> Verdict:
         return Verdict("failed", cause="a system couldn't be checked")
     if report.source_errors:
         return Verdict("failed", cause="a file is invalid and couldn't be read")
-    if exit_codes.fails_as_not_judged(report, fail_on):
+    if exit_codes.fails_as_unchecked(report, fail_on):
         cause = "a changed file wasn't checked" if report.unchecked_files else "a question isn't answered"
         return Verdict("failed", cause=f"{cause} (`--fail-on-not-judged`)")
     if exit_codes.exit_code(report, fail_on) != exit_codes.CLEAN:

@@ -18,7 +18,7 @@ _NAME_FIELDS = (*NAMING, "kind")
 
 
 @dataclass(frozen=True, slots=True)
-class Reached:
+class MatchedField:
     """A field that both a manifest and a draft state, in canonical units.
 
     `path` and `stated` are its path and value in the manifest; `source` and `drawn` are those in the draft.
@@ -30,7 +30,7 @@ class Reached:
     drawn: Any
 
 
-def reached(twin: Component, drawn: Component, path: Path) -> Iterator[Reached]:
+def reached(twin: Component, drawn: Component, path: Path) -> Iterator[MatchedField]:
     """Yield the fields of the manifest's component `twin` that match `path` of the draft's component `drawn`.
 
     Yields nothing if the manifest does not state the field.
@@ -64,7 +64,7 @@ class _Side:
         return _Side(stated(self.spec, step), value_at(self.data, (step,)), (*self.path, step))
 
 
-def _follow_in_both(manifest: _Side, draft: _Side, steps: Path) -> Iterator[Reached]:
+def _follow_in_both(manifest: _Side, draft: _Side, steps: Path) -> Iterator[MatchedField]:
     """Follow `steps` in the manifest and in the draft, and yield the field at the end if both state it.
 
     Items of lists are matched by name, not by index.
@@ -86,7 +86,7 @@ def _follow_in_both(manifest: _Side, draft: _Side, steps: Path) -> Iterator[Reac
         draft = draft.step(step)
         manifest = manifest.step(step)
     if manifest.spec is not None and draft.spec is not None:
-        yield Reached(manifest.path, draft.path, manifest.spec, draft.spec)
+        yield MatchedField(manifest.path, draft.path, manifest.spec, draft.spec)
 
 
 def _path_in_words_of_section(path: Path, twin: Component) -> Path:

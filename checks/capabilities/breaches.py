@@ -53,14 +53,14 @@ class Breach(NamedTuple):
     others: tuple[Breach, ...] = ()
 
 
-class Kept(NamedTuple):
+class Satisfied(NamedTuple):
     """A hop that is known to provide the capability, with the setting or fact that shows this."""
 
     at: Element
     because: str
 
 
-class Open(NamedTuple):
+class Undetermined(NamedTuple):
     """A hop that may or may not provide the capability.
 
     `fields` are the fields of `at` that would decide. Without any, only a test can.
@@ -71,13 +71,13 @@ class Open(NamedTuple):
     because: str = ""
 
 
-Hop: TypeAlias = Breach | Kept | Open | Unknown
+Hop: TypeAlias = Breach | Satisfied | Undetermined | Unknown
 Rule: TypeAlias = Callable[[Requirement, Journey, Analyses], Iterable[Hop]]
 
 
 def check_by_technology(
     answer: Answer, component: Component, summary: str, *related: Related, field: str, claimed: bool = False
-) -> Breach | Kept | Open:
+) -> Breach | Satisfied | Undetermined:
     """Return whether the component's technology breaks the capability, provides it, or leaves it undetermined.
 
     `claimed` means that the manifest declares the capability in `field`. That overrides a default setting, but not an
@@ -86,12 +86,12 @@ def check_by_technology(
     if answer.lost and not (claimed and answer.lost[0].is_default):
         return technology_breach(answer.lost[0], component.label, summary, *related)
     if answer.given:
-        return Kept(component, answer.given)
+        return Satisfied(component, answer.given)
     if claimed:
-        return Kept(component, f"`{field}: {stated(component.spec, field)}`")
+        return Satisfied(component, f"`{field}: {stated(component.spec, field)}`")
     if answer.undecided:
-        return Open(component, tuple(f"settings.{key}" for key in answer.undecided))
-    return Open(component, (field,), "its technology isn't known to provide this")
+        return Undetermined(component, tuple(f"settings.{key}" for key in answer.undecided))
+    return Undetermined(component, (field,), "its technology isn't known to provide this")
 
 
 def with_settings_remedy(breach: Breach, answer: Answer) -> Breach:

@@ -11,7 +11,14 @@ from archlint.analysis.capabilities.requirements import Requirement
 from archlint.analysis.duplicates.redelivery import delivered_again
 from archlint.analysis.limits.partitioned_logs import acks
 from archlint.analysis.technology import does
-from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, check_by_technology, technology_breach
+from archlint.checks.capabilities.breaches import (
+    Breach,
+    Hop,
+    Satisfied,
+    Undetermined,
+    check_by_technology,
+    technology_breach,
+)
 from archlint.checks.capabilities.durable_writes import weak_acks_breach
 from archlint.checks.fixes.outboxes import advise_outbox
 from archlint.fix import manual_step
@@ -95,8 +102,8 @@ def _check_topic_delivery(topic: Topic, analyses: Analyses) -> Iterator[Hop]:
     claimed = topic.spec.delivery is not None
     answer = answer_of(topic, "AtLeastOnceDelivery", "messages", analyses, *clients(topic))
     hop = check_by_technology(answer, topic, summary, field="delivery", claimed=claimed)
-    if isinstance(hop, Open) and not answer.undecided and does(topic, "delivers-again"):
-        hop = Kept(topic, "it redelivers a message until it is acknowledged")
+    if isinstance(hop, Undetermined) and not answer.undecided and does(topic, "delivers-again"):
+        hop = Satisfied(topic, "it redelivers a message until it is acknowledged")
     yield hop
     settled = ("publisher_confirms",) if all(publish.spec.acks for publish in topic.publishers) else ()
     uses: list[Use] = ["publishes", "dead-letters"] if places_with_dead_letter(topic) else ["publishes"]
@@ -105,7 +112,7 @@ def _check_topic_delivery(topic: Topic, analyses: Analyses) -> Iterator[Hop]:
         if answer.lost or answer.undecided or answer.given:
             yield check_by_technology(answer, topic, summary, field="delivery", claimed=claimed and use == "publishes")
     if does(topic, "passes-on") and not places_with_dead_letter(topic):
-        yield Open(topic, ("dead_letter",), "it drops a message after the last attempt")
+        yield Undetermined(topic, ("dead_letter",), "it drops a message after the last attempt")
 
 
 def _early_ack_breach(consume: Consume) -> Breach:
@@ -157,19 +164,19 @@ def at_most_once_delivery(requirement: Requirement, journey: Journey, analyses: 
             continue
         loss = missing(topic, "AtLeastOnceDelivery", "messages", analyses, *clients(topic))
         if topic.spec.delivery is None and loss is not None:
-            yield Kept(topic, loss.cause or loss.otherwise)
+            yield Satisfied(topic, loss.cause or loss.otherwise)
             continue
         if all(consume.spec.commit == "before-work" for consume in topic.consumers):
-            yield Kept(topic, "`commit: before-work`")
+            yield Satisfied(topic, "`commit: before-work`")
             continue
         try:
             default = delivered_again(topic, analyses)
         except AbsentOperand:
             raise
         except NotApplicable:
-            yield Kept(topic, f"`delivery: {topic.spec.delivery}`")
+            yield Satisfied(topic, f"`delivery: {topic.spec.delivery}`")
         except Unknown:
-            yield Open(topic, ("delivery",))
+            yield Undetermined(topic, ("delivery",))
         else:
             yield Breach(
                 at=topic,

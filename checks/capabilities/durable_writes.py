@@ -26,8 +26,8 @@ from archlint.analysis.technology import does, runs_itself
 from archlint.checks.capabilities.breaches import (
     Breach,
     Hop,
-    Kept,
-    Open,
+    Satisfied,
+    Undetermined,
     check_by_technology,
     technology_breach,
     with_settings_remedy,
@@ -63,11 +63,11 @@ def durable_write(requirement: Requirement, journey: Journey, analyses: Analyses
     yield from external_write_hops(journey)
 
 
-def external_write_hops(journey: Journey) -> Iterator[Open]:
+def external_write_hops(journey: Journey) -> Iterator[Undetermined]:
     """Yield an open hop for each external system that gets a write which the request waits for."""
     for call in journey.calls:
         if call.writes and call.spec.required and isinstance(call.target, External):
-            yield Open(call.target, (), "it is another system")
+            yield Undetermined(call.target, (), "it is another system")
 
 
 def check_failover(store: Datastore | Cache, call: Call, analyses: Analyses) -> Iterator[Hop]:
@@ -108,9 +108,9 @@ def check_failover(store: Datastore | Cache, call: Call, analyses: Analyses) -> 
     elif (gap := gap_in_synchronous_replication(store, analyses, call.caller)) and gap.is_default:
         yield technology_breach(gap, store.label, summary, writer)._replace(explains=(store,), reported=reported)
     elif not isinstance(lossy, Unknown) or by_provider or commits_by_majority(store):
-        yield Kept(store, answer.given or "the standby has every write")
+        yield Satisfied(store, answer.given or "the standby has every write")
     elif answer.lost and not (runs_itself(store) or automatic):  # a provider has defaults of its own
-        yield Open(store, ("replication.mode",))
+        yield Undetermined(store, ("replication.mode",))
     else:
         hop = check_by_technology(answer, store, summary, writer, field="replication.mode")
         yield hop._replace(explains=(store,), reported=reported) if isinstance(hop, Breach) else hop
@@ -159,7 +159,7 @@ def _check_store_durability(store: Component, call: Call, analyses: Analyses) ->
     answer = answer_of(store, "DurableWrite", "writes", analyses, call.caller)
     if acknowledged not in (None, "fsync", "quorum"):
         if waits_for_a_copy(store, analyses):
-            yield Kept(store, "a second node has every write")
+            yield Satisfied(store, "a second node has every write")
         else:
             breach = Breach(
                 at=store,
@@ -192,14 +192,14 @@ def _check_store_durability(store: Component, call: Call, analyses: Analyses) ->
         )
         return
     if does(store, "has-consistency-levels") and (copies_awaited(store, analyses) or 0) > 1:
-        yield Kept(store, "a write waits for several replicas")
+        yield Satisfied(store, "a write waits for several replicas")
         return
     field = "durability.acknowledged_after"
     hop = check_by_technology(answer, store, summary, writer, field=field, claimed=acknowledged is not None)
-    if isinstance(hop, Open) and not answer.undecided and waits_for_a_copy(store, analyses):
-        hop = Kept(store, "a second node has every write")
-    elif isinstance(hop, Open) and not answer.undecided and does(store, "spreads-over-zones"):
-        hop = Kept(store, "its provider replicates it across zones")
+    if isinstance(hop, Undetermined) and not answer.undecided and waits_for_a_copy(store, analyses):
+        hop = Satisfied(store, "a second node has every write")
+    elif isinstance(hop, Undetermined) and not answer.undecided and does(store, "spreads-over-zones"):
+        hop = Satisfied(store, "its provider replicates it across zones")
     yield hop._replace(explains=(store,)) if isinstance(hop, Breach) else hop
 
 
@@ -217,10 +217,10 @@ def _check_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[
             severity=ERROR,
         )
     if topic is None:
-        yield Open(publish, ("to",))
+        yield Undetermined(publish, ("to",))
         return
     if stated(publish.spec, "reconciliation") not in (None, "none"):
-        yield Kept(publish, "`reconciliation` resends lost messages")
+        yield Satisfied(publish, "`reconciliation` resends lost messages")
         return
     ack_setting = acks(publish, analyses)
     min_in_sync = least_in_sync(topic, analyses)
@@ -229,9 +229,9 @@ def _check_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[
     elif ack_setting is not None and min_in_sync is not None and min_in_sync.value < 2:
         yield from _check_low_min_in_sync(publish, topic, ack_setting, min_in_sync, analyses)
     elif ack_setting is None and does(topic, "keeps-partitions"):
-        yield Open(publish, ("acks",))
+        yield Undetermined(publish, ("acks",))
     elif min_in_sync is None and waits_for_in_sync(topic, analyses):
-        yield Open(topic, ("min_insync_replicas",))
+        yield Undetermined(topic, ("min_insync_replicas",))
     election = unclean(topic, analyses.measures) or unclean(topic.broker, analyses.measures)
     if election and election.value:
         yield _unclean_election_breach(topic, election)
@@ -243,15 +243,15 @@ def _check_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[
         summary = _lost_messages_summary(topic)
         yield technology_breach(answer.lost[0], topic.label, summary, Related(publish, "writes here"))
     elif ack_setting is not None and min_in_sync is not None:
-        yield Kept(topic, f"`acks: {ack_setting.value}`, and {show(min_in_sync.value, 'replicas')} in sync")
+        yield Satisfied(topic, f"`acks: {ack_setting.value}`, and {show(min_in_sync.value, 'replicas')} in sync")
     elif answer.given or synced:
-        yield Kept(topic, answer.given or "`acknowledged_after: fsync`")
+        yield Satisfied(topic, answer.given or "`acknowledged_after: fsync`")
     elif answer.undecided:
-        yield Open(topic, tuple(f"settings.{key}" for key in answer.undecided))
+        yield Undetermined(topic, tuple(f"settings.{key}" for key in answer.undecided))
     elif does(topic, "spreads-over-zones") and does(topic, "delivers-again"):
-        yield Kept(topic, "its provider replicates it across zones")
+        yield Satisfied(topic, "its provider replicates it across zones")
     else:
-        yield Open(topic.broker, (field,), "its technology isn't known to provide this")
+        yield Undetermined(topic.broker, (field,), "its technology isn't known to provide this")
 
 
 def _lost_messages_summary(topic: Topic) -> str:

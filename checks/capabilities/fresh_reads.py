@@ -12,7 +12,7 @@ from archlint.analysis.capabilities.requirements import Requirement
 from archlint.analysis.capabilities.staleness import OldRead, fallback_age, old_reads
 from archlint.analysis.formulas.thresholds import round_up
 from archlint.analysis.replication.counts import replication_of
-from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open
+from archlint.checks.capabilities.breaches import Breach, Hop, Satisfied, Undetermined
 from archlint.checks.capabilities.read_hops import check_store_read
 from archlint.checks.fixes.primaries import from_primary
 from archlint.plugin import (
@@ -48,7 +48,7 @@ def read_your_writes(requirement: Requirement, journey: Journey, analyses: Analy
         if applies or not isinstance(hop, Breach):
             yield hop
         else:
-            yield Open(hop.at, (), "it can return stale data to a session that wrote in another flow")
+            yield Undetermined(hop.at, (), "it can return stale data to a session that wrote in another flow")
 
 
 def _check_reads_after_writes(journey: Journey, analyses: Analyses) -> Iterator[Hop]:
@@ -130,7 +130,7 @@ def _check_stale_read(stale: OldRead) -> Iterator[Hop]:
             ),
         )
     else:
-        yield Kept(
+        yield Satisfied(
             stale.call, f"`primary_after_write: {show(time_on_primary, 's')}` covers the lag of {show(stale.age, 's')}"
         )
 
@@ -189,7 +189,7 @@ def monotonic_reads(requirement: Requirement, journey: Journey, analyses: Analys
         ]
         lagging = [stale for stale in stale_reads if _answering_copy_count(stale) > 1]
         if not lagging and any(stale.kind == "replicas" and stale.at in (call, target) for stale in stale_reads):
-            yield Kept(target, "one replica serves all reads")
+            yield Satisfied(target, "one replica serves all reads")
         elif not lagging:
             yield check_store_read(call, target, "MonotonicReads", analyses)
         for stale in lagging:
@@ -237,11 +237,11 @@ def bounded_staleness(requirement: Requirement, journey: Journey, analyses: Anal
             if isinstance(stale, Unknown):
                 yield stale
             elif stale.age is None:
-                yield Open(stale.answers, ("replication.lag_p99",))
+                yield Undetermined(stale.answers, ("replication.lag_p99",))
             elif stale.age > requirement.figure:
                 yield staleness_breach(stale, requirement.figure, "the staleness bound")
             else:
-                yield Kept(stale.answers, f"its data is up to {show(stale.age, 's')} old")
+                yield Satisfied(stale.answers, f"its data is up to {show(stale.age, 's')} old")
 
 
 def _stale_fallback_breach(call: Call, limit: float) -> Iterator[Breach]:

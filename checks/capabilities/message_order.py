@@ -9,7 +9,14 @@ from archlint.analysis.capabilities.guaranteed import Answer, Capability, answer
 from archlint.analysis.capabilities.journeys import Journey
 from archlint.analysis.capabilities.requirements import Requirement
 from archlint.analysis.primitives.messages import is_spread_at_random, sequences_of
-from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, check_by_technology, technology_breach
+from archlint.checks.capabilities.breaches import (
+    Breach,
+    Hop,
+    Satisfied,
+    Undetermined,
+    check_by_technology,
+    technology_breach,
+)
 from archlint.checks.capabilities.deliveries import clients, places_with_dead_letter
 from archlint.fix import manual_step
 from archlint.plugin import (
@@ -72,7 +79,7 @@ def _check_topic_order(topic: Topic, capability: Capability, summary: str, analy
     yield check_by_technology(answer, topic, summary, field="ordering", claimed=claimed)
     keyed = all(publish.spec.key or topic.spec.key for publish in topic.publishers)
     if (sequences_of(topic) or 1) > 1 and not keyed and not claimed:
-        yield Open(topic, ("key",))
+        yield Undetermined(topic, ("key",))
     for consume in _consumers_with_dead_letters(topic):
         yield _check_dead_letter_order(consume, topic, summary, analyses)
 
@@ -81,7 +88,7 @@ def _check_dead_letter_order(consume: Consume, topic: Topic, summary: str, analy
     """Return whether the dead letters of this consumer break the order of messages."""
     # A dead letter leaves a gap in the order. It is out of order only once it is handled.
     if consume.spec.redrive is False:
-        return Kept(consume, "dead-lettered messages are never reprocessed (`redrive: false`)")
+        return Satisfied(consume, "dead-lettered messages are never reprocessed (`redrive: false`)")
     if consume.spec.redrive:
         return Breach(
             at=consume,
@@ -96,7 +103,7 @@ def _check_dead_letter_order(consume: Consume, topic: Topic, summary: str, analy
         )
     gap = missing(topic, "PerKeyOrder", "dead-letters", analyses)
     if gap is None:
-        return Open(consume, ("redrive",), "later messages with the same key overtake a dead-lettered one")
+        return Undetermined(consume, ("redrive",), "later messages with the same key overtake a dead-lettered one")
     place = consume if consume.spec.dead_letter else topic
     return technology_breach(gap, topic.label, summary)._replace(at=place, field="dead_letter")
 

@@ -11,7 +11,13 @@ from archlint.analysis.capabilities.traits import has_trait, regions_of
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.replication.consistency_levels import stated_levels
 from archlint.analysis.technology import does
-from archlint.checks.capabilities.breaches import Breach, Kept, Open, check_by_technology, with_settings_remedy
+from archlint.checks.capabilities.breaches import (
+    Breach,
+    Satisfied,
+    Undetermined,
+    check_by_technology,
+    with_settings_remedy,
+)
 from archlint.plugin import ERROR, Cache, Call, Component, Datastore, Related, either, quoted_edit, stated
 
 _WEAK = frozenset({"eventual", "bounded"})
@@ -25,7 +31,7 @@ _SUMMARIES: Mapping[str, str] = {
 
 def check_store_read(
     call: Call, store: Component, capability: Capability, analyses: Analyses, *writers: Component
-) -> Breach | Kept | Open:
+) -> Breach | Satisfied | Undetermined:
     """Return whether a read of the store breaks or keeps the capability, or leaves it open.
 
     That depends on the quorums, the declared `consistency`, the technology, and whether one node serves all reads.
@@ -59,14 +65,14 @@ def check_store_read(
     if quorums_overlap is False and capability == "ReadYourWrites" and not claimed and not from_primary:
         return _disjoint_quorums_breach(store, summary, reader)
     if does(store, "writes-on-every-node") and not claimed:
-        return Open(store, ("replication.read_quorum", "replication.write_quorum"))
-    if isinstance(hop, Kept) or answer.undecided or use != "reads":
+        return Undetermined(store, ("replication.read_quorum", "replication.write_quorum"))
+    if isinstance(hop, Satisfied) or answer.undecided or use != "reads":
         return hop
     if consistency in _WEAK and not from_primary:
-        return Open(store, ("reads_from",))
+        return Undetermined(store, ("reads_from",))
     if (gap := missing(store, "ReadYourWrites", "reads", analyses, call.caller)) is not None:
-        return Open(store, ("consistency",), gap.otherwise)
-    return Kept(store, reason) if (reason := single_node_reason(call, store, analyses)) else hop
+        return Undetermined(store, ("consistency",), gap.otherwise)
+    return Satisfied(store, reason) if (reason := single_node_reason(call, store, analyses)) else hop
 
 
 def single_node_reason(call: Call, store: Component, analyses: Analyses) -> str:
@@ -80,24 +86,26 @@ def single_node_reason(call: Call, store: Component, analyses: Analyses) -> str:
     return "reads go to the primary by default" if does(store, "has-one-leader") else ""
 
 
-def _check_cache_read(cache: Cache, capability: Capability) -> Kept | Open:
+def _check_cache_read(cache: Cache, capability: Capability) -> Satisfied | Undetermined:
     """Return whether a read of the cache keeps the capability or leaves it open."""
     # A cache keeps no order: a slow reader can put an old value back after its removal, and entries expire at different
     # times.
     if capability in ("MonotonicReads", "CausalOrder"):
-        return Open(cache, (), "a cache can hold a mix of stale and fresh entries")
+        return Undetermined(cache, (), "a cache can hold a mix of stale and fresh entries")
     if cache.spec.strategy in ("write-through", "write-back"):
-        return Kept(cache, f"`strategy: {cache.spec.strategy}`")
+        return Satisfied(cache, f"`strategy: {cache.spec.strategy}`")
     if cache.spec.invalidation in (None, "ttl", "none"):
-        return Kept(cache, "the flow doesn't write the cached data")
+        return Satisfied(cache, "the flow doesn't write the cached data")
     if capability == "ReadYourWrites" and cache.spec.invalidation != "explicit":
-        return Open(cache, (), f"`invalidation: {cache.spec.invalidation}` evicts entries only after the response")
-    return Kept(cache, f"`invalidation: {cache.spec.invalidation}`")
+        return Undetermined(
+            cache, (), f"`invalidation: {cache.spec.invalidation}` evicts entries only after the response"
+        )
+    return Satisfied(cache, f"`invalidation: {cache.spec.invalidation}`")
 
 
 def _check_quorum_read(
     call: Call, store: Datastore, capability: Capability, summary: str, analyses: Analyses, *writers: Component
-) -> Breach | Kept | Open:
+) -> Breach | Satisfied | Undetermined:
     """Return whether a store whose read and write quorums overlap keeps the capability, also across regions."""
     levels = stated_levels(store, analyses) if does(store, "writes-on-every-node") else {}
     local_levels = [(name, field) for name, field in levels.values() if name.startswith("LOCAL_")]
@@ -108,7 +116,7 @@ def _check_quorum_read(
     ):
         regions = {region for client in (call.caller, *writers) for region in regions_of(client)}
         if not regions:
-            return Open(call.caller, ("zones",))
+            return Undetermined(call.caller, ("zones",))
         if len(regions) > 1:
             level, level_field = local_levels[0]
             return Breach(
@@ -121,8 +129,8 @@ def _check_quorum_read(
                 related=(Related(call, "reads here"),),
             )
     if capability == "CausalOrder":
-        return Open(store, ("consistency",), "quorums only order writes to a single record")
-    return Kept(store, "every read reaches a replica with the latest write")
+        return Undetermined(store, ("consistency",), "quorums only order writes to a single record")
+    return Satisfied(store, "every read reaches a replica with the latest write")
 
 
 def _causal_order_breach(store: Component, consistency: str, summary: str, reader: Related) -> Breach:

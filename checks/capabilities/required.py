@@ -15,7 +15,7 @@ from archlint.analysis.capabilities.requirements import (
     requires_anything,
     stated_labels,
 )
-from archlint.checks.capabilities.breaches import Breach, Open
+from archlint.checks.capabilities.breaches import Breach, Undetermined
 from archlint.checks.capabilities.verdicts import Verdict, verdicts_of
 from archlint.plugin import ERROR, Finding, Flow, Related, System, Unknown, check
 from archlint.system.naming import name_flows
@@ -188,7 +188,7 @@ def required_but_not_provided(system: System, analyses: Analyses) -> Iterator[Fi
     for verdict in verdicts:
         requirement = verdict.requirement
         for hop in verdict.hops:
-            if isinstance(hop, Open | Unknown):
+            if isinstance(hop, Undetermined | Unknown):
                 missing.extend(verdict.needs(hop))
             elif isinstance(hop, Breach) and hop.reported:
                 key = (hop.at.system, hop.at.path, hop.field, requirement.capability)

@@ -12,7 +12,14 @@ from archlint.analysis.capabilities.staleness import OldRead, old_reads, reads_r
 from archlint.analysis.capabilities.traits import has_trait
 from archlint.analysis.primitives.commits import shortfall_of_commit
 from archlint.analysis.replication.writes import agrees_on_each_write
-from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, check_by_technology, with_settings_remedy
+from archlint.checks.capabilities.breaches import (
+    Breach,
+    Hop,
+    Satisfied,
+    Undetermined,
+    check_by_technology,
+    with_settings_remedy,
+)
 from archlint.checks.capabilities.durable_writes import check_failover, external_write_hops
 from archlint.checks.capabilities.read_hops import single_node_reason
 from archlint.checks.fixes.primaries import from_primary
@@ -49,7 +56,7 @@ def linearizable_write(requirement: Requirement, journey: Journey, analyses: Ana
     yield from external_write_hops(journey)
     for call, target in strict_reads:
         if isinstance(target, Cache) and target.backed_by in written:
-            yield Open(target, (), "a cache and its datastore aren't updated atomically")
+            yield Undetermined(target, (), "a cache and its datastore aren't updated atomically")
         for stale in old_reads(call, analyses, capability="LinearizableWrite"):
             if isinstance(stale, OldRead) and stale.kind == "cache" and stale.source in written:
                 yield _stale_cache_breach(call, stale)
@@ -144,11 +151,11 @@ def _check_linearizability(store: Datastore, call: Call, read: Call, analyses: A
         answer = answer_of(store, "LinearizableWrite", "replica-reads", analyses, read.caller)
         answer = answer._replace(lost=())  # the reads of copies are reported with their lag
     hop = check_by_technology(answer, store, summary, access, field="consistency", claimed=claimed)
-    if isinstance(hop, Open) and not answer.undecided and (reason := single_node_reason(read, store, analyses)):
-        return Kept(store, reason)
+    if isinstance(hop, Undetermined) and not answer.undecided and (reason := single_node_reason(read, store, analyses)):
+        return Satisfied(store, reason)
     if consistency is not None and not claimed and answer.lost and answer.lost[0].is_default:
         # The store declares an isolation level, so it may not be running with default settings.
-        return Open(store, (f"settings.{answer.lost[0].key}",))
+        return Undetermined(store, (f"settings.{answer.lost[0].key}",))
     return hop
 
 
@@ -196,7 +203,7 @@ def serializable_transaction(requirement: Requirement, journey: Journey, analyse
         rivals = None if answer.lost else multi_leader_breach(store, call, answer, analyses)
         # Linearizability only covers a single record, so it doesn't prove that transactions are isolated.
         if consistency == "linearizable" and answer.lost and answer.lost[0].is_default:
-            yield Open(store, (f"settings.{answer.lost[0].key}",))
+            yield Undetermined(store, (f"settings.{answer.lost[0].key}",))
             continue
         yield rivals or check_by_technology(
             answer, store, summary, writer, field="consistency", claimed=consistency is not None
@@ -208,7 +215,7 @@ def serializable_transaction(requirement: Requirement, journey: Journey, analyse
         if transaction.spec.protocol not in (None, "saga") and shortfall_of_commit(transaction) is None
     ]
     if len(stores) > 1 and not atomic_transactions:
-        yield Open(stores[1], (), f"it commits separately from '{stores[0].label}'")
+        yield Undetermined(stores[1], (), f"it commits separately from '{stores[0].label}'")
     yield from external_write_hops(journey)
     written = journey.written()
     for call, target in journey.reads():

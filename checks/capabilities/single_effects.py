@@ -19,7 +19,7 @@ from archlint.analysis.primitives.messages import expiry_of
 from archlint.analysis.primitives.unsafe_writes import is_harmless_target, tolerates_duplicates
 from archlint.analysis.protections.model import assumed_by
 from archlint.analysis.requests.kinds import calls_of_message
-from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, technology_breach
+from archlint.checks.capabilities.breaches import Breach, Hop, Satisfied, Undetermined, technology_breach
 from archlint.checks.capabilities.safe_writes import multi_leader_breach
 from archlint.checks.fixes.alternatives import ID_FROM_SENDER
 from archlint.plugin import (
@@ -77,17 +77,17 @@ def _check_repeated_write(call: Call, analyses: Analyses) -> Iterator[Hop]:
     shortfall = shortfall_of_idempotency(call)
     if spec.idempotency not in (None, "none") and shortfall is None:
         because = f"`idempotency: {spec.idempotency}`" if isinstance(spec.idempotency, str) else "`idempotency`"
-        yield _expired_key_breach(call, analyses) or Kept(call, because)
+        yield _expired_key_breach(call, analyses) or Satisfied(call, because)
         return
     if spec.idempotency is None and is_harmless_target(call):
-        yield Kept(call, "a duplicate request has no effect")
+        yield Satisfied(call, "a duplicate request has no effect")
         return
     resend = resend_of(call)
     if resend is None and spec.retries is not None:
-        yield Kept(call, "requests that may have arrived are never retried")
+        yield Satisfied(call, "requests that may have arrived are never retried")
         return
     if resend is None or not call.writes:
-        yield Open(call, ("retries" if resend is None else "access",))
+        yield Undetermined(call, ("retries" if resend is None else "access",))
         return
     lack = " with no idempotency key" if spec.idempotency else " and doesn't set `idempotency`"
     if shortfall is not None:
@@ -154,7 +154,7 @@ def _check_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Ho
             yield technology_breach(gap, consume.topic.label, f"'{consume.consumer.label}' may process a message twice")
     shortfall = shortfall_of_dedupe(consume)
     if consume.spec.dedupe not in (None, "none") and shortfall is None:
-        yield _expired_key_breach(consume, analyses) or Kept(consume, "`dedupe` detects redeliveries")
+        yield _expired_key_breach(consume, analyses) or Satisfied(consume, "`dedupe` detects redeliveries")
         return
     try:
         default = delivered_again(consume.topic, analyses)
@@ -162,7 +162,7 @@ def _check_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Ho
         raise
     except NotApplicable:
         yield from _check_writes_outside_broker(consume)
-        yield Kept(consume, "the topic never redelivers messages")
+        yield Satisfied(consume, "the topic never redelivers messages")
         return
     except Unknown as unknown:
         if consume.spec.dedupe is None:
@@ -170,7 +170,7 @@ def _check_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Ho
             return
         default = ""
     if tolerates_duplicates(consume, analyses):
-        yield Kept(consume, "a redelivery has no effect")
+        yield Satisfied(consume, "a redelivery has no effect")
         return
     lack = " and doesn't deduplicate them" if consume.spec.dedupe else " and doesn't set `dedupe`"
     if shortfall is not None:
@@ -206,7 +206,7 @@ def _check_writes_outside_broker(consume: Consume) -> Iterator[Hop]:
         if not call.writes or call.spec.idempotency not in (None, "none") or is_harmless_target(call):
             continue
         if "none" not in controls:
-            yield Open(call, ("idempotency",))
+            yield Undetermined(call, ("idempotency",))
         else:
             yield Breach(
                 at=call,

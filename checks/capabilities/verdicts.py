@@ -12,7 +12,7 @@ from archlint.analysis.capabilities.journeys import Journey, journey
 from archlint.analysis.capabilities.places import unknown_at
 from archlint.analysis.capabilities.requirements import Entrance, Requirement, entrances, stated_labels
 from archlint.analysis.capabilities.unread_settings import unread_settings
-from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, Rule
+from archlint.checks.capabilities.breaches import Breach, Hop, Rule, Satisfied, Undetermined
 from archlint.plugin import Component, System, Unknown
 from archlint.records import NamedTuple
 
@@ -68,9 +68,9 @@ class Verdict(NamedTuple):
         """Return "broken" if any hop is a breach, "holds" if all hops keep the capability, or else "not known"."""
         if any(isinstance(hop, Breach) for hop in self.hops):
             return "broken"
-        return "holds" if all(isinstance(hop, Kept) for hop in self.hops) else "not known"
+        return "holds" if all(isinstance(hop, Satisfied) for hop in self.hops) else "not known"
 
-    def needs(self, hop: Open | Unknown) -> tuple[str, ...]:
+    def needs(self, hop: Undetermined | Unknown) -> tuple[str, ...]:
         """Return the routes of the fields that would decide an open hop, or that of the requirement if none can."""
         if isinstance(hop, Unknown):
             return hop.fields
@@ -93,7 +93,7 @@ def verdicts_of(requirement: Requirement, analyses: Analyses, journeys: dict[Ent
         # A requirement of the system does not concern a flow that has no hop of that kind.
         if hops := _check_hops(requirement, route, analyses):
             by_entrance.append(Verdict(requirement, entrance, hops))
-    no_hop = Open(requirement.at, (), "the manifest declares no relevant calls or messages")
+    no_hop = Undetermined(requirement.at, (), "the manifest declares no relevant calls or messages")
     return by_entrance or [Verdict(requirement, None, (no_hop,))]
 
 
@@ -108,21 +108,23 @@ def _check_hops(requirement: Requirement, route: Journey, analyses: Analyses) ->
 
         hops += SHOWN_BY[capability](route, analyses) if capability in SHOWN_BY else ()
     # An unrecognised setting may undo a capability that the component otherwise provides.
-    for component in [hop.at for hop in hops if isinstance(hop, Kept) and isinstance(hop.at, Component)]:
+    for component in [hop.at for hop in hops if isinstance(hop, Satisfied) and isinstance(hop.at, Component)]:
         for owner, setting in unread_settings(component, capability, route):
-            hops.append(Open(component, (), f"'{owner.label}' sets `{setting.key}`, which archlint doesn't recognise"))
+            hops.append(
+                Undetermined(component, (), f"'{owner.label}' sets `{setting.key}`, which archlint doesn't recognise")
+            )
     return _worst_per_element(hops)
 
 
 def _worst_per_element(hops: list[Hop]) -> tuple[Hop, ...]:
     """Return the distinct outcomes, dropping any for which the same element has a worse one."""
     broken = {hop.at.path for hop in hops if isinstance(hop, Breach)}
-    unproven = broken | {hop.at.path for hop in hops if isinstance(hop, Open)}
+    unproven = broken | {hop.at.path for hop in hops if isinstance(hop, Undetermined)}
     worst: list[Hop] = []
     for hop in hops:
-        if isinstance(hop, Kept) and hop.at.path in unproven:
+        if isinstance(hop, Satisfied) and hop.at.path in unproven:
             continue
-        if isinstance(hop, Open) and hop.at.path in broken:
+        if isinstance(hop, Undetermined) and hop.at.path in broken:
             continue
         worst.append(hop)
     return tuple(dict.fromkeys(worst))

@@ -65,7 +65,7 @@ def no_longer_read(part: LostPart) -> Iterator[FileFinding]:
     """
     vanished = first_few([f"'{name}'" for name in part.vanished], 3)
     unchecked_note = f". Checks no longer cover {vanished}" if part.vanished else ""
-    if part.is_refused:
+    if part.is_rejected:
         problem = "can't be deployed"
         advice = f"correct the error in {part.path} before you deploy"
     else:
@@ -73,7 +73,7 @@ def no_longer_read(part: LostPart) -> Iterator[FileFinding]:
         advice = f"revert the edit that made {part.path} unreadable, or run archlint on its rendered output"
     yield FileFinding(
         at=part.at,
-        severity=ERROR if part.is_refused else WARNING,
+        severity=ERROR if part.is_rejected else WARNING,
         summary=f"{part.path} {problem}",
         message=f"{part.path} {problem} ({part.reason}){unchecked_note}",
         quoted=tuple(part.vanished[:3]),

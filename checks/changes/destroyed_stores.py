@@ -12,12 +12,12 @@ from archlint.checks.changes.losses import (
     DELETION,
     REPLACEMENT,
     consequences,
+    describe_dependants,
     loses_data,
     policy_of,
-    stopped,
     store_summary,
 )
-from archlint.checks.changes.replacements import compared, replacing_edits, undecided_attributes
+from archlint.checks.changes.replacements import attribute_values, replacing_edits, undecided_attributes
 from archlint.plugin import WARNING, Remedy, Trait, Unknown, check, either
 from archlint.production.certainty import Guess
 from archlint.production.changes import Change, Revisions
@@ -211,7 +211,7 @@ def _deleted_store_findings(
         severity=severity_of_loss(old, store, revisions),
         summary=store_summary(store, old.physical or old.label, "will be deleted"),
         message=f"The {store.noun} '{old.address}' {event}{consequences(old, store, policy, revisions.before)}"
-        f"{stopped(old.address, revisions)}",
+        f"{describe_dependants(old.address, revisions)}",
         quoted=(new.address.scope, new.address.name) if new else (),
         remedy=remedy,
     )
@@ -269,7 +269,7 @@ def _replaced_store_findings(old: Resource, new: Resource, store: Store, revisio
             summary=store_summary(store, old.physical or old.label, "will be recreated empty"),
             message=f"The next deploy deletes the {store.noun} '{new.address}' and recreates it empty, because "
             f"{edit_of(name, before.part, after.part)}{caveat}{consequences(old, store, policy, revisions.before)}"
-            f"{stopped(old.address, revisions)}",
+            f"{describe_dependants(old.address, revisions)}",
             quoted=(name, *quoted_values(name, before.part, after.part)),
             remedy=either(f"Revert `{name}`", f"Create a second {store.noun} and migrate the data"),
             related=tuple((part.origin, f"`{other}` also forces replacement") for other, _, part in edits[1:]),
@@ -289,7 +289,7 @@ def _relocated_store_findings(
                 severity=severity_of_loss(old, store, revisions),
                 summary=store_summary(store, old.physical or old.label, "moves without its data"),
                 message=f"The {store.noun} '{new.address}' moves from {name} '{before}' to '{after}', where it "
-                f"starts empty{stopped(old.address, revisions)}",
+                f"starts empty{describe_dependants(old.address, revisions)}",
                 quoted=(before, after),
                 remedy=either(f"Keep the old {name}", f"Create a second {store.noun} and migrate the data"),
             )
@@ -310,7 +310,7 @@ def _shrunk_store_findings(old: Resource, new: Resource, store: Store) -> Iterat
     if new.get("max_allocated_storage"):
         return
     for name in store.sizes:
-        values = compared(old, new, name)
+        values = attribute_values(old, new, name)
         if values is None:
             continue
         old_size, new_size = values

@@ -20,7 +20,7 @@ _SETTINGS = ("aws_sqs_queue_redrive_policy", "aws_lambda_function_event_invoke_c
 
 
 def severity_of_loss(old: Resource, store: Store, revisions: Revisions) -> int:
-    is_leftover = store.kind in ("queue", "topic") and goes_with_its_sources(old, revisions)
+    is_leftover = store.kind in ("queue", "topic") and is_retired_dead_letter_queue(old, revisions)
     return INFO if is_leftover or is_short_lived(old, store) else WARNING
 
 
@@ -31,7 +31,7 @@ def is_short_lived(resource: Resource, store: Store) -> bool:
     return store.kind == "log group" and 0 < days <= _SHORT_DAYS
 
 
-def goes_with_its_sources(queue: Resource, revisions: Revisions) -> bool:
+def is_retired_dead_letter_queue(queue: Resource, revisions: Revisions) -> bool:
     """Return whether this is a dead-letter queue whose sources are all deleted or renamed by the change."""
     senders = list(_sources_of(queue, revisions.before))
     # A function that shares the queue with its subscription isn't a source itself, because its messages come

@@ -92,7 +92,7 @@ def _describe_remaining_copies(resource: Resource, store: Store, policy: str | N
         yield "No backup is declared"
 
 
-def stopped(old: Address, revisions: Revisions) -> str:
+def describe_dependants(old: Address, revisions: Revisions) -> str:
     """Return a sentence on the flows or users that need the thing, with ". " in front, or "" if none is known."""
     # Take the flows from the head revision: a change that deletes a store has usually moved its users away too.
     flows = impact_of(revisions.new_address(old), revisions.after).flows

@@ -28,7 +28,7 @@ def replacing_edits(
 ) -> Iterator[tuple[str, Value, Value]]:
     """Yield the name, old value and new value of each attribute whose edit replaces the store."""
     for name in store.replacing_attributes:
-        values = compared(old, new, name)
+        values = attribute_values(old, new, name)
         if values is None:
             continue
         before, after = _with_default(old, name, *values)
@@ -46,7 +46,7 @@ def replacing_edits(
 def undecided_attributes(old: Resource, new: Resource, store: Store) -> Iterator[str]:
     """Yield the attributes that may replace or shrink the store, and are known in only one revision."""
     for name in (*store.replacing_attributes, *store.sizes):
-        values = compared(old, new, name)
+        values = attribute_values(old, new, name)
         if values is None:
             continue
         before, after = _with_default(old, name, *values)
@@ -56,7 +56,7 @@ def undecided_attributes(old: Resource, new: Resource, store: Store) -> Iterator
             yield key_in_file(name, before.origin)
 
 
-def compared(old: Resource, new: Resource, name: str) -> tuple[Value, Value] | None:
+def attribute_values(old: Resource, new: Resource, name: str) -> tuple[Value, Value] | None:
     """Return the attribute's old and new value.
 
     Return None if a deploy ignores the attribute, or if it is in one of several blocks.

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.checks.changes.differences import bytes_of, differs, edit_of, is_undecided, quoted_values
-from archlint.checks.changes.losses import stopped, store_summary
+from archlint.checks.changes.losses import describe_dependants, store_summary
 from archlint.checks.changes.value_pairs import changed_values
 from archlint.plugin import Trait, Unknown, either
 from archlint.production.certainty import is_certain
@@ -44,7 +44,7 @@ def object_findings(old: Object, new: Object | None, is_renamed: bool, revisions
             traits=(Trait.LOST_VOLUME,) if is_deleted_claim else (),
             summary=store_summary(store, old.name, "will be deleted"),
             message=f"The {store.noun} '{old.name}' {event}. Its data is lost unless the volume is retained"
-            f"{stopped(_mounting_workload(old, revisions), revisions)}",
+            f"{describe_dependants(_mounting_workload(old, revisions), revisions)}",
             quoted=(old.namespace, new.namespace) if new else (),
             remedy=either("Keep the original name and namespace", "Migrate the data first"),
         )
@@ -65,7 +65,7 @@ def _stateful_set_findings(old: Object, new: Object | None, revisions: Revisions
     """Yield a finding if a StatefulSet is renamed and starts with empty claims, or is removed with its claims."""
     # Its claims are named after it, and outlive it unless its retention policy deletes them.
     deletes_claims = old.spec["persistentVolumeClaimRetentionPolicy"]["whenDeleted"].text() == "Delete"
-    impact_note = stopped(old.address, revisions)
+    impact_note = describe_dependants(old.address, revisions)
     if new is not None and new.kind == old.kind:
         event = f"is renamed to '{new.name}'" if new.name != old.name else f"moves to namespace '{new.namespace}'"
         yield FileFinding(
@@ -133,7 +133,7 @@ def compose_findings(old: Resource, new: Resource, revisions: Revisions) -> Iter
             at=new.origin,
             summary=f"'{new.label}' will start with an empty volume",
             message=f"'{new.label}' gets a new, empty volume at `{new.address.key}`, because {edit}. "
-            f"The data stays in the old volume{stopped(service, revisions)}",
+            f"The data stays in the old volume{describe_dependants(service, revisions)}",
             quoted=quoted_values("name", before, after) if after else (),
             remedy=either("Restore the old volume name with `name:`", "Migrate the data first"),
         )

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from archlint.checks.changes import guarded
 from archlint.checks.changes.value_words import edit_in_words, key_in_words
-from archlint.checks.changes.weakenings import Weakening, gives, weakenings
+from archlint.checks.changes.weakenings import Weakening, provides_safeguard, weakenings
 from archlint.plugin import WARNING, Trait, Unknown, check
 from archlint.production.changes import Revisions, traffic_of
 from archlint.production.edited_fields import EditedField
@@ -260,4 +260,4 @@ def _exposed_resources(guard: Resource, safeguard: str, revisions: Revisions) ->
     stores = [resource for resource in remaining if store_at(resource.address)]
     if not stores:
         return remaining
-    return [store for store in stores if not gives(store.body.part, safeguard)]
+    return [store for store in stores if not provides_safeguard(store.body.part, safeguard)]

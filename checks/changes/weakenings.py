@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterable, Iterator
 
 from archlint.checks.changes import guarded
-from archlint.checks.changes.leftovers import goes_with_its_sources
+from archlint.checks.changes.leftovers import is_retired_dead_letter_queue
 from archlint.checks.changes.value_pairs import ValuePair, changed_values, object_values, resource_values
 from archlint.production.certainty import GUESS, Guess
 from archlint.production.changes import Revisions, compared_inputs, compared_objects, compared_resources
@@ -137,18 +137,20 @@ def _is_overruled(weakening: Weakening, resource: Resource, revisions: Revisions
     if weakening.safeguard == "copies":
         return any(other.type == "aws_appautoscaling_target" for other in attached)
     settings = (other for other in attached if other.type.startswith(f"{resource.type}_"))
-    return not weakening.value.after and any(gives(other.body.part, weakening.safeguard) for other in settings)
+    return not weakening.value.after and any(
+        provides_safeguard(other.body.part, weakening.safeguard) for other in settings
+    )
 
 
 def _names_retired_dead_letter_queue(weakening: Weakening, old: Resource, revisions: Revisions) -> bool:
     """Return whether the old value refers to a dead-letter queue whose sources are all deleted or renamed."""
     target_ids = Value(weakening.value.before, old.body.known).targets()
     return any(
-        goes_with_its_sources(queue, revisions) for queue in revisions.before.resources if queue.id in target_ids
+        is_retired_dead_letter_queue(queue, revisions) for queue in revisions.before.resources if queue.id in target_ids
     )
 
 
-def gives(tree: Part, safeguard: str) -> bool:
+def provides_safeguard(tree: Part, safeguard: str) -> bool:
     """Return whether any value in the tree provides the safeguard."""
     return safeguard in _added_safeguards(changed_values(tree.with_value(None), tree))
 

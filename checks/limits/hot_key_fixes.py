@@ -11,7 +11,7 @@ from collections.abc import Callable
 from archlint.analysis.formulas.skew import keys_for_even_partitions
 from archlint.analysis.formulas.thresholds import NEAR, round_down
 from archlint.analysis.load.partition_keys import Key, key_of
-from archlint.analysis.load.partitions.busiest_units import Busiest, Relief, is_keyed_by_prefix
+from archlint.analysis.load.partitions.busiest_units import BusiestUnit, Relief, is_keyed_by_prefix
 from archlint.analysis.load.partitions.key_data import inflow_of_hottest, retention_of, size_limits
 from archlint.analysis.load.partitions.rising_keys import may_be_hashed, unproven_part
 from archlint.analysis.load.rates.offered_load import Load
@@ -36,7 +36,7 @@ def raise_count(component: Component, count: int) -> Remedy:
 
 
 @dataclass(frozen=True, slots=True)
-class HotSpot:
+class Hotspot:
     """A component's `busiest` partition, shard or row.
 
     `room` is the largest share of the writes (or reads, if `of_reads`) that it can handle. `more_units` writes the
@@ -45,7 +45,7 @@ class HotSpot:
 
     component: Component
     load: Load
-    busiest: Busiest
+    busiest: BusiestUnit
     room: float
     of_reads: bool = False
     more_units: Callable[[int], Remedy] | None = None
@@ -73,7 +73,7 @@ def _most_partitions(component: Component, count: int) -> float:
     return min((limit.amount for limit in limits if limit.kind == "hard" and limit.amount >= count), default=math.inf)
 
 
-def repair_hot_key(hotspot: HotSpot) -> Remedy:
+def repair_hot_key(hotspot: Hotspot) -> Remedy:
     """Return the fix for a unit that one key overloads, starting with the typical fix for this kind of store."""
     component = hotspot.component
     if statement := _advise_declaring_key(hotspot):
@@ -98,7 +98,7 @@ def repair_hot_key(hotspot: HotSpot) -> Remedy:
     return either(finer_key(hotspot), split) if is_wrong_key else either(split, finer_key(hotspot))
 
 
-def _advise_declaring_key(hotspot: HotSpot) -> Remedy:
+def _advise_declaring_key(hotspot: Hotspot) -> Remedy:
     """Return advice to declare what the key's name only suggests, such as that it is hashed.
 
     Return "" unless the finding depends on that being undeclared.
@@ -122,7 +122,7 @@ def _advise_declaring_key(hotspot: HotSpot) -> Remedy:
     return advice + statement + f" in `{key.field}`)" + hotspot.with_more_units + otherwise
 
 
-def finer_key(hotspot: HotSpot) -> Remedy:
+def finer_key(hotspot: Hotspot) -> Remedy:
     """Return the advice to use a key whose values each get a share that fits, without its period."""
     key = hotspot.key
     max_share = hotspot.relief.share / (key.share_of_writes or 1.0)
@@ -163,11 +163,11 @@ def _new_key(key: Key) -> tuple[str, str]:
     return f"Start the key with '{prefix.name}'", " + ".join([prefix.name, *other_names])
 
 
-def _without_key(hotspot: HotSpot) -> Remedy:
+def _without_key(hotspot: Hotspot) -> Remedy:
     return ", and remove `partition_key`" + implied_edit("partition_key", "", hotspot.component)
 
 
-def _split_statement(hotspot: HotSpot) -> tuple[int, Remedy]:
+def _split_statement(hotspot: Hotspot) -> tuple[int, Remedy]:
     """Return into how many keys the hottest value must be split, and how to declare that."""
     key = hotspot.key
     relief = hotspot.relief
@@ -181,19 +181,19 @@ def _split_statement(hotspot: HotSpot) -> tuple[int, Remedy]:
     return parts, quoted_edit(f"partition_key.split: {parts}", hotspot.component)
 
 
-def _split(hotspot: HotSpot, how_to_read: str = "") -> Remedy:
+def _split(hotspot: Hotspot, how_to_read: str = "") -> Remedy:
     parts, statement = _split_statement(hotspot)
     split = f"Split the hottest key into {parts} sub-keys by adding a suffix (" + statement + ")"
     return split + how_to_read + hotspot.with_more_units
 
 
-def _repair_key_of_topic(hotspot: HotSpot, topic: Topic) -> Remedy:
+def _repair_key_of_topic(hotspot: Hotspot, topic: Topic) -> Remedy:
     if topic.spec.ordering in ("per-key", "total"):  # a split gives up the order of the key's messages
         return finer_key(hotspot) + ". Messages are then only ordered within each new key value."
     return either(finer_key(hotspot), "If message order doesn't matter, " + in_lower_case(_split(hotspot)))
 
 
-def _repair_hot_record(hotspot: HotSpot) -> Remedy:
+def _repair_hot_record(hotspot: Hotspot) -> Remedy:
     parts, statement = _split_statement(hotspot)
     if not keeps_objects(hotspot.component):
         split_row = (
@@ -206,7 +206,7 @@ def _repair_hot_record(hotspot: HotSpot) -> Remedy:
     return either(several, "If each key value covers many objects, declare the key as a prefix (" + as_prefix + ")")
 
 
-def _repair_rising_key(hotspot: HotSpot) -> Remedy:
+def _repair_rising_key(hotspot: Hotspot) -> Remedy:
     """Return the advice for a range-partitioned key whose new values all go to the last range."""
     key = hotspot.key
     has_hot_value = key.hottest is not None and key.hottest.figure > hotspot.relief.share
@@ -228,7 +228,7 @@ def _repair_rising_key(hotspot: HotSpot) -> Remedy:
     return either(salt, finer_key(hotspot)) if prefers_salt else either(finer_key(hotspot), salt)
 
 
-def _repair_key_of_index(hotspot: HotSpot) -> Remedy:
+def _repair_key_of_index(hotspot: Hotspot) -> Remedy:
     key = hotspot.key
     split = _split(hotspot, ", and merge them on read")
     if key.rises:
@@ -242,7 +242,7 @@ def _repair_key_of_index(hotspot: HotSpot) -> Remedy:
     return either(sparse, split) if key.may_be_sparse else either(split, sparse)
 
 
-def _spread_over_prefixes(hotspot: HotSpot) -> Remedy:
+def _spread_over_prefixes(hotspot: Hotspot) -> Remedy:
     bucket = hotspot.component
     digits = max(1, math.ceil(math.log(1 / hotspot.room, _HEX_DIGITS))) if hotspot.room > 0 else 1
     prefixes = _HEX_DIGITS**digits
@@ -261,7 +261,7 @@ def _share_of_new_key(max_share: float) -> str:
     return round_down(max_share if is_binding else _MAX_SHARE_OF_NEW_KEY, "fraction").text
 
 
-def _share_that_a_partition_holds(hotspot: HotSpot) -> float:
+def _share_that_a_partition_holds(hotspot: Hotspot) -> float:
     """Return the share of the component's data that fits under one key, including expected growth."""
     store = hotspot.component
     total = stated(store.spec, "size") or 0.0

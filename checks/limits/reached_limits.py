@@ -167,7 +167,7 @@ def _growth_finding(breach: Breach, growth: Growth, analyses: Analyses, forecast
     from archlint.analysis.limits.growth import SOON
     from archlint.checks.findings.forecast_evidence import forecast_evidence
     from archlint.checks.limits.limit_findings import (
-        bare_figure,
+        bare_value,
         describe_consequence,
         evidence_of,
         field_of,
@@ -178,7 +178,7 @@ def _growth_finding(breach: Breach, growth: Growth, analyses: Analyses, forecast
     )
 
     name = breach.subject.component.label
-    limit = bare_figure(breach, breach.bound.amount)
+    limit = bare_value(breach, breach.bound.amount)
     ahead = forecast.months_passed + horizon
     monthly_growth = (
         show(growth.rate, "fraction") if growth.compound else figure_of(breach, growth.rate * breach.measured.value)

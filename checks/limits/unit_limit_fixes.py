@@ -9,7 +9,7 @@ from archlint.analysis.limits.comparison import Breach
 from archlint.analysis.limits.measures.topics import as_topic, count_groups, polling_consumes
 from archlint.checks.fixes.settings import set_settings
 from archlint.checks.fixes.split_keys import copies_of_entry, split_of_entry
-from archlint.checks.limits.hot_key_fixes import HotSpot, repair_hot_key
+from archlint.checks.limits.hot_key_fixes import Hotspot, repair_hot_key
 from archlint.checks.limits.partition_size_fixes import repair_large_key
 from archlint.plugin import Remedy, Topic, either, given
 
@@ -26,7 +26,7 @@ def repair_of_unit(breach: Breach) -> Remedy | None:
     if measured.data is not None:
         return repair_large_key(component, breach.subject.load, measured.data, excess)
     if measured.busiest is not None:
-        return repair_hot_key(hot_spot_of(breach))
+        return repair_hot_key(hotspot_of(breach))
     if measured.field == "hottest_key":
         return copies_of_entry(component, excess)
     if measured.means == "largest_entry":
@@ -37,7 +37,7 @@ def repair_of_unit(breach: Breach) -> Remedy | None:
     return either(_ONE_READER) if breach.bound.limit.measure == "dedicated_readers" else None
 
 
-def hot_spot_of(breach: Breach) -> HotSpot:
+def hotspot_of(breach: Breach) -> Hotspot:
     """Return the unit of an exceeded limit, with the share of the load that it may get."""
     component = breach.subject.component
     busiest = given(breach.measured.busiest)
@@ -47,7 +47,7 @@ def hot_spot_of(breach: Breach) -> HotSpot:
     of_reads = "read" in measure or (measure == "hottest_key_rate" and is_mostly_read)
     share = busiest.share if measure == "database_size" else busiest.of_key or 1.0
     room = share * NEAR / breach.exposure
-    return HotSpot(component, load, busiest, room, of_reads=of_reads and not isinstance(component, Topic))
+    return Hotspot(component, load, busiest, room, of_reads=of_reads and not isinstance(component, Topic))
 
 
 def _dedicated_reads(breach: Breach) -> Remedy:

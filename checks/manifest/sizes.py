@@ -33,7 +33,7 @@ CACHED_PART = 0.01
 """A cache may hold a small part of what is in use. Below this share, one of the two sizes is probably wrong."""
 
 
-class Content(NamedTuple):
+class NeededSpace(NamedTuple):
     """Data that needs `size` bytes, according to `field` of the element `at`. `noun` names it in messages."""
 
     at: Element
@@ -44,7 +44,7 @@ class Content(NamedTuple):
     assumes: str = ""
 
 
-class Room(NamedTuple):
+class AvailableSpace(NamedTuple):
     """Disk or memory of `size` bytes, according to a component's `field`. `noun` names it in messages."""
 
     field: str
@@ -128,30 +128,32 @@ def size_does_not_fit(component: Component, analyses: Analyses) -> Iterator[Find
         )
 
 
-def _needed_and_available_space(component: Component, analyses: Analyses) -> Iterator[tuple[Content, Room]]:
+def _needed_and_available_space(
+    component: Component, analyses: Analyses
+) -> Iterator[tuple[NeededSpace, AvailableSpace]]:
     if isinstance(component, Datastore | Cache | Broker) and (data := _data_of(component)):
         yield from ((data, room) for room in _rooms_for_data(component))
     if isinstance(component, Cache):
         yield from _entries_and_memory(component, analyses)
     field, limit = memory_limit(component)
     if isinstance(component, Caller) and limit is not None:
-        room = Room(field, "memory per instance", limit)
+        room = AvailableSpace(field, "memory per instance", limit)
         yield from ((content, room) for content in _contents_of_instance(component))
 
 
-def _data_of(store: Datastore | Cache | Broker) -> Content | None:
+def _data_of(store: Datastore | Cache | Broker) -> NeededSpace | None:
     """Return one copy of the store's data: its `size`, or its `records` x `entry_size`; None if these aren't set."""
     if store.spec.size is not None:
-        return Content(store, "size", f"The data in '{store.label}'", store.spec.size)
+        return NeededSpace(store, "size", f"The data in '{store.label}'", store.spec.size)
     records = stated(store.spec, "records")
     entry_size = stated(store.spec, "entry_size")
     if records is None or entry_size is None:
         return None
     noun = f"The data in '{store.label}' ({show(records, 'records')} of {show(entry_size, 'B')})"
-    return Content(store, "records", noun, records * entry_size)
+    return NeededSpace(store, "records", noun, records * entry_size)
 
 
-def _rooms_for_data(store: Datastore | Cache | Broker) -> Iterator[Room]:
+def _rooms_for_data(store: Datastore | Cache | Broker) -> Iterator[AvailableSpace]:
     """Yield the most disk space and memory available to one copy of the store's data."""
     from archlint.analysis.limits.disks import disk_of, is_enlarged
 
@@ -164,13 +166,13 @@ def _rooms_for_data(store: Datastore | Cache | Broker) -> Iterator[Room]:
         has_forecast = store.spec.growth is not None and store.spec.size is not None
         disk = None if has_forecast or is_enlarged(store) else disk_of(store)
     if disk:
-        yield Room("disk.size", f"disk{where}", disk * (nodes or 1), assumes)
+        yield AvailableSpace("disk.size", f"disk{where}", disk * (nodes or 1), assumes)
     memory = stated(store.spec, "memory.limit")
     if memory and behaves(store, "must-fit-in-memory"):
-        yield Room("memory.limit", f"memory{where}", memory * (nodes or 1), assumes)
+        yield AvailableSpace("memory.limit", f"memory{where}", memory * (nodes or 1), assumes)
 
 
-def _entries_and_memory(cache: Cache, analyses: Analyses) -> Iterator[tuple[Content, Room]]:
+def _entries_and_memory(cache: Cache, analyses: Analyses) -> Iterator[tuple[NeededSpace, AvailableSpace]]:
     """Yield a cache's working set and its memory, if the memory holds only a tiny part of the working set."""
     from archlint.analysis.primitives.cache_entries import memory_of, working_set_of
 
@@ -182,27 +184,27 @@ def _entries_and_memory(cache: Cache, analyses: Analyses) -> Iterator[tuple[Cont
         return
     field = next(name for name in ("memory.working_set", "keys", "size") if stated(cache.spec, name) is not None)
     yield (
-        Content(cache, field, f"The working set of '{cache.label}'", used, INFO),
-        Room("memory.size", "memory", memory),
+        NeededSpace(cache, field, f"The working set of '{cache.label}'", used, INFO),
+        AvailableSpace("memory.size", "memory", memory),
     )
 
 
-def _contents_of_instance(caller: Caller) -> Iterator[Content]:
+def _contents_of_instance(caller: Caller) -> Iterator[NeededSpace]:
     """Yield each thing that one instance must hold in its memory."""
     working_set = stated(caller.spec, "memory.working_set")
     per_request = stated(caller.spec, "memory.per_request")
     # If both are set, LAW025 adds them up.
     if working_set is not None and per_request is None:
-        yield Content(caller, "memory.working_set", f"The working set of '{caller.label}'", working_set)
+        yield NeededSpace(caller, "memory.working_set", f"The working set of '{caller.label}'", working_set)
     if per_request is not None and working_set is None:
-        yield Content(caller, "memory.per_request", f"One request to '{caller.label}'", per_request)
+        yield NeededSpace(caller, "memory.per_request", f"One request to '{caller.label}'", per_request)
     yield from _batches(caller)
     for publish in caller.publishes:
         buffer = stated(publish.spec, "buffer.size") or publish.spec.buffer
         is_durable = stated(publish.spec, "buffer.durable")
         if isinstance(buffer, int | float) and not is_durable:
             severity = INFO if is_durable is None else WARNING
-            yield Content(
+            yield NeededSpace(
                 publish, "buffer", f"The buffer for '{publish.name}'", buffer, severity, "the buffer is kept in memory"
             )
     for call in dict.fromkeys((*caller.calls, *caller.incoming_calls)):
@@ -210,12 +212,12 @@ def _contents_of_instance(caller: Caller) -> Iterator[Content]:
             continue
         for field in ("payload", "response"):
             if size := stated(call.spec, field):
-                yield Content(
+                yield NeededSpace(
                     call, field, f"One {field} on {name_element(call)}", size, INFO, f"the {field} isn't streamed"
                 )
 
 
-def _batches(consumer: Caller) -> Iterator[Content]:
+def _batches(consumer: Caller) -> Iterator[NeededSpace]:
     for consume in consumer.consumes:
         count = stated(consume.spec, "batch.size") or consume.spec.batch
         if consume.topic is None or not isinstance(count, int):
@@ -225,4 +227,6 @@ def _batches(consumer: Caller) -> Iterator[Content]:
             noun = f"A batch of {show(count, 'messages')} of {show(largest, 'B')} each"
             # `message_size` is that of the largest message, and most may be far smaller.
             is_usual = any(publish.spec.size == largest for publish in consume.topic.publishers)
-            yield Content(consume, "batch", noun, count * largest, WARNING if is_usual else INFO, "the batch is full")
+            yield NeededSpace(
+                consume, "batch", noun, count * largest, WARNING if is_usual else INFO, "the batch is full"
+            )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.analysis.precautions.table import Target
+from archlint.analysis.precautions.table import PrecautionTarget
 from archlint.fix import capitalised
 from archlint.plugin import WARNING, Unknown, check
 from archlint.production.conflicts import Constraint, Settings, has_constraints, settings_of
@@ -89,7 +89,7 @@ def _conflict_finding(deployed: Object | Resource, settings: Settings, constrain
     part = settings.part(key)
     correction = settings.correction(constraint)
     companions = list(settings.companions({key: correction.value}))
-    target = Target(name, frozenset([deployed.address.type]), conditions=frozenset([deployed.address.format]))
+    target = PrecautionTarget(name, frozenset([deployed.address.type]), conditions=frozenset([deployed.address.format]))
     problem = f"conflicting `{other.name}` and `{part.name}`" if part else f"`{other.name}` without `{part.name}`"
     return CautionedFinding(
         at=(part or other).origin,

@@ -12,7 +12,7 @@ from archlint.analysis.operations.probes import (
     TIMEOUT,
     Slow,
     Start,
-    Starved,
+    StarvedProbe,
     failures_for,
     is_as_slow_as_requests,
     probes_of,
@@ -217,7 +217,7 @@ def _probes_a_dependency(service: Service, slow: Slow) -> bool:
     return slow.probe.deep is True and any(edge.fails_requests for edge in service.outgoing)
 
 
-def _worker_blocking_dependency(service: Service, starved: Starved) -> Component | None:
+def _worker_blocking_dependency(service: Service, starved: StarvedProbe) -> Component | None:
     """Return a dependency that can block all workers for longer than the probe waits, or None. Caches come last."""
     if starved.slots > FEW_WORKERS or starved.timeout > SHORT_TIMEOUT or starved.restarts_after > SHORT_STALL:
         return None
@@ -234,7 +234,7 @@ def _ends_within(call: Call, seconds: float) -> bool:
     return isinstance(call.timeout, int | float) and call.timeout <= seconds
 
 
-def _busy_restart_finding(service: Service, probe_field: str, starved: Starved, dependency: Component) -> Finding:
+def _busy_restart_finding(service: Service, probe_field: str, starved: StarvedProbe, dependency: Component) -> Finding:
     """Return the finding for a liveness probe that shares workers with requests, and so restarts busy instances."""
     name = service.label
     timeout = show(starved.timeout, "s")

@@ -18,7 +18,7 @@ from archlint.analysis.load.overload.amplification import (
 from archlint.analysis.load.overload.mitigations import confines_retries, is_shed
 from archlint.analysis.memo import once
 from archlint.analysis.operations.settable import can_be_set
-from archlint.analysis.timing.balancers import assumed_of, balancer_of, most_behind, tries_on_the_path
+from archlint.analysis.timing.balancers import assumed_of, attempts_through_balancers, balancer_of, most_behind
 from archlint.analysis.timing.retry_policy import LONG_WAIT, attempts, backs_off, is_retried, retries_errors
 from archlint.checks.findings.assumed_defaults import default_trait_if
 from archlint.checks.primitives.retries import (
@@ -57,9 +57,9 @@ from archlint.system.naming import name_element, name_targets
 
 SEVERITY = {"trapped": ERROR, "by chance": WARNING, "many tries": WARNING, None: WARNING}
 
-USUAL_TRIES = 6
+USUAL_ATTEMPTS = 6
 """The attempts that are common practice for one layer with backoff and jitter: the first and five retries."""
-TRIES_OF_WEBHOOKS = 30
+WEBHOOK_ATTEMPTS = 30
 """Up to this many attempts, a sender with no declared backoff may be a provider that spreads them over days."""
 
 
@@ -294,7 +294,7 @@ def _retrying_balancers(storm: Storm) -> dict[Component, int]:
     attempts_by_balancer = {}
     for layer in storm.layers:
         balancer = balancer_of(layer)
-        count = tries_on_the_path(layer, REPORTED)
+        count = attempts_through_balancers(layer, REPORTED)
         if balancer is not None and count > 1:
             attempts_by_balancer[balancer.network] = count
     return attempts_by_balancer
@@ -302,7 +302,7 @@ def _retrying_balancers(storm: Storm) -> dict[Component, int]:
 
 def _instance_count_assumption(storm: Storm) -> str:
     """Return the assumption "many instances of X" if a balancer tries all instances of unknown number, or else ""."""
-    endless = (layer for layer in storm.layers if tries_on_the_path(layer, REPORTED) == ENDLESS)
+    endless = (layer for layer in storm.layers if attempts_through_balancers(layer, REPORTED) == ENDLESS)
     return next((f"many instances of {name_targets(layer)}" for layer in endless if most_behind(layer) is None), "")
 
 
@@ -342,7 +342,7 @@ def _is_gentle(storm: Storm, analyses: Analyses) -> bool:
         return False
     if is_patient(call, analyses):
         return True
-    is_usual = backs_off(call) and storm.tries <= USUAL_TRIES and len(amplification.factors(storm)) == 1
+    is_usual = backs_off(call) and storm.tries <= USUAL_ATTEMPTS and len(amplification.factors(storm)) == 1
     is_timer = spec.every is not None and storm.tries < ENDLESS
     return (is_usual or is_timer) and stated(spec, "retries.jitter") not in (None, "none")
 
@@ -417,7 +417,7 @@ def _clears(call: Call, hit: Hit, overload: Overload | None, amplification: Ampl
 def _has_no_budget(sender: Call | Flow) -> bool:
     """Return whether the call is retried at run time, or the flow by its sender, without a retry budget."""
     is_repeated = (
-        is_retried_at_run_time(sender) if isinstance(sender, Call) else _attempts_of_flow(sender) > USUAL_TRIES
+        is_retried_at_run_time(sender) if isinstance(sender, Call) else _attempts_of_flow(sender) > USUAL_ATTEMPTS
     )
     return is_repeated and stated(sender.spec, "retries.budget") in (None, "none")
 
@@ -439,7 +439,7 @@ def _flow_findings(flow: Flow) -> Iterator[Finding]:
     is_quick = backoff == "none" or 0 < wait < 1
     if flow.entry is None or backoff == "exponential" or wait >= LONG_WAIT:
         return
-    if not is_quick and attempt_count <= TRIES_OF_WEBHOOKS:
+    if not is_quick and attempt_count <= WEBHOOK_ATTEMPTS:
         return
     times = "indefinitely" if attempt_count == math.inf else f"up to {show(attempt_count, 'times')}"
     yield Finding(

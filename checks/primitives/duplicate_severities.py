@@ -36,7 +36,7 @@ def _only_reads(duplicate: Duplicate) -> bool:
 
 def _shows_no_sign_of_harm(duplicate: Duplicate) -> bool:
     """Return whether the duplicate is a repeated message with no declared write, protection or SLO."""
-    if not isinstance(duplicate, RepeatedMessage) or duplicate.is_promised:
+    if not isinstance(duplicate, RepeatedMessage) or duplicate.has_slo:
         return False
     return states_no_write(duplicate) and duplicate.coverage is Coverage.NOT_STATED
 

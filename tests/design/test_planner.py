@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.design.choices import Choice, Layout
+from archlint.design.choices import Choice, RegionLayout
 from archlint.design.offers import Offers
 from archlint.design.requirements import Requirements
 from archlint.design.storage import size_cache, size_log, size_store
@@ -16,7 +16,7 @@ from archlint.design.workload import workload_of
 from archlint.records import replace
 
 OFFERS = Offers()
-LAYOUT = Layout(("us-east-1",), ("us-east-1a", "us-east-1b", "us-east-1c"))
+LAYOUT = RegionLayout(("us-east-1",), ("us-east-1a", "us-east-1b", "us-east-1c"))
 SCENARIOS = {  # technology, reads/s, writes/s, GiB, seconds of a read where PostgreSQL needs them, vCPU, USD a year
     "rds_small_tier1": ("rds", 200, 100, 50, 0.01, 8, 2_673),
     "rds_tier3": ("rds", 200, 100, 200, 0.02, 16, 3_608),

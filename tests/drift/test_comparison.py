@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from archlint.drift.comparison import Drift, compare
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.manifest.loading import load
 from archlint.manifest.text.tree import value_at
 
@@ -77,7 +77,7 @@ OTHERS = (
 @pytest.fixture
 def imported(tmp_path: Path) -> Imported:
     (tmp_path / "k8s.yaml").write_text(CLUSTER)
-    return import_sources([Asked("kubernetes", (str(tmp_path / "k8s.yaml"),))])
+    return import_sources([SourceRequest("kubernetes", (str(tmp_path / "k8s.yaml"),))])
 
 
 def drift(text: str, imported: Imported, names: dict[str, str] | None = None) -> tuple[Drift, ...]:
@@ -153,7 +153,7 @@ def test_topics_of_the_same_broker_are_compared_by_name(tmp_path: Path) -> None:
         "operations:\n  a: {action: send, channel: {$ref: '#/channels/orders'}}\n"
         "  b: {action: send, channel: {$ref: '#/channels/mails'}}\n"
     )
-    imported = import_sources([Asked("asyncapi", (str(tmp_path / "api.yaml"),))])
+    imported = import_sources([SourceRequest("asyncapi", (str(tmp_path / "api.yaml"),))])
     text = (
         "brokers: {events: {topics: {orders: {}, bills: {}}}}\n"
         "services: {web: {publishes: [{to: events/orders}, {to: events/bills}]}}\n"
@@ -180,7 +180,7 @@ def test_calls_of_operations_are_compared(tmp_path: Path) -> None:
         )
     )
     paths = (str(tmp_path / "istio.yaml"),)
-    imported = import_sources([Asked("kubernetes", paths), Asked("istio", paths)])
+    imported = import_sources([SourceRequest("kubernetes", paths), SourceRequest("istio", paths)])
     operation = "services: {web: {operations: {buy: {calls: [{to: pay, timeout: 1s}]}}}, pay: {}}\n"
     assert told(operation, imported) == [("services.web.operations.buy.calls[pay].timeout", "1s", "2s")]
 
@@ -196,5 +196,5 @@ def test_names_that_are_alike_are_told_apart_where_both_sides_do(tmp_path: Path)
         '{"nodes": [{"unique-id": "a_b", "node-type": "service", "name": "a_b"},'
         ' {"unique-id": "a-b", "node-type": "service", "name": "a-b"}], "relationships": []}'
     )
-    found = import_sources([Asked("calm", (str(tmp_path / "calm.json"),))])
+    found = import_sources([SourceRequest("calm", (str(tmp_path / "calm.json"),))])
     assert drift("services: {a_b: {}, a-b: {}}\n", found) == ()

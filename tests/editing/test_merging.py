@@ -10,7 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from archlint.editing.merging import MergeError, difference, merge
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.importers.drafting.draft import INSTANCES, Draft
 from archlint.importers.drafting.finished import finish
 from archlint.importers.reading.files import ParsedFile
@@ -25,7 +25,7 @@ def at(line: int) -> Origin:
     return Origin(FILE, 2 * (line - 1), 2 * line - 1)
 
 
-def a_draft() -> Finished:
+def a_draft() -> FinishedDraft:
     draft = Draft(at(1))
     web = draft.component("services", "web", at(1))
     web.state(INSTANCES, 2, at(2))

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.files.boundary import refuse_link_out, repository_with, root_of, why_outside
+from archlint.files.boundary import reject_link_out, repository_with, root_of, why_outside
 from archlint.files.errors import UsageError
 
 
@@ -89,10 +89,10 @@ def test_a_link_of_a_repository_is_not_followed_out_of_it(folder: Path) -> None:
     Path("a/out").symlink_to(folder / "elsewhere")
     for path in ("a/out", "a/out/x", "a/out/../elsewhere/x", str(folder / "repo/a/out/x"), "../repo/a/out"):
         with pytest.raises(UsageError, match=r"a symlink that points outside .*/repo;"):
-            refuse_link_out(path)
+            reject_link_out(path)
     Path("module/up").symlink_to("../a")
     with pytest.raises(UsageError, match=r"^module/up: is a symlink that points outside .*/repo/module;"):
-        refuse_link_out("module/up")
+        reject_link_out("module/up")
 
 
 @pytest.mark.needs("symlinks")
@@ -109,11 +109,11 @@ def test_links_inside_and_links_around_a_repository_are_followed(folder: Path, m
         str(folder / "moved/repo/a/in/x"),
         "../moved/elsewhere",
     ):
-        refuse_link_out(path)
+        reject_link_out(path)
     for here in ("home", "home/own", "."):
         monkeypatch.chdir(folder / here)
-        refuse_link_out(folder / "home/projects/x")
-        refuse_link_out(os.path.relpath(folder / "home/projects/x"))
+        reject_link_out(folder / "home/projects/x")
+        reject_link_out(os.path.relpath(folder / "home/projects/x"))
 
 
 @pytest.mark.needs("symlinks")

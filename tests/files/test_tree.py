@@ -10,7 +10,7 @@ import pytest
 from archlint.files.errors import UsageError
 from archlint.files.revision import revision_of
 from archlint.files.tree import DISK, Tree
-from archlint.importers.importing import Asked, import_sources
+from archlint.importers.importing import SourceRequest, import_sources
 
 BOOKSHOP = Path(__file__).parents[2] / "examples" / "bookshop"
 
@@ -104,7 +104,11 @@ def test_a_draft_of_a_revision_reads_nothing_of_the_disk() -> None:
     write({"edge/compose.prod.yaml": "services: {edge: {image: '${IMAGE}', env_file: edge.env}}"})
     write({"edge/.env": "IMAGE=nginx:1.27", "edge/edge.env": "A=b", "out.yaml": "->../secret.yaml"})
     commit()
-    asked = [Asked("auto", ("deploy",)), Asked("compose", ("edge/compose.prod.yaml",)), Asked("kubernetes", (".",))]
+    asked = [
+        SourceRequest("auto", ("deploy",)),
+        SourceRequest("compose", ("edge/compose.prod.yaml",)),
+        SourceRequest("kubernetes", (".",)),
+    ]
     before = import_sources(asked)
     git("rm", "-r", ".")
     after = import_sources(asked, tree=revision_of("HEAD", ["."]).tree)

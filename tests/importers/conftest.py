@@ -11,7 +11,7 @@ from archlint.drift.report import as_json, as_text
 from archlint.drift.run import find_drift
 from archlint.editing.questions import ask
 from archlint.engine.session import Request
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.importers.selection.record import Choice
 from archlint.manifest.loading import load
 from archlint.queries.drafted import check_from
@@ -24,7 +24,7 @@ Printed = Callable[..., dict[str, str]]
 
 def all_that_is_printed(source: str, path: Path, manifest: Path | None = None) -> dict[str, str]:
     """What archlint writes of another tool's files, by the command or the format that writes it."""
-    asked = [Asked(source, (str(path),))]
+    asked = [SourceRequest(source, (str(path),))]
     request = Request(paths=(str(path),), today=TODAY, profile="strict", allow_empty=True)
     report, imported = check_from(asked, request)
     text = imported.text()
@@ -48,7 +48,7 @@ def searched(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[..., I
         for name, text in files.items():
             (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / name).write_bytes(text.encode())
-        imported = import_sources([Asked(source, (".",))], "test", choice=Choice(**choice))
+        imported = import_sources([SourceRequest(source, (".",))], "test", choice=Choice(**choice))
         assert imported.errors == ()
         assert not imported.components or load(imported.text().encode(), "draft").problems == ()
         return imported

@@ -10,7 +10,7 @@ from archlint.editing.corrections import edit_for
 from archlint.editing.edits import edited
 from archlint.knowledge.synonyms import synonym_rows
 from archlint.manifest.corrections.examples import example, needed_keys, parse_value
-from archlint.manifest.corrections.meanings import Entry, meaning_of_key, meanings_of_row
+from archlint.manifest.corrections.meanings import KeyInContext, meaning_of_key, meanings_of_row
 from archlint.manifest.corrections.messages import advice
 from archlint.manifest.corrections.slots import MANIFEST
 from archlint.manifest.corrections.values import guess
@@ -118,7 +118,7 @@ def test_the_line_of_every_row_is_valid(start):
     for row in list(synonym_rows())[start::6]:
         cases = []
         for slot, path in (holder for holder in holders if holder[0].kind in row.kinds):
-            entries = (Entry(slot, row.words[0], value, "redis") for value in values_for(row))
+            entries = (KeyInContext(slot, row.words[0], value, "redis") for value in values_for(row))
             meanings = ((entry, meaning) for entry in entries for meaning in meanings_of_row(row, entry))
             cases += [(path, entry.value) for entry, meaning in meanings if meaning.fits][:1]
         assert cases, f"no field takes {row}"
@@ -215,7 +215,7 @@ def test_advice_for_another_element_is_valid_there(typed_on, meant_for):
     lines = set()
     for word in words - holder.fields.keys():
         for value in (3, "2m", True):
-            meaning = meaning_of_key(Entry(holder, word, value))
+            meaning = meaning_of_key(KeyInContext(holder, word, value))
             if meaning and meaning.fits and meaning.start.kind == meant_for and not names_an_element(meaning.slot):
                 assert "You may mean" in advice(meaning) or not meaning.is_guess
                 lines.add(lines_of(advice(meaning))[0])

@@ -11,7 +11,7 @@ from typing import Any, get_origin
 import pytest
 
 from archlint.manifest.corrections.corrector import MAX_SUGGESTIONS
-from archlint.manifest.corrections.messages import thing
+from archlint.manifest.corrections.messages import describe_path
 from archlint.manifest.manifest import Manifest
 from archlint.manifest.models import SECTIONS, load
 from archlint.manifest.shapes import Arm, arms, fields
@@ -343,7 +343,7 @@ def test_things_are_called_by_their_kind() -> None:
     items: dict[str, None] = {}
     for path in (path for key in SECTIONS for arm in arms(load(key)) for path in routes(arm, (key,), seen)):
         if path[-1] == "zz" and path[-2] in ("aa", 0):
-            items[thing(path[:-1])] = None
+            items[describe_path(path[:-1])] = None
     words = (
         "a `no_effect` entry, a broker, a cache, a call, a ceiling, a certificate, a change type, a client,"
         " a consumer, a counter,"
@@ -353,8 +353,8 @@ def test_things_are_called_by_their_kind() -> None:
         " an experiment, an external service, an invariant, an operation"
     )
     assert ", ".join(sorted(items)) == words
-    assert thing(("services", "checkout")) == "a service"
-    assert thing(("datastores", "ledger")) == "a datastore"
+    assert describe_path(("services", "checkout")) == "a service"
+    assert describe_path(("datastores", "ledger")) == "a datastore"
 
 
 def test_a_good_manifest_costs_no_words() -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.importers.importing import Asked, import_sources
+from archlint.importers.importing import SourceRequest, import_sources
 from archlint.production.changes import Revisions
 from archlint.production.identity import without_tags
 
@@ -35,7 +35,7 @@ def read(tmp_path):
         for name, text in files.items():
             (tmp_path / checkout / name).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / checkout / name).write_text(text)
-        return import_sources([Asked("auto", (str(tmp_path / checkout),))])
+        return import_sources([SourceRequest("auto", (str(tmp_path / checkout),))])
 
     return read
 

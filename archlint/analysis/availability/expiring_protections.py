@@ -23,7 +23,7 @@ from archlint.analysis.replication.leaders import StoreLeader
 from archlint.analysis.replication.redundancy import shortfall_of_nodes
 from archlint.analysis.requests.covers import (
     Cover,
-    Missing,
+    MissingCoverField,
     Outage,
     cover_of_bypass,
     cover_of_takeover,
@@ -151,7 +151,7 @@ class ExpiringProtections:
                 exposed[edge] = reliance_on(edge, full, Outage())
         return self._failures.with_exposed(exposed)
 
-    def in_doubt(self, component: Component) -> tuple[list[SinglePoint], list[Missing]]:
+    def in_doubt(self, component: Component) -> tuple[list[SinglePoint], list[MissingCoverField]]:
         """Return the single points of failure that only incompletely declared protections hide, and what to set."""
         if not self._missing_fields:
             return [], []
@@ -257,7 +257,9 @@ class ExpiringProtections:
     def _cover_of_buffer(self, publish: Publish) -> Cover:
         name = f"the buffer in '{publish.publisher.label}'"
         seconds = None if publish.topic is None else self._time_to_fill(publish, publish.topic)
-        return Cover(name, missing=Missing(publish, "buffer")) if seconds is None else Cover(name, lasts=seconds)
+        return (
+            Cover(name, missing=MissingCoverField(publish, "buffer")) if seconds is None else Cover(name, lasts=seconds)
+        )
 
     @cached_property
     def _expiry_times(self) -> dict[Dependency, list[float]]:
@@ -266,7 +268,7 @@ class ExpiringProtections:
         return {edge: seconds for edge, seconds in times if min(seconds) < math.inf}
 
     @cached_property
-    def _missing_fields(self) -> dict[Dependency, list[Missing]]:
+    def _missing_fields(self) -> dict[Dependency, list[MissingCoverField]]:
         """Return the unset fields of each edge's protections, for the edges that have any."""
         fields = ((edge, [cover.missing for cover in covers if cover.missing]) for edge, covers in self._covers.items())
         return {edge: missing for edge, missing in fields if missing}

@@ -15,13 +15,13 @@ from archlint.analysis.availability.extents import may_need
 from archlint.analysis.availability.losses import Instance, Losses, Undecided, bridge_of
 from archlint.analysis.availability.parts import (
     Brief,
+    CompletedFailover,
     Failing,
     FalliblePart,
     Leader,
     Own,
     Parts,
-    Retried,
-    Switched,
+    RetrySuccess,
     skipping,
 )
 from archlint.analysis.formulas.requirements import Group, all_of
@@ -284,7 +284,7 @@ class Needs:
         for group in self.as_stated(Core(component)):
             part = group.alternatives[0]
             if isinstance(part, Own | Instance | Domain) and self._parts.of(part) is not None:
-                yield Group((*group.alternatives, Switched(part, 0.0, time.seconds)))
+                yield Group((*group.alternatives, CompletedFailover(part, 0.0, time.seconds)))
 
     def _groups_of_overall_estimate(self, component: Component) -> list[Group[Node]]:
         """Return the groups of a component with an overall availability: itself, and each domain that it includes."""
@@ -354,7 +354,7 @@ class Needs:
                 cached = (CachedWithin(other, bridge.max_age) for other in others)
                 yield Group((*cached, *skipping(edge, expired_share)))
 
-    def _successful_retry(self, edge: Dependency) -> tuple[Retried, ...]:
+    def _successful_retry(self, edge: Dependency) -> tuple[RetrySuccess, ...]:
         """Return the event that a retry repairs a failed call to a measured target, as a tuple of 0 or 1 items."""
         call = edge.call
         if call is None or (target := call.target) is None:
@@ -364,7 +364,7 @@ class Needs:
         if estimate is None or estimate.basis != "measured" or estimate.usual == 1 or repair_of(target) is not None:
             return ()
         chance = repaired_share(call, 1 - estimate.usual)
-        return (Retried(call, target, chance),) if chance else ()
+        return (RetrySuccess(call, target, chance),) if chance else ()
 
 
 def _any_of(domains: Sequence[Domain]) -> Iterator[Group[Node]]:

@@ -70,7 +70,7 @@ class Idle:
 
 
 @dataclass(frozen=True, slots=True)
-class Retried:
+class RetrySuccess:
     """The event that a retry succeeds: with `chance` if single requests fail, and never in an outage."""
 
     call: Element
@@ -91,7 +91,7 @@ class Brief:
 
 
 @dataclass(frozen=True, slots=True)
-class Switched(Brief):
+class CompletedFailover(Brief):
     """The event that an outage has lasted `until` seconds, so that the failover to another component is done."""
 
 
@@ -110,7 +110,7 @@ _USUALLY_APART = Figure(1.0 - USUAL_COMMON_CAUSE, 1.0, 1.0, "default")
 
 Failing: TypeAlias = Own | Leader | Instance | Domain | Undecided
 
-FalliblePart: TypeAlias = Failing | Idle | Retried | Brief | Change
+FalliblePart: TypeAlias = Failing | Idle | RetrySuccess | Brief | Change
 
 
 @dataclass(frozen=True, slots=True)
@@ -277,12 +277,12 @@ class Parts:
         return Figure(covered, covered, 1.0, "unknown", tuple(_field_route(part.of, field) for field in missing))
 
     def _build_model(
-        self, part: Leader | Instance | Domain | Undecided | Idle | Retried | Brief | Change
+        self, part: Leader | Instance | Domain | Undecided | Idle | RetrySuccess | Brief | Change
     ) -> Whole | Copies | None:
         """Return the availability model of any part other than `Own`."""
-        if isinstance(part, Retried):
+        if isinstance(part, RetrySuccess):
             return Whole(Figure(0.0, 0.0, part.chance, "unknown", (_field_route(part.target, "own.repair"),)))
-        if isinstance(part, Switched):
+        if isinstance(part, CompletedFailover):
             brief = self._chance_outage_is_brief(part)
             return Whole(replace(brief, low=1.0 - brief.high, usual=1.0 - brief.usual, high=1.0 - brief.low))
         if isinstance(part, Brief):

@@ -11,13 +11,13 @@ import math
 from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.analysis.cascades.answers import Connection, FailureRates, Late
-from archlint.analysis.cascades.contention import Contention, by_call, can_fill, has_slots_or_pools
-from archlint.analysis.cascades.delays import Delays, Hanging
-from archlint.analysis.cascades.ejection import Ejected, ejected, ejecting
+from archlint.analysis.cascades.contention import Contention, by_call, can_fill, has_workers_or_pools
+from archlint.analysis.cascades.delays import Delays, DelaySources
+from archlint.analysis.cascades.ejection import EjectedComponent, ejected, ejecting
 from archlint.analysis.cascades.limits import Use, serves_under_overload, use_at_peak, use_of
 from archlint.analysis.cascades.loss import Loss as Loss
 from archlint.analysis.cascades.loss import OutageModel as OutageModel
-from archlint.analysis.cascades.loss import instances_left, loses_instances, refused_at_first, use_after
+from archlint.analysis.cascades.loss import initial_failing_shares, instances_left, loses_instances, use_after
 from archlint.analysis.cascades.occupancy import FullPool, Occupancy
 from archlint.analysis.cascades.overloads import Overloaded as Overloaded
 from archlint.analysis.cascades.overloads import with_last_loads
@@ -83,7 +83,7 @@ class Cascade:
     occupancies: Mapping[Service, Occupancy] = field(default_factory=dict)
     added: Mapping[Component, float] = field(default_factory=dict)
     unstated: bool = False
-    ejected: dict[Component, Ejected] = field(default_factory=dict)
+    ejected: dict[Component, EjectedComponent] = field(default_factory=dict)
     full_servers: dict[Call, FullPool] = field(default_factory=dict)
 
     @property
@@ -98,7 +98,7 @@ def cascade(figures: OutageModel, loss: Loss, *, follow: bool = True, unstated: 
 
     Without `follow`, only what needs the lost parts fails, whatever load the survivors get.
     """
-    rejected = refused_at_first(figures, loss)
+    rejected = initial_failing_shares(figures, loss)
     state = Cascade(loss, rejected, answers_after(figures, loss, rejected), unstated=unstated)
     if not follow:
         return state
@@ -119,7 +119,7 @@ def _next_round(model: OutageModel, state: Cascade) -> bool:
     state.added = contention.added
     service_pools = (pool for occupancy in state.occupancies.values() for pool in occupancy.pools)
     changed |= _keep_fullest(state.full_pools, (*state.full_servers.values(), *service_pools))
-    failing: tuple[Overloaded | OutOfSlots | Ejected, ...] = (
+    failing: tuple[Overloaded | OutOfSlots | EjectedComponent, ...] = (
         *overloads,
         *_out_of_workers(state.occupancies.items()),
         *_out_of_workers(contention.networks(hanging_in(model, state)).items()),
@@ -131,7 +131,7 @@ def _next_round(model: OutageModel, state: Cascade) -> bool:
             changed = True
             if isinstance(failure, Overloaded):
                 state.overloaded[failure.component] = failure
-            elif isinstance(failure, Ejected):
+            elif isinstance(failure, EjectedComponent):
                 state.ejected[failure.component] = failure
             else:
                 state.out_of_slots[failure.component] = failure
@@ -263,7 +263,7 @@ def _out_of_workers(occupancies: Iterable[tuple[Component, Occupancy]]) -> Itera
             )
 
 
-def _find_ejections(model: OutageModel, state: Cascade) -> Iterator[Ejected]:
+def _find_ejections(model: OutageModel, state: Cascade) -> Iterator[EjectedComponent]:
     """Yield the services whose balancers eject healthy instances because requests wait for the slow part."""
     if not state.loss.slow:
         return
@@ -285,7 +285,7 @@ def has_capacities(figures: OutageModel) -> bool:
     """Return whether any component declares a capacity, workers or a pool, and so can be overloaded."""
     return any(
         has_capacity(component)
-        or (isinstance(component, Service) and has_slots_or_pools(component))
+        or (isinstance(component, Service) and has_workers_or_pools(component))
         or is_pooler(component)
         for component in figures.losses.components
     )
@@ -339,7 +339,7 @@ def if_hanging(figures: OutageModel, end: Cascade) -> Cascade:
     if end.loss.instances or not can_fill(end.answers.callers):
         return end
     contention = Contention(figures, end.loss, end.answers, end.refused)
-    hanging = Hanging()
+    hanging = DelaySources()
     occupancies = (*contention.occupancies(hanging).values(), *contention.networks(hanging).values())
     is_exhausted = any(occupancy.is_full or occupancy.pools for occupancy in occupancies)
     if is_exhausted or any(contention.connections(hanging)):
@@ -347,7 +347,7 @@ def if_hanging(figures: OutageModel, end: Cascade) -> Cascade:
     return end
 
 
-def hanging_in(model: OutageModel, state: Cascade) -> Hanging:
+def hanging_in(model: OutageModel, state: Cascade) -> DelaySources:
     """Return what makes calls wait in this state: hung components and instances, and full pools."""
     hung_shares = {}
     if state.loss.slow:
@@ -356,7 +356,7 @@ def hanging_in(model: OutageModel, state: Cascade) -> Hanging:
             if isinstance(count, Known) and state.refused[component]:
                 hung_shares[component] = hung / count.value
     client_pools = by_call(pool for pool in state.full_pools.values() if pool.server is None)
-    return Hanging(state.loss.slow, hung_shares, client_pools, state.unstated, state.full_servers)
+    return DelaySources(state.loss.slow, hung_shares, client_pools, state.unstated, state.full_servers)
 
 
 def delays_in(model: OutageModel, end: Cascade) -> Delays:

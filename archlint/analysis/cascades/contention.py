@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property
 
 from archlint.analysis.cascades.answers import FailureRates
-from archlint.analysis.cascades.delays import Delays, Hanging, mean
+from archlint.analysis.cascades.delays import Delays, DelaySources, mean
 from archlint.analysis.cascades.held_slots import fills_its_bulkhead, holds_a_slot
 from archlint.analysis.cascades.loss import Loss, OutageModel, instances_left, loses_instances
 from archlint.analysis.cascades.occupancy import (
@@ -99,7 +99,7 @@ class Contention:
                     changes[component] = now - usual
         return changes
 
-    def occupancies(self, hanging: Hanging) -> dict[Service, Occupancy]:
+    def occupancies(self, hanging: DelaySources) -> dict[Service, Occupancy]:
         """Return the use of workers and pools of each service that the loss may affect."""
         by_service: dict[Service, Occupancy] = {}
         # Repeat, because a full pool changes how long the callers above it wait.
@@ -114,7 +114,7 @@ class Contention:
             hanging = replace(hanging, pools=pools)
         return by_service
 
-    def connections(self, hanging: Hanging) -> Iterator[FullPool]:
+    def connections(self, hanging: DelaySources) -> Iterator[FullPool]:
         """Yield the calls for which a pooler or a store has too few connections after the loss, as full pools."""
         concerned = (*self._answers.callers, *self.added)
         servers = [server for server in servers_used(concerned) if not self._answers.is_down(server)]
@@ -152,7 +152,7 @@ class Contention:
             return 0.0
         return requests_making(call, rate) * min(mean(delays.of_admitted(call)), request_limit_on(call))
 
-    def networks(self, hanging: Hanging, *, limited: bool = True) -> dict[Component, Occupancy]:
+    def networks(self, hanging: DelaySources, *, limited: bool = True) -> dict[Component, Occupancy]:
         """Return the waiting requests in each network that declares how many it can hold.
 
         With `limited=False`, return those of the networks that declare no limit.
@@ -166,7 +166,7 @@ class Contention:
         delays = self._delays(hanging)
         return {network: self._network_occupancy(network, delays, hanging) for network in networks}
 
-    def _network_occupancy(self, network: Network, delays: Delays, hanging: Hanging) -> Occupancy:
+    def _network_occupancy(self, network: Network, delays: Delays, hanging: DelaySources) -> Occupancy:
         """Return the requests in flight in a network, from the calls and flows that pass through it."""
         waiting_by_call = dict[Call, float]()
         healthy_in_flight = 0.0
@@ -208,7 +208,7 @@ class Contention:
         concerned = dict.fromkeys((*self._answers.callers, *self.added))
         demands = {}
         for component in concerned:
-            if isinstance(component, Service) and has_slots_or_pools(component):
+            if isinstance(component, Service) and has_workers_or_pools(component):
                 demand = self._demand(component)
                 if demand is not None:
                     demands[component] = demand
@@ -278,7 +278,7 @@ class Contention:
             return beyond
         return 1.0
 
-    def _mean_waits(self, hanging: Hanging) -> dict[Call, float]:
+    def _mean_waits(self, hanging: DelaySources) -> dict[Call, float]:
         """Return the mean wait in seconds of each call that waits. If flows differ, they are weighted by rate."""
         model = self._model
         delays = self._delays(hanging)
@@ -299,7 +299,7 @@ class Contention:
         )
         return {call: seconds for call, seconds in waits.items() if seconds}
 
-    def _delays(self, hanging: Hanging) -> Delays:
+    def _delays(self, hanging: DelaySources) -> Delays:
         model = self._model
         return Delays(self._answers, model.losses.graph, model.capacity, model.retries, None, hanging=hanging)
 
@@ -314,7 +314,7 @@ class Contention:
         return (call for call in calls if fills_its_bulkhead(call, self._model.capacity))
 
 
-def has_slots_or_pools(service: Service) -> bool:
+def has_workers_or_pools(service: Service) -> bool:
     """Return whether the service declares a concurrency limit or a pool that waiting calls can exhaust."""
     concurrency = getattr(service.spec.capacity, "concurrency", None)
     has_dependencies = bool(service.calls or service.publishes)
@@ -337,7 +337,7 @@ def networks_before(components: Iterable[Component]) -> list[Network]:
 
 def can_fill(components: Collection[Component]) -> bool:
     """Return whether these components' waiting calls can exhaust any declared workers, pool, server or network."""
-    has_own = any(isinstance(component, Service) and has_slots_or_pools(component) for component in components)
+    has_own = any(isinstance(component, Service) and has_workers_or_pools(component) for component in components)
     return has_own or bool(servers_used(components)) or any(map(_concurrency_limit, networks_before(components)))
 
 

@@ -38,7 +38,7 @@ MOST_TIMES = 32
 
 
 @dataclass(frozen=True, slots=True)
-class Hanging:
+class DelaySources:
     """What makes calls wait.
 
     With `down`, the components that are down hang. `shares` has the share of hung instances of other components.
@@ -74,9 +74,9 @@ class Delays:
         retries: Retries,
         flow: Flow | None,
         shared: Delays | None = None,
-        hanging: Hanging | None = None,
+        hanging: DelaySources | None = None,
     ) -> None:
-        self._hanging = hanging or Hanging()
+        self._hanging = hanging or DelaySources()
         self._answers = answers
         self._graph = ways
         self._capacity = capacity

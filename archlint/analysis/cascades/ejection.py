@@ -21,7 +21,7 @@ NOTICEABLE = 0.01
 
 
 @dataclass(frozen=True, slots=True)
-class Ejected:
+class EjectedComponent:
     """A component whose balancer ejects all its instances for the share `refused` of the time.
 
     `late` is the requests per second that take longer than the balancer waits.
@@ -44,7 +44,7 @@ def ejecting(component: Component) -> dict[Balancer, list[Flow | Call]]:
     return balancers
 
 
-def ejected(component: Component, count: int, delays: Delays, load: Load) -> Iterator[Ejected]:
+def ejected(component: Component, count: int, delays: Delays, load: Load) -> Iterator[EjectedComponent]:
     """Yield the ejection by each balancer of the component, unless all its requests are too late anyway."""
     total = load.at_least(component)
     delays_of = cache(delays.for_flow)
@@ -54,7 +54,7 @@ def ejected(component: Component, count: int, delays: Delays, load: Load) -> Ite
         )
         share = balancer.ejected_share(count, late, total_rate=total)
         if share >= NOTICEABLE and exceeds(total, late):
-            yield Ejected(component, balancer, late, share)
+            yield EjectedComponent(component, balancer, late, share)
 
 
 def _late_request_rate(

@@ -13,7 +13,7 @@ from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.rates.propagation import Amount, RunningSum, Solution, Traffic, solve
 from archlint.analysis.load.rates.traffic import TrafficMap, beyond_misses
 from archlint.analysis.requests.optional_caches import store_behind_optional_cache
-from archlint.analysis.timing.balancers import balancer_of, tries_on_the_path
+from archlint.analysis.timing.balancers import attempts_through_balancers, balancer_of
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Cache, Call, Component, Flow, Publish, System, given
 from archlint.system.implied_calls import ways_in
@@ -133,7 +133,7 @@ class ShiftedTraffic(TrafficMap):
         The caller's retries pass the networks again. A balancer's retries begin behind the balancer.
         """
         failing = self._answers.none_of(call.targets) if call.spec.retries is not None else 0.0
-        return 1.0 + failing * max(0.0, self._attempts(call) / tries_on_the_path(call, REPORTED) - 1)
+        return 1.0 + failing * max(0.0, self._attempts(call) / attempts_through_balancers(call, REPORTED) - 1)
 
     def arriving(self, flow: Flow) -> float | None:
         """Return the flow's peak rate at its entry, with the retries of its balancer."""

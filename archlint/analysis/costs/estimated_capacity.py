@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 UNITS = {"reads": "/s", "writes": "/s", "messages": "/s", "bytes": "B/s"}
 
 
-class Derived(Protocol):
+class DerivedCapacity(Protocol):
     @property
     def load(self) -> Load: ...
 
@@ -45,7 +45,7 @@ class Estimate:
     vcpu: float
 
 
-def estimated_use(component: Component, analyses: Derived, lost_nodes: int = 0) -> Estimate | None:
+def estimated_use(component: Component, analyses: DerivedCapacity, lost_nodes: int = 0) -> Estimate | None:
     """Estimate how busy the component is, from published throughput benchmarks for its technology.
 
     Return None without a load, a number of nodes, their CPUs, or a published benchmark, or if no node is left.
@@ -87,7 +87,7 @@ def _utilisation_by_kind(loads: dict[str, float], rates: Rates) -> dict[str, flo
     return {kind: load / getattr(rates, kind) for kind, load in loads.items() if load and getattr(rates, kind)}
 
 
-def _peak_loads(component: Component, analyses: Derived) -> dict[str, float]:
+def _peak_loads(component: Component, analyses: DerivedCapacity) -> dict[str, float]:
     """Return lower bounds of the peak load: messages and bytes for a broker, else reads and writes."""
     if isinstance(component, Broker):
         topics = list(component.topics.values())
@@ -109,7 +109,7 @@ def _is_quorum_queue(topic: Component, mode: str | None) -> bool:
     return "quorum" in (mode, *(stated(topic.spec, "settings") or {}).values())
 
 
-def _cluster_size(component: Component, analyses: Derived) -> Cluster | None:
+def _cluster_size(component: Component, analyses: DerivedCapacity) -> Cluster | None:
     """Return the component's CPUs, nodes, shards and copies, or None if nodes or CPUs are unknown."""
     nodes = greatest(component)
     if not isinstance(nodes, Known) or not nodes.value:
@@ -134,7 +134,7 @@ def _names_a_machine(component: Component) -> bool:
     return named_machine(component) is not None
 
 
-def _processors_of_machine(component: Component, analyses: Derived) -> float | None:
+def _processors_of_machine(component: Component, analyses: DerivedCapacity) -> float | None:
     """Return the CPUs of the machine type that the component's settings name, at least 1; None if unknown."""
     from archlint.analysis.costs.machines import size_of
     from archlint.analysis.costs.tariff import tariff_of

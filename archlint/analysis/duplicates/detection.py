@@ -90,7 +90,7 @@ class RepeatedMessage:
     """A message that can be handled twice.
 
     `writes` then count twice. Of these, `needs_key` are those that a saved ID cannot protect. `needs_dedupe` says
-    that other work is repeated too. `is_promised`: an SLO needs the consumer.
+    that other work is repeated too. `has_slo`: an SLO needs the consumer.
 
     `delivery_shortfall` says why the message comes again despite a declared protection, and `shortfall` why its work
     then counts twice.
@@ -104,7 +104,7 @@ class RepeatedMessage:
     needs_key: tuple[Call, ...]
     needs_dedupe: bool = False
     is_question: bool = False
-    is_promised: bool = False
+    has_slo: bool = False
     delivery_shortfall: Shortfall | None = None
     shortfall: Shortfall | None = None
 
@@ -301,7 +301,7 @@ def _duplicates_without_dedupe(consume: Consume, writes: list[Call], analyses: A
         needs_key=tuple(needs_key),
         needs_dedupe=not needs_key or has_other_effects or not all(map(is_sent_once, publishes_of_message(consume))),
         is_question=consume.spec.dedupe is None and not has_effect and not writes,
-        is_promised=analyses.promises.concern(consume),
+        has_slo=analyses.promises.concern(consume),
     )
 
 

@@ -8,7 +8,7 @@ from enum import IntEnum
 from archlint.analysis.primitives.effects import effects_behind, publishes_of_message, stated_duplicates
 from archlint.analysis.primitives.idempotency import UNSAFE_WRITES, is_unsafe, skips_resent_messages
 from archlint.analysis.primitives.message_loss import SHORT_LIFE, is_guaranteed
-from archlint.analysis.primitives.repeats import Sent, Trail, consumes_behind, workers_behind
+from archlint.analysis.primitives.repeats import DownstreamSearch, Sent, consumes_behind, workers_behind
 from archlint.analysis.primitives.unsafe_writes import exposed_effects, exposed_effects_of, is_exposed, is_sent_once
 from archlint.analysis.replication.failover import coordinates
 from archlint.analysis.requests.slo_scope import is_critical
@@ -90,7 +90,7 @@ def exposed_behind(sent: Sent) -> Iterator[Sent]:
             yield send
 
 
-_HARMFUL_WRITES = Trail(exposed_behind, lambda _: True, lambda write: harm_at_targets(write) is Harm.HARMFUL)
+_HARMFUL_WRITES = DownstreamSearch(exposed_behind, lambda _: True, lambda write: harm_at_targets(write) is Harm.HARMFUL)
 _PROVIDER_WRITES = _HARMFUL_WRITES._replace(is_goal=_may_harm_at_provider)
 _HARMFUL_UNSAFE_WRITES = UNSAFE_WRITES._replace(
     is_goal=lambda write: is_unsafe(write) and harm_of_call(write) is Harm.HARMFUL

@@ -47,6 +47,7 @@ from archlint.analysis.protections.duplicates import (
     BEYOND_BROKER,
     BEYOND_SAVED_IDS,
     CALL_IS_REPEATED,
+    CONCURRENT_ATTEMPTS,
     ID_OF_BROKER,
     LOWER_LAYER_RETRIES,
     NATURAL,
@@ -56,7 +57,6 @@ from archlint.analysis.protections.duplicates import (
     PUBLISHED_AGAIN,
     READ,
     STATED_HARMFUL,
-    TRIES_AT_ONCE,
     WORK_IS_NOT_REPEATABLE,
 )
 from archlint.analysis.protections.model import Protection, Shortfall
@@ -115,7 +115,7 @@ def _missed_cause(protection: Protection, call: Call, cause: CallCause) -> Short
         other = key_of(cause.resend) or ""
         return OTHER_KEY.shortfall(consumer=cause.provider.label, other=other, key=key_of(call) or "")
     if isinstance(cause, Hedge) and protection is NATURAL and _is_harmful_at_provider(call):
-        return TRIES_AT_ONCE.shortfall()
+        return CONCURRENT_ATTEMPTS.shortfall()
     key = stated(idempotency, "key") or ""
     if isinstance(cause, ResentRequest) and cause.publisher is not None and is_given_by_broker(key):
         return ID_OF_BROKER.shortfall(publisher=cause.publisher.label, key=key)

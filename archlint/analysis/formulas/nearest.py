@@ -11,7 +11,7 @@ from archlint.analysis.formulas.graph import postorder
 N = TypeVar("N", bound=Hashable)
 
 
-class Nearest(Generic[N]):
+class NearestGoalSearch(Generic[N]):
     """Searches the nodes `following` a node for one that `is_goal`, and continues behind those that it `passes`.
 
     Each node is examined once for all searches. Of goals that are equally near, the one on the first way counts, so

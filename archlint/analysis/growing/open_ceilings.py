@@ -14,16 +14,16 @@ from archlint.analysis.growing.open_writes import open_writes
 from archlint.analysis.limits.growth import WITH_LOAD
 from archlint.analysis.limits.key_ceilings import KeyCeiling, key_ceilings
 from archlint.analysis.limits.measures.units import KIB
-from archlint.analysis.load.concurrency import default_slots
+from archlint.analysis.load.concurrency import default_concurrency
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.consumers import (
     active_consumers,
+    consumer_concurrency,
     least_rate_in_group,
     may_batch,
     parallelism,
-    slots_of_consumer,
 )
-from archlint.analysis.load.instances import estimated_rate, most_runs, slots_of
+from archlint.analysis.load.instances import estimated_rate, most_runs, replica_concurrency
 from archlint.analysis.load.partition_keys import key_of
 from archlint.analysis.load.partitions.busiest_units import busiest_unit
 from archlint.analysis.load.partitions.hot_keys import (
@@ -210,7 +210,7 @@ class OpenCeilings:
             return None
         # Consumers that catch up after the peak do not have to handle all of it.
         rate = must_handle(consume, self._load) or self._load.at_least(topic)
-        concurrency = slots_of_consumer(consume)
+        concurrency = consumer_concurrency(consume)
         busiest = rate * busiest_share(consume, active)
         if not concurrency or may_batch(consume):
             return OpenCeiling(
@@ -307,8 +307,8 @@ class OpenCeilings:
         replicas = most_runs(service)
         if replicas is None or isinstance(estimated_rate(service), Known) or usual_time(service):
             return
-        default = default_slots(service)
-        concurrency = replicas * (slots_of(service) or (default.value if default else 0))
+        default = default_concurrency(service)
+        concurrency = replicas * (replica_concurrency(service) or (default.value if default else 0))
         if concurrency and not self._load.only_consumes(service):
             rate = self._load.at_least(service)
             yield OpenCeiling(

@@ -164,7 +164,7 @@ def _for_whole_component(owner: Component, key: Key, value: Value) -> Value:
     return value
 
 
-def figures_of_settings(owner: Component) -> Iterator[tuple[Setting, str, float]]:
+def numeric_settings(owner: Component) -> Iterator[tuple[Setting, str, float]]:
     """Yield each setting that maps to one of the owner's numeric fields, with the field and the converted value."""
     if keeps_data(owner) and not isinstance(owner, Broker):
         for setting in settings_for("connections", owner):
@@ -206,7 +206,7 @@ def states_equal_fields(name: str, owner: Element, other: Element) -> bool:
     """Return whether the owner's setting `name` maps to fields that have the same values in `other`."""
     if not isinstance(owner, Component) or not isinstance(other, Component):
         return False
-    fields = {field for setting, field, _ in figures_of_settings(owner) if setting.key == name}
+    fields = {field for setting, field, _ in numeric_settings(owner) if setting.key == name}
     technology = known_technology(owner)
     if technology is not None:
         settings = StatedSettings()

@@ -20,7 +20,7 @@ from archlint.system.elements import stated
 
 if TYPE_CHECKING:
     from archlint.analysis.limits.participants import Involved
-    from archlint.analysis.load.partitions.busiest_units import Busiest
+    from archlint.analysis.load.partitions.busiest_units import BusiestUnit
     from archlint.analysis.load.partitions.key_data import KeyData
     from archlint.analysis.load.rates.offered_load import Load
     from archlint.analysis.settings.configuration import Setting
@@ -181,12 +181,12 @@ class Figure(NamedTuple):
     assumes: str = ""
     sure: float = 0.0
     is_chosen: bool = False
-    busiest: Busiest | None = None
+    busiest: BusiestUnit | None = None
     data: KeyData | None = None
     least_advised: float = 0.0
     key_share: float = 0.0
 
-    def of_unit(self, busiest: Busiest) -> Figure:
+    def of_unit(self, busiest: BusiestUnit) -> Figure:
         """Return a copy attributed to the busiest unit, including any assumption behind its key's share."""
         measured = self._replace(busiest=busiest)
         key = busiest.key

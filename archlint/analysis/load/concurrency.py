@@ -11,7 +11,7 @@ from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Component, Service, stated
 
 
-def default_slots(service: Service) -> Known[int] | None:
+def default_concurrency(service: Service) -> Known[int] | None:
     """Return a replica's default concurrency, or None. The value's source names the default."""
     technology = known_technology(service)
     if technology is None:
@@ -32,7 +32,7 @@ def _blocking_workers(server: Service) -> int | None:
     return server.spec.processes
 
 
-def slots_of_triggers(function: Service) -> int | None:
+def trigger_concurrency(function: Service) -> int | None:
     """Return how many concurrent requests a function's triggers can deliver, if batches are handled in parallel.
 
     Return None if a trigger has no limit, or if requests also arrive from a caller or a gateway.

@@ -10,7 +10,7 @@ from archlint.analysis.load.instances import (
     is_function,
     most_runs,
     rate_of_one,
-    slots_of,
+    replica_concurrency,
 )
 from archlint.analysis.load.partition_keys import key_of
 from archlint.analysis.load.plausibility import (
@@ -305,7 +305,7 @@ def work_at_once(consume: Consume) -> WorkAtOnce | None:
     if not time:
         return None
     has_threads = stated(service.spec, "capacity.concurrency") is not None
-    concurrency = slots_of_consumer(consume) if has_threads else _sequences_per_consumer(consume)
+    concurrency = consumer_concurrency(consume) if has_threads else _sequences_per_consumer(consume)
     batch = stated_batch(consume) if may_batch(consume) else 1
     if not concurrency or not batch:
         return None
@@ -404,11 +404,11 @@ def _takes_one_at_a_time(consume: Consume) -> bool:
     return is_log(topic)
 
 
-def slots_of_consumer(consume: Consume) -> float | None:
+def consumer_concurrency(consume: Consume) -> float | None:
     """Return how many messages one consumer works on at once without batches, or None if unknown."""
     if _takes_one_at_a_time(consume):
         return 1.0
-    per_replica = slots_of(consume.consumer)
+    per_replica = replica_concurrency(consume.consumer)
     per_consumer = None if per_replica is None else _share_of_one_consumer(consume, per_replica)
     ordering_limit = _sequences_per_consumer(consume)
     if ordering_limit is None:
@@ -460,7 +460,7 @@ def _share_of_one_consumer(consume: Consume, amount: float) -> float | None:
 
 def _pace_from_time(consume: Consume, time: float | None) -> Pace | None:
     """Return a consumer's throughput as concurrency / `time` per message, or None if either is unknown."""
-    concurrency = slots_of_consumer(consume)
+    concurrency = consumer_concurrency(consume)
     if not time or concurrency is None:
         return None
     if not may_batch(consume) or stated(consume.consumer.spec, "capacity.concurrency") is not None:

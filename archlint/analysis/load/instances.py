@@ -183,7 +183,11 @@ def placement(component: Component, instances: int) -> Mapping[str, int]:
 def _replica_capacity(component: Component) -> tuple[Any, Any, Any]:
     """Return one replica's rate, concurrency and service time. Each is None if it isn't set."""
     capacity = getattr(component.spec, "capacity", None)
-    return getattr(capacity, "per_replica", None), slots_of(component), getattr(capacity, "service_time", None)
+    return (
+        getattr(capacity, "per_replica", None),
+        replica_concurrency(component),
+        getattr(capacity, "service_time", None),
+    )
 
 
 def is_function(component: Component) -> bool:
@@ -200,7 +204,7 @@ def most_runs(service: Component) -> int | None:
     return min(limits, default=None)
 
 
-def slots_of(component: Component) -> int | None:
+def replica_concurrency(component: Component) -> int | None:
     """Return one replica's concurrency, or None if it isn't set. For a function, the default is 1."""
     concurrency: int | None = stated(component.spec, "capacity.concurrency")
     return 1 if concurrency is None and is_function(component) else concurrency
@@ -234,7 +238,7 @@ def estimated_rate(component: Component) -> Known[float] | Unknown:
     exact = measured_rate(component)
     if isinstance(exact, Known):
         return exact
-    concurrency = slots_of(component)
+    concurrency = replica_concurrency(component)
     if not concurrency:
         return exact
     time = stated(component.spec, "latency.mean") or stated(component.spec, "latency.p50")

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Literal
 
 from archlint.analysis.load.key_names import KeyPart, name_of_key, parts_of
-from archlint.analysis.load.plausibility import Believed, HottestShare, Split, believe, states_order
+from archlint.analysis.load.plausibility import EffectiveValue, HottestShare, Split, believe, states_order
 from archlint.analysis.memo import once
 from archlint.analysis.protections.model import Shortfall
 from archlint.analysis.settings.meanings import counts_for
@@ -72,10 +72,10 @@ class Key:
     is_in_order: bool
     grows: Literal["each-write", "each-period", "none"] | None
     values: float | None
-    hottest: Believed | None
+    hottest: EffectiveValue | None
     states_hottest: bool
     largest: float | None
-    split: Believed
+    split: EffectiveValue
     share_of_writes: float | None
 
     @property
@@ -126,10 +126,10 @@ class Key:
         if self.hottest is not None:
             return self._with_sparse_index(self.after_split(self.hottest, "hottest"))
         if self.values is not None and self.values >= 1:
-            return self.after_split(Believed(1 / self.values), "cardinality")
+            return self.after_split(EffectiveValue(1 / self.values), "cardinality")
         return None
 
-    def after_split(self, share: Believed, stated_by: str) -> HotKey:
+    def after_split(self, share: EffectiveValue, stated_by: str) -> HotKey:
         """Return the hot key whose value has this share before the split."""
         shortfalls = tuple(believed.shortfall for believed in (share, self.split) if believed.shortfall is not None)
         of_part = share.figure / self.split.figure
@@ -208,7 +208,7 @@ def _stated_split(component: Component, field: str, key_spec: PartitionKeySpec |
     return split or 1
 
 
-def hottest_share_of(key_spec: PartitionKeySpec | None) -> Believed | None:
+def hottest_share_of(key_spec: PartitionKeySpec | None) -> EffectiveValue | None:
     """Return the hottest value's share before any split, as declared or derived from `zipf`, or None."""
     share = stated(key_spec, "hottest")
     values = stated(key_spec, "cardinality")
@@ -219,5 +219,5 @@ def hottest_share_of(key_spec: PartitionKeySpec | None) -> Believed | None:
 
         by_zipf = hottest_share(values or _MANY_VALUES, exponent)
     if share is None:
-        return None if by_zipf is None else Believed(by_zipf)
+        return None if by_zipf is None else EffectiveValue(by_zipf)
     return believe(HottestShare(float(share), values, by_zipf))

@@ -22,7 +22,7 @@ ZIPF_FIT = 0.5
 """A fitted distribution is rough at its first rank. A measured share may be this part of it."""
 
 
-class Believed(NamedTuple):
+class EffectiveValue(NamedTuple):
     """The effective value of a protection, and the reason if it falls short of the declared one."""
 
     figure: float
@@ -165,7 +165,7 @@ class StatedLoad(NamedTuple):
     sent: float
 
 
-Stated = (
+DeclaredProtection = (
     HottestShare
     | GrowingKey
     | KeyOfMessages
@@ -184,7 +184,7 @@ Stated = (
 )
 
 
-def believe(protection: Stated) -> Believed:
+def believe(protection: DeclaredProtection) -> EffectiveValue:
     """Return a protection's effective value, and the reason if it falls short of the declared one."""
     match protection:
         case HottestShare():
@@ -223,146 +223,150 @@ def states_order(spec: object) -> bool:
     return stated(spec, "ordering") in ("per-key", "total")
 
 
-def _possible_share(key: HottestShare) -> Believed:
+def _possible_share(key: HottestShare) -> EffectiveValue:
     """Return the hottest value's share, raised if it is implausibly low for the key's cardinality or Zipf exponent."""
     written = format_quantity(key.share, "fraction")
     if key.by_zipf is not None and key.share < ZIPF_FIT * key.by_zipf and key.share * (key.values or 0) >= ROUNDING:
         least = format_quantity(key.by_zipf, "fraction")
-        return Believed(key.by_zipf, gaps.BELOW_ZIPF.shortfall(stated=written, least=least))
+        return EffectiveValue(key.by_zipf, gaps.BELOW_ZIPF.shortfall(stated=written, least=least))
     if key.values is None or key.values < 1 or key.share * key.values >= ROUNDING:
-        return Believed(key.share)
+        return EffectiveValue(key.share)
     if key.share == 0 and key.by_zipf is None:  # `0%` declares even traffic
-        return Believed(1 / key.values)
+        return EffectiveValue(1 / key.values)
     share = key.by_zipf or 1 / key.values
     least = format_quantity(share, "fraction")
-    return Believed(share, gaps.BELOW_EVEN_SHARE.shortfall(stated=written, values=f"{key.values:,.0f}", least=least))
+    return EffectiveValue(
+        share, gaps.BELOW_EVEN_SHARE.shortfall(stated=written, values=f"{key.values:,.0f}", least=least)
+    )
 
 
-def _share_of_newest(key: GrowingKey) -> Believed:
+def _share_of_newest(key: GrowingKey) -> EffectiveValue:
     """Return the newest value's share of writes. An increasing key sends all writes there, whatever is declared."""
     if key.share >= ROUNDING:
-        return Believed(key.share)
+        return EffectiveValue(key.share)
     written = format_quantity(key.share, "fraction")
     if key.first:
-        return Believed(1.0, gaps.RISING_PART_FIRST.shortfall(stated=written, first=key.first))
-    return Believed(1.0, gaps.KEY_ONLY_GROWS.shortfall(stated=written, key=key.name))
+        return EffectiveValue(1.0, gaps.RISING_PART_FIRST.shortfall(stated=written, first=key.first))
+    return EffectiveValue(1.0, gaps.KEY_ONLY_GROWS.shortfall(stated=written, key=key.name))
 
 
-def _share_of_messages(key: KeyOfMessages) -> Believed:
+def _share_of_messages(key: KeyOfMessages) -> EffectiveValue:
     """Return the hottest value's share of writes, raised to the share that it inherits from the topic."""
     carried = key.in_topic * key.of_writes
     if key.share >= ROUNDING * carried:
-        return Believed(key.share)
+        return EffectiveValue(key.share)
     in_topic = format_quantity(key.in_topic, "fraction")
-    return Believed(carried, gaps.KEY_OF_MESSAGES.shortfall(topic=key.topic, key=key.name, share=in_topic))
+    return EffectiveValue(carried, gaps.KEY_OF_MESSAGES.shortfall(topic=key.topic, key=key.name, share=in_topic))
 
 
-def _parts_of_key(split: Split) -> Believed:
+def _parts_of_key(split: Split) -> EffectiveValue:
     """Return how many parts share a key's load. A split doesn't count if it breaks ordering or has no size."""
     if split.parts != 1 and split.keeps_order:
-        return Believed(1, gaps.SPLIT_BREAKS_ORDER.shortfall())
+        return EffectiveValue(1, gaps.SPLIT_BREAKS_ORDER.shortfall())
     if split.parts is None:
-        return Believed(1, gaps.SPLIT_WITHOUT_FIGURE.shortfall())
-    return Believed(split.parts)
+        return EffectiveValue(1, gaps.SPLIT_WITHOUT_COUNT.shortfall())
+    return EffectiveValue(split.parts)
 
 
-def _parts_at_work(topic: Partitions) -> Believed:
+def _parts_at_work(topic: Partitions) -> EffectiveValue:
     if not topic.consumers or topic.consumers >= topic.partitions:
-        return Believed(topic.partitions)
+        return EffectiveValue(topic.partitions)
     shortfall = gaps.FEWER_CONSUMERS.shortfall(consumers=f"{topic.consumers:,}", partitions=f"{topic.partitions:,}")
-    return Believed(topic.consumers, shortfall)
+    return EffectiveValue(topic.consumers, shortfall)
 
 
-def _share_of_busiest(group: Assignment) -> Believed:
+def _share_of_busiest(group: Assignment) -> EffectiveValue:
     most = math.ceil(group.partitions / group.consumers)
     if most == 1 or not group.partitions % group.consumers:
-        return Believed(most / group.partitions)
+        return EffectiveValue(most / group.partitions)
     counts = {"consumers": f"{group.consumers:,}", "partitions": f"{group.partitions:,}", "most": f"{most:,}"}
-    return Believed(most / group.partitions, gaps.UNEVEN_CONSUMERS.shortfall(**counts))
+    return EffectiveValue(most / group.partitions, gaps.UNEVEN_CONSUMERS.shortfall(**counts))
 
 
-def _consumers_at_work(group: MoreConsumers) -> Believed:
+def _consumers_at_work(group: MoreConsumers) -> EffectiveValue:
     """Return how many of the needed consumers can be active at once."""
     if group.needed <= group.at_once:
-        return Believed(group.needed)
+        return EffectiveValue(group.needed)
     if group.limit is not None:
-        return Believed(group.at_once, gaps.FEW_SEQUENCES.shortfall(limit=group.limit))
+        return EffectiveValue(group.at_once, gaps.FEW_SEQUENCES.shortfall(limit=group.limit))
     if group.running <= group.at_once:
-        return Believed(group.at_once)
+        return EffectiveValue(group.at_once)
     shortfall = gaps.IDLE_CONSUMERS.shortfall(active=str(group.at_once), consumers=str(group.running))
-    return Believed(group.at_once, shortfall)
+    return EffectiveValue(group.at_once, shortfall)
 
 
-def _rate_for_backlog(queue: Backlog) -> Believed:
+def _rate_for_backlog(queue: Backlog) -> EffectiveValue:
     """Return the consumers' rate, raised to the rate that keeps the queue from overflowing."""
     if not exceeds(queue.needed, queue.handled):
-        return Believed(queue.handled)
+        return EffectiveValue(queue.handled)
     length = f"{queue.length:,.0f}"
-    return Believed(queue.needed, gaps.QUEUE_IS_FULL.shortfall(topic=queue.topic, length=length))
+    return EffectiveValue(queue.needed, gaps.QUEUE_IS_FULL.shortfall(topic=queue.topic, length=length))
 
 
-def _reachable_rate(consumer: ConsumerRate) -> Believed:
+def _reachable_rate(consumer: ConsumerRate) -> EffectiveValue:
     most = consumer.concurrency / consumer.time  # Little's law
     if most >= ROUNDING * consumer.rate:
-        return Believed(consumer.rate)
-    gap = gaps.RATE_BEYOND_CALLS if consumer.in_calls else gaps.RATE_BEYOND_SLOTS
+        return EffectiveValue(consumer.rate)
+    gap = gaps.RATE_BEYOND_CALLS if consumer.in_calls else gaps.RATE_BEYOND_CONCURRENCY
     shortfall = gap.shortfall(
         stated=format_quantity(consumer.rate, "rate"),
         slots=f"{consumer.concurrency:,.3g}",
         time=format_duration(consumer.time),
     )
-    return Believed(most, shortfall)
+    return EffectiveValue(most, shortfall)
 
 
-def _admitted_rate(group: ConsumerGroup) -> Believed:
+def _admitted_rate(group: ConsumerGroup) -> EffectiveValue:
     if not exceeds(group.rate, group.admitted):
-        return Believed(group.rate)
+        return EffectiveValue(group.rate)
     admitted = format_quantity(group.admitted, "rate")
-    return Believed(group.admitted, gaps.CONSUMERS_THROTTLED.shortfall(consumer=group.consumer, admitted=admitted))
+    return EffectiveValue(
+        group.admitted, gaps.CONSUMERS_THROTTLED.shortfall(consumer=group.consumer, admitted=admitted)
+    )
 
 
-def _served_rate(service: SharedService) -> Believed:
+def _served_rate(service: SharedService) -> EffectiveValue:
     if not exceeds(service.rate, service.served):
-        return Believed(service.rate)
+        return EffectiveValue(service.rate)
     served = format_quantity(service.served, "rate")
-    return Believed(service.served, gaps.SERVICE_TOO_SLOW.shortfall(consumer=service.consumer, served=served))
+    return EffectiveValue(service.served, gaps.SERVICE_TOO_SLOW.shortfall(consumer=service.consumer, served=served))
 
 
-def _rate_in_sequence(work: ParallelWork) -> Believed:
+def _rate_in_sequence(work: ParallelWork) -> EffectiveValue:
     """Return the rate for one ordered key, whose messages can't be processed in parallel."""
     if ROUNDING * work.rate <= 1 / work.time:
-        return Believed(work.rate)
+        return EffectiveValue(work.rate)
     gap = gaps.BATCH_IN_ORDER if work.in_batches else gaps.THREADS_IN_ORDER
-    return Believed(1 / work.time, gap.shortfall(time=format_duration(work.time)))
+    return EffectiveValue(1 / work.time, gap.shortfall(time=format_duration(work.time)))
 
 
-def _share_behind_cache(cache: CacheInFront) -> Believed:
+def _share_behind_cache(cache: CacheInFront) -> EffectiveValue:
     """Return the share of requests that still reach the datastore, because they miss or bypass the cache."""
     if not cache.of_reads:
-        return Believed(1.0, gaps.CACHE_PASSES_WRITES.shortfall(cache=cache.cache))
+        return EffectiveValue(1.0, gaps.CACHE_PASSES_WRITES.shortfall(cache=cache.cache))
     misses = cache.passing * (1 - cache.hit_ratio)
     bypassing = 1 - cache.passing
     if bypassing > misses:
         share = format_quantity(cache.passing, "fraction")
-        return Believed(bypassing + misses, gaps.CACHE_BYPASSED.shortfall(share=share, cache=cache.cache))
-    return Believed(bypassing + misses, gaps.CACHE_MISSES.shortfall(cache=cache.cache))
+        return EffectiveValue(bypassing + misses, gaps.CACHE_BYPASSED.shortfall(share=share, cache=cache.cache))
+    return EffectiveValue(bypassing + misses, gaps.CACHE_MISSES.shortfall(cache=cache.cache))
 
 
-def _load_to_serve(limit: RateLimit) -> Believed:
+def _load_to_serve(limit: RateLimit) -> EffectiveValue:
     """Return the full peak load, with a shortfall if the rate limit would reject part of it."""
     if not exceeds(limit.peak, limit.admitted):
-        return Believed(limit.peak)
+        return EffectiveValue(limit.peak)
     rejected = format_quantity(1 - limit.admitted / limit.peak, "fraction")
-    return Believed(limit.peak, gaps.PEAK_REFUSED.shortfall(limiter=limit.limiter, refused=rejected))
+    return EffectiveValue(limit.peak, gaps.PEAK_REJECTED.shortfall(limiter=limit.limiter, refused=rejected))
 
 
-def _load_that_arrives(load: StatedLoad) -> Believed:
+def _load_that_arrives(load: StatedLoad) -> EffectiveValue:
     if not exceeds(load.sent, load.rate):
-        return Believed(load.rate)
+        return EffectiveValue(load.rate)
     shortfall = gaps.SENDERS_SEND_MORE.shortfall(
         component=load.component,
         field=load.field,
         stated=format_quantity(load.rate, "rate"),
         sent=format_quantity(load.sent, "rate"),
     )
-    return Believed(load.sent, shortfall)
+    return EffectiveValue(load.sent, shortfall)

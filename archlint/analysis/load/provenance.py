@@ -12,7 +12,7 @@ from archlint.phrases import listed
 from archlint.system.elements import Element, Path, System
 
 if TYPE_CHECKING:
-    from archlint.manifest.origins import FigureOrigin
+    from archlint.manifest.origins import ValueOrigin
 
 _OF_OBJECTIVES = frozenset(("changes", "operations", "own", "sla", "measured", "failover", "latency"))
 """The fields and sections from which the expected availability and latency of a flow follow."""
@@ -59,7 +59,7 @@ def _short_name(path: Path) -> str:
 
 
 @once
-def _origins(system: System) -> dict[Path, FigureOrigin]:
+def _origins(system: System) -> dict[Path, ValueOrigin]:
     from archlint.manifest.origins import origins_of
 
     return origins_of(system.document)

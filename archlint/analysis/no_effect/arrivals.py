@@ -8,7 +8,7 @@ from math import inf
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.load.rates.pace import is_started_by_requests
 from archlint.analysis.memo import once
-from archlint.analysis.no_effect.fact import Fact
+from archlint.analysis.no_effect.fact import FactWithoutEffect
 from archlint.analysis.requests.units import units_of
 from archlint.analysis.technology import known_technology, stays_open
 from archlint.analysis.values import Unknown
@@ -24,7 +24,7 @@ _RATE_FIELDS = (
 )  # fmt: skip
 
 
-def _is_unreached(fact: Fact) -> bool:
+def _is_unreached(fact: FactWithoutEffect) -> bool:
     """Return whether the component has no load, and no link or failure can bring it one."""
     component = fact.element.component
     # A draft sees only a part of the calls.
@@ -40,12 +40,12 @@ def _is_unreached(fact: Fact) -> bool:
     return not (is_passed or load.at_least(component) or load.traffic.links.into(component))
 
 
-def _has_no_load(fact: Fact) -> bool:
+def _has_no_load(fact: FactWithoutEffect) -> bool:
     component = fact.element.component
     return component is not None and not fact.analyses.load.at_least(component)
 
 
-def _targets_have_no_load(fact: Fact) -> bool:
+def _targets_have_no_load(fact: FactWithoutEffect) -> bool:
     """Return whether the component calls something with a declared rate, and no load is known of any target."""
     calls = getattr(fact.element.component, "calls", ())
     targets = [target for call in calls if not stays_open(call) for target in call.targets]
@@ -53,7 +53,7 @@ def _targets_have_no_load(fact: Fact) -> bool:
     return has_rate and not any(map(fact.analyses.load.at_least, targets))
 
 
-def _does_not_arrive(fact: Fact, field: str) -> bool:
+def _does_not_arrive(fact: FactWithoutEffect, field: str) -> bool:
     """Return whether a component that `field` names gets less than the fact's rate, and may not handle all of it."""
     rate = stated(fact.element.spec, fact.field)
     return any(
@@ -62,7 +62,7 @@ def _does_not_arrive(fact: Fact, field: str) -> bool:
     )
 
 
-def _does_not_pass(fact: Fact) -> bool:
+def _does_not_pass(fact: FactWithoutEffect) -> bool:
     """Return whether the components behind a network have a ceiling, and together get less than its peak."""
     network = fact.element
     assert isinstance(network, Network)
@@ -97,7 +97,7 @@ def _has_ceiling(component: Component) -> bool:
     return technology is not None and technology.has_compared_limits
 
 
-def _names_flow_elsewhere(fact: Fact) -> bool:
+def _names_flow_elsewhere(fact: FactWithoutEffect) -> bool:
     """Return whether the value names a flow whose requests and messages never get to the sender."""
     send = fact.element
     assert isinstance(send, Send)
@@ -119,13 +119,13 @@ def _needs_other_systems(system: System) -> bool:
     return any(target.system is not system or target.spec is None for target in targets)
 
 
-def _has_several_backends(fact: Fact) -> bool:
+def _has_several_backends(fact: FactWithoutEffect) -> bool:
     """Return whether the named network passes its requests on, and one of its backends has no load."""
     network = fact.named
     return isinstance(network, Network) and not all(map(fact.analyses.load.at_least, network.backends))
 
 
-def _sends_no_messages(fact: Fact) -> bool:
+def _sends_no_messages(fact: FactWithoutEffect) -> bool:
     """Return whether the call writes to a broker, and neither it nor its caller publishes to a topic there."""
     call = fact.element
     broker = fact.named
@@ -140,7 +140,7 @@ def _sends_no_messages(fact: Fact) -> bool:
     return not any(item.topic is not None and item.topic.broker is broker for item in items)
 
 
-def _leads_to_own_pace(fact: Fact) -> bool:
+def _leads_to_own_pace(fact: FactWithoutEffect) -> bool:
     """Return whether the flow or call targets a job or client whose work isn't driven by requests."""
     element = fact.element
     target = element.target if isinstance(element, Call) else element.component
@@ -150,7 +150,7 @@ def _leads_to_own_pace(fact: Fact) -> bool:
     return has_own_rates or not is_started_by_requests(target)
 
 
-def _has_other_pace(fact: Fact) -> bool:
+def _has_other_pace(fact: FactWithoutEffect) -> bool:
     """Return whether a call's `every` implies a clearly higher rate than its `rate`."""
     call = fact.element
     assert isinstance(call, Call)
@@ -160,7 +160,7 @@ def _has_other_pace(fact: Fact) -> bool:
     return bool(ARRIVES * count.value / call.spec.every > call.spec.rate)
 
 
-def _has_other_schedule(fact: Fact) -> bool:
+def _has_other_schedule(fact: FactWithoutEffect) -> bool:
     """Return whether the job's `at` starts it more often than its `every`."""
     job = fact.element
     assert isinstance(job, Job)

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
 
 
-class Fact(NamedTuple):
+class FactWithoutEffect(NamedTuple):
     """The dotted `field` of an element, with its `value` as it is written at `path` below the element."""
 
     element: Element

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from math import isclose
 
-from archlint.analysis.limits.configured_fields import figures_of_settings
+from archlint.analysis.limits.configured_fields import numeric_settings
 from archlint.analysis.no_effect.model import KEEP_ONE, NoEffect
 from archlint.analysis.no_effect.written import is_handwritten
 from archlint.manifest.text.tree import value_at
@@ -19,7 +19,7 @@ def overridden_settings(component: Component) -> Iterator[NoEffect]:
     """Yield each handwritten setting whose value differs from that of the handwritten field for the same fact."""
     system = component.system
     seen = set()
-    for setting, field, configured in figures_of_settings(component):
+    for setting, field, configured in numeric_settings(component):
         declared = stated(component.as_written, field)
         if not isinstance(declared, int | float) or isclose(declared, configured, rel_tol=ROUNDING) or setting in seen:
             continue

@@ -8,7 +8,7 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from archlint.analysis.no_effect import arrivals, statements
-from archlint.analysis.no_effect.fact import Fact
+from archlint.analysis.no_effect.fact import FactWithoutEffect
 from archlint.analysis.no_effect.model import NoEffect
 from archlint.analysis.no_effect.written import is_handwritten, values_at
 from archlint.knowledge.parsing import rows_of
@@ -36,7 +36,7 @@ class Condition(NamedTuple):
     arguments: tuple[str, ...]
     expected: bool
 
-    def holds(self, fact: Fact) -> bool:
+    def holds(self, fact: FactWithoutEffect) -> bool:
         return CONDITIONS[self.name](fact, *self.arguments) == self.expected
 
 
@@ -114,14 +114,14 @@ def _facts_of_element(element: Element, written: object, rows: list[Row], analys
             # An explicit `none` declares an absence, so nothing is lost by ignoring it.
             if value == NONE or path in reported:
                 continue
-            fact = Fact(element, row.field, path, value, analyses)
+            fact = FactWithoutEffect(element, row.field, path, value, analyses)
             holds = all(condition.holds(fact) for condition in row.conditions)
             if holds and is_handwritten(element.system, (*element.path, *path)):
                 reported.add(path)
                 yield _no_effect(fact, row)
 
 
-def _no_effect(fact: Fact, row: Row) -> NoEffect:
+def _no_effect(fact: FactWithoutEffect, row: Row) -> NoEffect:
     named = fact.named if isinstance(fact.value, str) else None
     words = {"value": fact.value, "kind": ""}
     if named:

@@ -4,40 +4,40 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
-from archlint.analysis.no_effect.fact import Fact
+from archlint.analysis.no_effect.fact import FactWithoutEffect
 from archlint.analysis.technology import known_technology
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.system.elements import NONE, Call, stated
 
 
-def _states(fact: Fact, *fields: str) -> bool:
+def _states(fact: FactWithoutEffect, *fields: str) -> bool:
     return any(stated(fact.element.spec, field) not in (None, NONE) for field in fields)
 
 
-def _is_next_to(fact: Fact, key: str) -> bool:
+def _is_next_to(fact: FactWithoutEffect, key: str) -> bool:
     """Return whether the mapping that holds the fact also has this key."""
     element = fact.element
     return value_at(element.system.document.data, (*element.path, *fact.path[:-1], key)) is not ABSENT
 
 
-def _has_word(fact: Fact, field: str, word: str) -> bool:
+def _has_word(fact: FactWithoutEffect, field: str, word: str) -> bool:
     return bool(stated(fact.element.spec, field) == word)
 
 
-def _is_above(fact: Fact, other: str) -> bool:
+def _is_above(fact: FactWithoutEffect, other: str) -> bool:
     """Return whether the value of the fact is above that of another field of its element."""
     return bool(stated(fact.element.spec, fact.field) > stated(fact.element.spec, other))
 
 
-def _names_one_of(fact: Fact, *kinds: str) -> bool:
+def _names_one_of(fact: FactWithoutEffect, *kinds: str) -> bool:
     return fact.named is not None and fact.named.kind in kinds
 
 
-def _names_another_kind(fact: Fact, *kinds: str) -> bool:
+def _names_another_kind(fact: FactWithoutEffect, *kinds: str) -> bool:
     return fact.named is not None and fact.named.kind not in kinds
 
 
-def _is_among(fact: Fact, *groups: str) -> bool:
+def _is_among(fact: FactWithoutEffect, *groups: str) -> bool:
     """Return whether the value is a name in one of these groups, or the group belongs to something unknown."""
     element = fact.element
     owner = element.component
@@ -51,26 +51,26 @@ def _is_among(fact: Fact, *groups: str) -> bool:
     return any(fact.value in names[group] for group in groups)
 
 
-def _runs_only_as(fact: Fact, *kinds: str) -> bool:
+def _runs_only_as(fact: FactWithoutEffect, *kinds: str) -> bool:
     """Return whether the technology has limits, and the catalogue has it only as these kinds."""
     component = fact.element.component
     technology = None if component is None else known_technology(component)
     return technology is not None and technology.has_compared_limits and set(technology.kinds) <= set(kinds)
 
 
-def _has_known_technology(fact: Fact) -> bool:
+def _has_known_technology(fact: FactWithoutEffect) -> bool:
     component = fact.element.component
     return component is not None and known_technology(component) is not None
 
 
-def _has_limit_on(fact: Fact, *measures: str) -> bool:
+def _has_limit_on(fact: FactWithoutEffect, *measures: str) -> bool:
     """Return whether the technology of the component has a limit on one of these measures."""
     component = fact.element.component
     technology = None if component is None else known_technology(component)
     return technology is not None and any(limit.measure in measures for limit in technology.limits)
 
 
-def _target_limits(fact: Fact, *measures: str) -> bool:
+def _target_limits(fact: FactWithoutEffect, *measures: str) -> bool:
     """Return whether a target of the call has a limit on one of these measures, or is outside the run."""
     assert isinstance(fact.element, Call)
     for target in fact.element.targets:
@@ -81,7 +81,7 @@ def _target_limits(fact: Fact, *measures: str) -> bool:
     return False
 
 
-def _shares_a_disk(fact: Fact) -> bool:
+def _shares_a_disk(fact: FactWithoutEffect) -> bool:
     """Return whether the component writes to the disk of another, where a ceiling counts as its quota."""
     system = fact.element.system
     sharing = (stated(store.spec, "disk.shared_with") or () for store in system.components.values())

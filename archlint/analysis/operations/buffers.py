@@ -168,19 +168,19 @@ def memory_for(topic: Topic) -> float | None:
     return min(filter(None, (ceiling, stated(topic.broker.spec, "memory.limit"))), default=None)
 
 
-def refuses_without_memory(topic: Topic, settings: HasSettings) -> bool:
+def rejects_without_memory(topic: Topic, settings: HasSettings) -> bool:
     """Return whether a broker whose memory is full rejects messages. Only `allkeys` policies evict a queue."""
     policy = setting(topic, "maxmemory-policy", settings=settings)
     return policy is None or not str(policy.value).lower().startswith("allkeys")
 
 
-def time_until_refused(topic: Topic, load: Load, settings: HasSettings) -> float | None:
+def time_until_rejected(topic: Topic, load: Load, settings: HasSettings) -> float | None:
     """Return the seconds at peak until an unconsumed queue starts rejecting messages, or None if unknown."""
     times = []
-    if refuses_when_full(topic, settings) and isinstance(lasting := queue_of(topic, load), Known):
+    if rejects_when_full(topic, settings) and isinstance(lasting := queue_of(topic, load), Known):
         times.append(lasting.value.seconds)
     memory = memory_for(topic) if length_of(topic) is None else None
-    if memory and refuses_without_memory(topic, settings) and (inflow := TopicInflow(load, topic).bytes):
+    if memory and rejects_without_memory(topic, settings) and (inflow := TopicInflow(load, topic).bytes):
         times.append(memory / inflow)
     return min(times, default=None)
 
@@ -196,7 +196,7 @@ def queue_of(topic: Topic, load: Load) -> Derived[Lasting] | None:
     return Known(Lasting(float(length) / rate.value if rate.value else float("inf"), float(length), rate.value))
 
 
-def refuses_when_full(topic: Topic, settings: HasSettings) -> bool:
+def rejects_when_full(topic: Topic, settings: HasSettings) -> bool:
     """Return whether the queue is set to reject new messages when it is full, and not to remove its oldest."""
     policy = setting(topic, "overflow", "x-overflow", "discard", settings=settings)
     return policy is not None and str(policy.value).lower() in ("reject-publish", "reject-publish-dlx", "new")

@@ -69,7 +69,7 @@ class Slow:
 
 
 @dataclass(frozen=True, slots=True)
-class Starved:
+class StarvedProbe:
     """A probe that restarts an instance if all `slots` stay busy for longer than `timeout`, `failures` times."""
 
     slots: float
@@ -172,7 +172,7 @@ def slow_probe(component: Component, probe: Any, *, scheduled: bool) -> Known[Sl
     return Known(Slow(probe, float(timeout), slow_quantile, stated_latencies[slow_quantile], interval, failures))
 
 
-def starved_probe(component: Component, probe: Any, *, scheduled: bool) -> Starved | None:
+def starved_probe(component: Component, probe: Any, *, scheduled: bool) -> StarvedProbe | None:
     """Return how the probe competes with requests for a worker, or None if it doesn't or a value is unknown."""
     concurrency = stated(component.spec, "capacity.concurrency")
     if not probe.takes_slot or not concurrency:
@@ -181,7 +181,7 @@ def starved_probe(component: Component, probe: Any, *, scheduled: bool) -> Starv
     timeout = TIMEOUT if probe.timeout is None and scheduled else probe.timeout
     if timeout is None or interval is None or failures is None:
         return None
-    return Starved(float(concurrency), float(timeout), interval, failures)
+    return StarvedProbe(float(concurrency), float(timeout), interval, failures)
 
 
 def _interval_and_failures(probe: Any, *, scheduled: bool) -> tuple[float | None, int | None]:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.machines import is_managed
 from archlint.analysis.memo import once
-from archlint.analysis.precautions.table import UNSET, Target
+from archlint.analysis.precautions.table import UNSET, PrecautionTarget
 from archlint.analysis.settings.configuration import flag, size
 from archlint.analysis.settings.stated_settings import StatedSettings
 from archlint.analysis.technology import behaves, catalogue_of, known_technology, mode_of, running, tier_of
@@ -34,7 +34,7 @@ def edited_component(element: Element) -> Component | None:
 
 
 @once
-def target_of(component: Component) -> Target:
+def target_of(component: Component) -> PrecautionTarget:
     host = component.host
     technologies = _technologies_and_behaviours(component)
     hosting = "managed" if is_managed(component) else "self-hosted"
@@ -47,7 +47,7 @@ def target_of(component: Component) -> Target:
     if 1 in (stated(host.spec, "nodes"), stated(host.spec, "replicas")):
         conditions.add("single")
     plans = frozenset(filter(None, (tier_of(component) or UNSET, mode_of(component))))
-    return Target(component.short_label, frozenset(technologies), plans, frozenset(conditions))
+    return PrecautionTarget(component.short_label, frozenset(technologies), plans, frozenset(conditions))
 
 
 def _technologies_and_behaviours(component: Component) -> set[str]:

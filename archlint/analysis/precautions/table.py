@@ -25,7 +25,7 @@ _DIRECTIONS: dict[str, Callable[[float, float], bool]] = {
 _NUMBER = r"-?\d+(?:\.\d+)?|inf"
 
 
-class Target(NamedTuple):
+class PrecautionTarget(NamedTuple):
     """The edited component or resource, with the words that it matches in `technologies`, `plans` and `in`."""
 
     name: str
@@ -45,7 +45,7 @@ class Row(NamedTuple):
     sentence: str = ""
     source: str = ""
 
-    def applies_to(self, target: Target) -> bool:
+    def applies_to(self, target: PrecautionTarget) -> bool:
         if self.technologies != ANY and target.technologies.isdisjoint(self.technologies.split()):
             return False
         if self.plans != ANY and target.plans.isdisjoint(self.plans.split()):
@@ -114,13 +114,13 @@ def _top_level_fields() -> frozenset[str]:
     return frozenset([field.partition(".")[0] for row in _harmful_rows() for field in row.fields.split()])
 
 
-def risky_fields(target: Target) -> list[str]:
+def risky_fields(target: PrecautionTarget) -> list[str]:
     """Return the target's fields for which some edit needs a precaution."""
     rows = [row for row in _harmful_rows() if row.applies_to(target)]
     return list(dict.fromkeys([field for row in rows for field in row.fields.split()]))
 
 
-def find_precaution(target: Target, field: str, now: str, new: str, path: str) -> Precaution | None:
+def find_precaution(target: PrecautionTarget, field: str, now: str, new: str, path: str) -> Precaution | None:
     """Return the precaution for changing a field from `now` to `new`, or None if there is none."""
     if now == new and new != UNSPECIFIED:
         return None

@@ -21,7 +21,7 @@ from archlint.analysis.primitives.effects import (
 )
 from archlint.analysis.primitives.key_stores import shortfall_of_key_store
 from archlint.analysis.primitives.message_ids import is_deduplicated, is_given_by_broker, shortfall_of_id
-from archlint.analysis.primitives.repeats import Sent, Trail, consumes_behind
+from archlint.analysis.primitives.repeats import DownstreamSearch, Sent, consumes_behind
 from archlint.analysis.protections.duplicates import (
     HAS_FAILED,
     KEY_NOT_SAVED,
@@ -209,9 +209,9 @@ def is_unsafe(write: Call) -> bool:
     return idempotency_of(write) == NONE and may_do_harm(write) and verdict_of_transaction(write) is not ONE_TRANSACTION
 
 
-UNSAFE_WRITES = Trail(_unguarded_sends, _lets_repeats_pass, is_unsafe)
+UNSAFE_WRITES = DownstreamSearch(_unguarded_sends, _lets_repeats_pass, is_unsafe)
 # This search stops at queues, because by then the service that received the key has already responded.
-_WRITES_BEFORE_KEY_IS_SAVED = Trail(
+_WRITES_BEFORE_KEY_IS_SAVED = DownstreamSearch(
     _unguarded_effects, _lets_repeats_pass, lambda write: is_unsafe(write) and _unsaved_key(write) is not None
 )
 

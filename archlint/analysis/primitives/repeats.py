@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable, Iterator
 
 from archlint.analysis.formulas.graph import postorder
-from archlint.analysis.formulas.nearest import Nearest
+from archlint.analysis.formulas.nearest import NearestGoalSearch
 from archlint.analysis.memo import once
 from archlint.analysis.requests.links import Link, link_of, links_from
 from archlint.analysis.requests.units import ANY_ORIGIN, NO_FLOW, causes_of, restriction_of
@@ -15,7 +15,7 @@ from archlint.system.elements import Call, Component, Consume, Job, Network, Pub
 Sent = Call | Publish
 
 
-class Trail(NamedTuple):
+class DownstreamSearch(NamedTuple):
     """A search downstream of a call, over any number of links.
 
     `following` returns what a call or publish causes next. The search stops at a call for which `is_goal` is true, and
@@ -39,14 +39,14 @@ class Trail(NamedTuple):
 
 
 @once
-def _search(trail: Trail, flows: int) -> Nearest[Sent]:
+def _search(trail: DownstreamSearch, flows: int) -> NearestGoalSearch[Sent]:
     """Return the trail's cached search, restricted to goals caused by the flows in the `flows` bitmask."""
 
     def is_goal(sent: Sent) -> bool:
         is_of_flows = flows == ANY_ORIGIN or bool(causes_of(sent).origins & flows)
         return is_of_flows and isinstance(sent, Call) and trail.is_goal(sent)
 
-    return Nearest(trail.following, trail.passes, is_goal, _work_key)
+    return NearestGoalSearch(trail.following, trail.passes, is_goal, _work_key)
 
 
 @once

@@ -26,7 +26,7 @@ from archlint.analysis.primitives.idempotency import (
     verdict_of_transaction,
 )
 from archlint.analysis.primitives.message_ids import is_deduplicated
-from archlint.analysis.primitives.repeats import Sent, Trail
+from archlint.analysis.primitives.repeats import DownstreamSearch, Sent
 from archlint.analysis.protections.duplicates import (
     COMPARE_AND_SET,
     KEY,
@@ -213,9 +213,11 @@ def _writes_to_vendor(call: Call) -> bool:
     return call.writes and isinstance(call.target, External) and not is_harmless_target(call)
 
 
-_STATED_UNSAFE = Trail(_effects_of_target, _states_no_idempotency, lambda call: call.spec.idempotency == NONE)
-_POSSIBLY_SAFE = Trail(_effects_of_target, _states_no_idempotency, _may_be_safe)
-_WRITES_AT_VENDORS = Trail(_effects_of_unprotected_target, _states_no_idempotency, _writes_to_vendor)
+_STATED_UNSAFE = DownstreamSearch(
+    _effects_of_target, _states_no_idempotency, lambda call: call.spec.idempotency == NONE
+)
+_POSSIBLY_SAFE = DownstreamSearch(_effects_of_target, _states_no_idempotency, _may_be_safe)
+_WRITES_AT_VENDORS = DownstreamSearch(_effects_of_unprotected_target, _states_no_idempotency, _writes_to_vendor)
 
 
 def beyond_saved_ids(writes: Sequence[Call]) -> list[Call]:

@@ -60,7 +60,7 @@ SPLIT_TOO_SMALL = Gap(
     "each part still gets too much load",
     "splitting the key {parts} ways isn't enough",
 )
-SPLIT_WITHOUT_FIGURE = Gap(
+SPLIT_WITHOUT_COUNT = Gap(
     "no figure",
     Condition.SHARE,
     "it is declared only as a pattern, such as `key-salting`",
@@ -114,7 +114,7 @@ THREADS_IN_ORDER = Gap(
     "messages with the same key must stay in order",
     "messages with the same key are processed sequentially ({time} each), so adding threads won't help",
 )
-RATE_BEYOND_SLOTS = Gap(
+RATE_BEYOND_CONCURRENCY = Gap(
     "beyond its slots",
     Condition.TRUTH,
     "the rate exceeds concurrency / time per message",
@@ -157,7 +157,7 @@ NEAR_CACHE_LEAVES_TOO_MUCH = Gap(
     "the declared `hottest_key` load is still too high",
     "this load remains even with the declared `patterns`",
 )
-PEAK_REFUSED = Gap(
+PEAK_REJECTED = Gap(
     "refuses the peak",
     Condition.SHARE,
     "it rejects part of the normal peak load",
@@ -185,7 +185,7 @@ SPLIT_KEY = Protection(
     "`partition_key.split`",
     "Each hot value is split into parts that share its load equally",
     _OF_KEYS,
-    (SPLIT_TOO_SMALL, SPLIT_BREAKS_ORDER, SPLIT_AFTER_RISING_PART, SPLIT_WITHOUT_FIGURE),
+    (SPLIT_TOO_SMALL, SPLIT_BREAKS_ORDER, SPLIT_AFTER_RISING_PART, SPLIT_WITHOUT_COUNT),
     facts=("datastores.partition_key.split", "topics.partition_key.split"),
 )
 HASHED_KEY = Protection(
@@ -251,7 +251,7 @@ FASTER_CONSUMER = Protection(
     "`per_instance`, `capacity.per_replica`",
     "Each consumer handles that rate",
     ("LAW080", "LAW133"),
-    (RATE_BEYOND_SLOTS, RATE_BEYOND_CALLS),
+    (RATE_BEYOND_CONCURRENCY, RATE_BEYOND_CALLS),
     facts=("consumes.per_instance", "services.capacity.per_replica"),
 )
 CONSUMER_BATCHES = Protection(
@@ -295,7 +295,7 @@ RATE_LIMIT = Protection(
     "a service's `rate_limit`, in total or per instance",
     "It blocks surges, apart from its own `burst` allowance",
     _OF_LOAD,
-    (PEAK_REFUSED,),
+    (PEAK_REJECTED,),
 )
 STATED_LOAD = Protection(
     "Declared load",

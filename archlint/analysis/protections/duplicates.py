@@ -95,7 +95,7 @@ UNSAFE_WRITE_BEHIND = Gap(
     "the request triggers a downstream write with `idempotency: none`",
     "'{service}' in turn writes to {target} with `idempotency: none`",
 )
-TRIES_AT_ONCE = Gap(
+CONCURRENT_ATTEMPTS = Gap(
     "tries at once",
     Condition.CAUSE,
     "hedging sends a provider the same write concurrently, and duplicates are harmful",
@@ -346,7 +346,7 @@ NATURAL = Protection(
     "`idempotency: natural`",
     "A second write changes nothing, or the caller first checks whether it already happened",
     (*_CALLS, *_MESSAGES),
-    (UNSAFE_WRITE_BEHIND, OTHER_PROVIDER, TRIES_AT_ONCE),
+    (UNSAFE_WRITE_BEHIND, OTHER_PROVIDER, CONCURRENT_ATTEMPTS),
     facts=("calls.idempotency=natural",),
 )
 READ = Protection(

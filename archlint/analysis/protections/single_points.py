@@ -101,7 +101,7 @@ EMBEDDED = Gap(
     "it is an embedded database, such as SQLite, that takes writes and doesn't set `replication`",
     "'{store}' is an embedded database, so each node has only its own writes",
 )
-QUEUE_REFUSES = Gap(
+QUEUE_REJECTS = Gap(
     "queue refuses",
     Condition.DURATION,
     "the queue fills up before recovery, then rejects messages that requests publish",
@@ -321,7 +321,7 @@ LATER_WORK = Protection(
     "an upstream queue, `via: outbox` or `cdc`, or `async: true`",
     "No request is blocked, and the work completes after recovery",
     ("LAW120", "LAW121"),
-    (TOO_LATE, QUEUE_REFUSES, QUEUE_DROPS, MESSAGES_EXPIRE),
+    (TOO_LATE, QUEUE_REJECTS, QUEUE_DROPS, MESSAGES_EXPIRE),
     facts=("publishes.via=outbox", "publishes.via=cdc", "calls.async=true"),
 )
 OPTIONAL_USE = Protection(

@@ -74,7 +74,7 @@ def time_without_failover(component: Component) -> Known[float]:
     return assumed(MANUAL_REPAIR, "a manual recovery") if seconds is None else Known(seconds)
 
 
-def promised_time(component: Component, lost: str) -> RecoveryTime | None:
+def declared_rto(component: Component, lost: str) -> RecoveryTime | None:
     """Return the RTO that the component declares for this kind of loss, or None."""
     fields = [f"rto.{lost}"]
     if lost == "instance":
@@ -90,7 +90,7 @@ def promised_time(component: Component, lost: str) -> RecoveryTime | None:
 
 def _stated_times(component: Component, lost: str, *, with_rto: bool = True) -> list[RecoveryTime]:
     """Return all recovery times that the component declares for this kind of loss: RTO, repair, restore, restart."""
-    rto = promised_time(component, lost) if with_rto else None
+    rto = declared_rto(component, lost) if with_rto else None
     times = [] if rto is None else [rto]
     if lost not in ("instance", "host"):
         return times

@@ -11,14 +11,14 @@ from archlint.records import NamedTuple
 from archlint.system.elements import Call, Caller, Component, Consume, Element, Flow, Topic, Transaction, given
 
 
-class Reached(NamedTuple):
+class ReachedWork(NamedTuple):
     """A part of the work that `cause` starts. `is_later` means that no request waits for it."""
 
     cause: Element
     is_later: bool
 
 
-def work_started_by(starts: Iterable[tuple[Element, Component]]) -> dict[Element, Reached]:
+def work_started_by(starts: Iterable[tuple[Element, Component]]) -> dict[Element, ReachedWork]:
     """Return the components, calls, publishes and consumes that work reaches, each with its nearest cause.
 
     Each start is a cause, such as a flow, and the component that gets its requests. Timers and calls that may be left
@@ -33,15 +33,15 @@ def work_started_by(starts: Iterable[tuple[Element, Component]]) -> dict[Element
     _, any_unit = start_units[0]
     units = units_of(any_unit.component.system)
     entries = {unit.component for cause, unit in start_units if isinstance(cause, Flow)}
-    at_unit: dict[Unit, Reached] = {}
-    work: dict[Element, Reached] = {}
+    at_unit: dict[Unit, ReachedWork] = {}
+    work: dict[Element, ReachedWork] = {}
 
-    def arrive(unit: Unit, reached: Reached) -> None:
+    def arrive(unit: Unit, reached: ReachedWork) -> None:
         at_unit[unit] = reached
         work.setdefault(unit.component, reached)
         if isinstance(unit.via, Consume) and unit.via.topic is not None:
             work.setdefault(unit.via, reached)
-            work.setdefault(unit.via.topic, Reached(reached.cause, is_later=False))
+            work.setdefault(unit.via.topic, ReachedWork(reached.cause, is_later=False))
 
     def is_part_of_work(step: Step) -> bool:
         source = step.source.component
@@ -53,13 +53,13 @@ def work_started_by(starts: Iterable[tuple[Element, Component]]) -> dict[Element
 
     for cause, unit in start_units:
         if unit not in at_unit:
-            arrive(unit, Reached(cause, is_later=unit.consume is not None))
+            arrive(unit, ReachedWork(cause, is_later=unit.consume is not None))
     for step, origins in units.walk(start_units, is_part_of_work):
         cause, is_later = at_unit[step.source]
         # If `in` excludes the nearest cause from this step, use one that does take it.
         if step.origins != ANY_ORIGIN and not step.origins & units.origins.of(cause):
             cause = given(units.origins.named(origins)[0])
-        reached = Reached(cause, is_later or _is_not_awaited(step.item) or is_background_work(step))
+        reached = ReachedWork(cause, is_later or _is_not_awaited(step.item) or is_background_work(step))
         if step.link is not None and step.item is not None:
             work.setdefault(step.item, reached)
         if step.end not in at_unit:

@@ -213,7 +213,7 @@ class Causes:
         return {flow for flow in self._send.in_flows if not self._units.reaches(flow, self._send.owner)}
 
 
-class Makers(NamedTuple):
+class SendOrigins(NamedTuple):
     """The origins that `in` lets make a send, whether or not their work gets to its owner."""
 
     possible: int
@@ -313,7 +313,7 @@ class Units:
         has_matching_access = part == "total" or unit.via in (None, part.removesuffix("s"))
         return ANY_ORIGIN if has_matching_access else 0
 
-    def _makers(self, send: Send, consume: Consume | None) -> Makers:
+    def _makers(self, send: Send, consume: Consume | None) -> SendOrigins:
         """Return bit masks of the origins whose requests, or messages from this consume, may and do make the send."""
         named = [send.system.flows[name] for name in send.made_for if name in send.system.flows]
         returning = self._returning_flows(consume, named) if consume is not None and named else 0
@@ -334,7 +334,7 @@ class Units:
             if is_made:
                 sure |= flows
         # A component as an origin stands for the work of any flow.
-        return Makers(possible | ~self._all_flows if possible else 0, sure)
+        return SendOrigins(possible | ~self._all_flows if possible else 0, sure)
 
     def _group_by_operation(self, entry: Component) -> dict[str, int]:
         asking: dict[str, int] = defaultdict(int)

@@ -140,7 +140,7 @@ def balancer_of(way: Flow | Call) -> Balancer | None:
     return balancer
 
 
-def tries_on_the_path(call: Call, failures: Container[str]) -> int:
+def attempts_through_balancers(call: Call, failures: Container[str]) -> int:
     """Return the load balancer's attempts per attempt of the call, while the target fails in these ways.
 
     After timeouts, only as many attempts start as the caller waits for. If the balancer tries each instance and their

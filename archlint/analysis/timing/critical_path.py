@@ -18,7 +18,7 @@ from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.tail import LatencyTerm, Quantiles, leaves, quantile_from_mean, share_quantile
 from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.requests.kinds import made_together, stages
-from archlint.analysis.timing.steps import DIRECT, Below, Step, Transit, Way
+from archlint.analysis.timing.steps import DIRECT, DownstreamCalls, Step, Transit, Way
 from archlint.records import dataclass
 from archlint.system.elements import Call, Caller, Component, Flow
 
@@ -98,7 +98,7 @@ class Path:
         def largest(fan_outs: _StepValues[int]) -> int:
             return max(_all_values(fan_outs), default=1)
 
-        return self._fold("widest", step_fan_out, largest, Below.whole)
+        return self._fold("widest", step_fan_out, largest, DownstreamCalls.whole)
 
     def if_known_are_slow(self, q: float) -> float:
         """Return a lower bound of `if_slow_together`, from only the calls and quantiles that are set."""
@@ -114,12 +114,12 @@ class Path:
             part = step.part
             return max(part.mean, part.share * part.rounds * min(inner or 0.0, part.latency.longest))
 
-        return self._fold("mean", step_mean, partial(_combine_times, math.fsum, min), Below.whole)
+        return self._fold("mean", step_mean, partial(_combine_times, math.fsum, min), DownstreamCalls.whole)
 
     def least_by_mean(self, q: float) -> float:
         """Return the lowest q-quantile that the calls' mean and time limits allow, or 0 if they allow any."""
         longest = self._total_time(
-            "longest", lambda part: part.rounds * part.latency.longest, math.fsum, max, Below.whole
+            "longest", lambda part: part.rounds * part.latency.longest, math.fsum, max, DownstreamCalls.whole
         )
         return quantile_from_mean(self.mean, longest, q)
 
@@ -132,7 +132,7 @@ class Path:
         def longest_way(totals: _StepValues[float]) -> float:
             return max((math.fsum(max(stage) for stage in way) for way in totals), default=0.0)
 
-        return self._fold(("added", name), step_total, longest_way, Below.at_least)
+        return self._fold(("added", name), step_total, longest_way, DownstreamCalls.at_least)
 
     @property
     def leaves(self) -> int:
@@ -144,7 +144,7 @@ class Path:
         def total_answers(counts: _StepValues[int]) -> int:
             return sum(_all_values(counts))
 
-        return self._fold("leaves", step_answers, total_answers, Below.whole)
+        return self._fold("leaves", step_answers, total_answers, DownstreamCalls.whole)
 
     def slowest(self, q: float) -> Step | None:
         """Return the step that alone takes longest at the quantile q, or None without steps."""
@@ -174,13 +174,16 @@ class Path:
             return list(first.values())[:most]
 
         return [
-            step for _, _, step in self._fold(("longest steps", name, most), timed_steps, top_steps, Below.at_least)
+            step
+            for _, _, step in self._fold(
+                ("longest steps", name, most), timed_steps, top_steps, DownstreamCalls.at_least
+            )
         ]
 
     @property
     def steps(self) -> Iterator[Step]:
         """Yield the steps whose latency counts, without those that are followed further. A shared step comes once."""
-        seen = set[Below]()
+        seen = set[DownstreamCalls]()
         to_visit: list[Iterable[Way]] = [self.ways]
         for ways in to_visit:
             for step in _all_steps(ways):
@@ -197,7 +200,7 @@ class Path:
         def is_open_end(step: Step, inner: bool | None) -> bool:
             return bool(step.call.targets and not step.part.latency.points) if inner is None else inner
 
-        return self._fold("open", is_open_end, lambda flags: any(_all_values(flags)), Below.whole)
+        return self._fold("open", is_open_end, lambda flags: any(_all_values(flags)), DownstreamCalls.whole)
 
     def _total_time(
         self,
@@ -253,7 +256,7 @@ class Path:
         return cached[id(self.ways)][1]
 
 
-_View: TypeAlias = Callable[[Below], Below]
+_View: TypeAlias = Callable[[DownstreamCalls], DownstreamCalls]
 
 _Timed: TypeAlias = tuple[float, int, Step]
 """The negated seconds of a step, the number of calls that lead to it, and the step."""
@@ -297,7 +300,7 @@ class Paths:
         self._transit = transit
         self._graph = shared_graph()
         self._below: dict[_Key, tuple[Way, ...]] = {}
-        self._of_targets: dict[tuple[_Key, ...], Below] = {}
+        self._of_targets: dict[tuple[_Key, ...], DownstreamCalls] = {}
         self._folded: _MeasureCache = {}
         self._is_followed = cache(self._can_follow)
         self._leads_on = cache(self._has_more_below)
@@ -348,7 +351,7 @@ class Paths:
             for target, _, _ in target_keys:
                 _, target_answers = self._ranks_and_answers[target]
                 answers += target_answers
-            self._of_targets[target_keys] = Below(ways, answers)
+            self._of_targets[target_keys] = DownstreamCalls(ways, answers)
         below = self._of_targets[target_keys]
         return Step(call, part, below.at(part.share) if below else (), self._transit(call))
 

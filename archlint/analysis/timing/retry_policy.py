@@ -11,7 +11,7 @@ from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.requests.units import may_be_for
 from archlint.analysis.technology import does, limits_in_plan
-from archlint.analysis.timing.balancers import balancer_of, tries_on_the_path
+from archlint.analysis.timing.balancers import attempts_through_balancers, balancer_of
 from archlint.analysis.timing.proxies import default_wait, longest_wait
 from archlint.analysis.values import Derived, Known, Unknown, combine
 from archlint.system.elements import NONE, Call, Component, Send, Service, given, present, stated
@@ -202,7 +202,9 @@ def longest_try(call: Call) -> Derived[float]:
     if balancer is None or per_attempt < balancer.timeout:
         return _cached_known(per_attempt)
     outer = (longest_wait(network) for network in call.through if network is not balancer.network)
-    return _cached_known(min(per_attempt * tries_on_the_path(call, ("timeout",)), call.timeout or math.inf, *outer))
+    return _cached_known(
+        min(per_attempt * attempts_through_balancers(call, ("timeout",)), call.timeout or math.inf, *outer)
+    )
 
 
 def given_up_after(call: Call) -> tuple[float, Component] | None:

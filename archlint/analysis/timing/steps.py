@@ -48,15 +48,19 @@ class Step:
 
     call: Call
     part: LatencyTerm
-    ways: Below | tuple[()] = ()
+    ways: DownstreamCalls | tuple[()] = ()
     transit: Transit = DIRECT
 
 
-class Below(Sequence[Way]):
+class DownstreamCalls(Sequence[Way]):
     """The call sequences (ways) that a call's target makes, for a share of all requests. They are built lazily."""
 
     def __init__(
-        self, whole: tuple[Way, ...], answers: int, share: float = 1.0, others: dict[float, Below] | None = None
+        self,
+        whole: tuple[Way, ...],
+        answers: int,
+        share: float = 1.0,
+        others: dict[float, DownstreamCalls] | None = None,
     ) -> None:
         """Scale `whole`, the ways if every request gets there, to a share. `others` caches other shares."""
         self._whole = whole
@@ -64,25 +68,25 @@ class Below(Sequence[Way]):
         self.share = share
         self._others = {share: self} if others is None else others
 
-    def at(self, share: float) -> Below:
+    def at(self, share: float) -> DownstreamCalls:
         """Return these call sequences, scaled to a different share of all requests."""
         if share not in self._others:
-            self._others[share] = Below(self._whole, self._answers, share, self._others)
+            self._others[share] = DownstreamCalls(self._whole, self._answers, share, self._others)
         return self._others[share]
 
-    def whole(self) -> Below:
+    def whole(self) -> DownstreamCalls:
         """Return these ways for all requests, for a measure that does not depend on the share."""
         return self.at(1.0)
 
-    def at_least(self, rare: float = 0.0) -> Below:
+    def at_least(self, rare: float = 0.0) -> DownstreamCalls:
         """Return these ways with the share rounded down, for a lower bound. A share below `rare` becomes 0."""
         return self._with_rounded_share(rare, up=False)
 
-    def at_most(self, rare: float = 0.0) -> Below:
+    def at_most(self, rare: float = 0.0) -> DownstreamCalls:
         """Return these ways with the share rounded up, for an upper bound. A share below `rare` becomes 0."""
         return self._with_rounded_share(rare, up=True)
 
-    def _with_rounded_share(self, rare: float, *, up: bool) -> Below:
+    def _with_rounded_share(self, rare: float, *, up: bool) -> DownstreamCalls:
         """Return these ways with the share rounded to a logarithmic grid, to limit the number of distinct shares."""
         if self.share < rare:
             return self.at(0.0)

@@ -20,7 +20,7 @@ from archlint.analysis.load.instances import greatest, is_function, possible_zon
 from archlint.analysis.load.partitions.busiest_units import fewest_units, with_other_keys
 from archlint.analysis.load.partitions.hot_keys import can_have_hot_key, hot_key, partitions_of
 from archlint.analysis.load.partitions.lanes import Lane
-from archlint.analysis.load.plausibility import Assignment, Believed, believe
+from archlint.analysis.load.plausibility import Assignment, EffectiveValue, believe
 from archlint.analysis.load.rate_limits import admitted, is_per_instance
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.load.topics.consumer_demand import must_handle, peak_for_consumer
@@ -241,10 +241,10 @@ def first_in_group(consume: Consume) -> Consume:
     return min(sharing(consume), key=lambda member: member.consumer.name)
 
 
-def share_of_busiest(consume: Consume, active: int) -> Believed:
+def share_of_busiest(consume: Consume, active: int) -> EffectiveValue:
     """Return the share of the messages that the busiest of so many consumers gets, if all partitions get the same."""
     partitions = _assigned_partitions(consume)
-    return believe(Assignment(partitions, active)) if partitions else Believed(1 / active)
+    return believe(Assignment(partitions, active)) if partitions else EffectiveValue(1 / active)
 
 
 def consumers_for(consume: Consume, busy: float, hot: float = 0.0) -> float:

@@ -54,7 +54,7 @@ class Drain:
         return exceeds(self.rate, self.arriving)
 
 
-class Work(NamedTuple):
+class WorkPerMessage(NamedTuple):
     """The requests that one message causes at each component that it needs, and its calls to them."""
 
     amounts: Mapping[Component, Amount]
@@ -69,7 +69,7 @@ class Limit(NamedTuple):
     is_firm: bool = True
 
 
-Ceilings: TypeAlias = Callable[[Component, Work], Iterable[tuple[str, Limit]]]
+Ceilings: TypeAlias = Callable[[Component, WorkPerMessage], Iterable[tuple[str, Limit]]]
 """Gives further limits of a component at peak, each with the part of its load that counts: reads, writes or total."""
 
 
@@ -122,13 +122,15 @@ def _at_mean(limit: Limit, component: Component, part: str, load: Load) -> Limit
     return limit._replace(used=limit.used * mean / peak if peak else 0.0)
 
 
-def _declared_limits(component: Component, work: Work, amounts: Amounts, load: Load) -> list[Limit]:
+def _declared_limits(component: Component, work: WorkPerMessage, amounts: Amounts, load: Load) -> list[Limit]:
     totals = capacity_usages(component, amounts, load=load)
     per_message = capacity_usages(component, lambda part: work.amounts.get(part, Amount()), load=load)
     return [Limit(total.used, one.used) for total, one in zip(totals, per_message, strict=True)]
 
 
-def _held_resources(component: Component, work: Work, load: Load, latencies: Latencies) -> Iterator[tuple[str, Limit]]:
+def _held_resources(
+    component: Component, work: WorkPerMessage, load: Load, latencies: Latencies
+) -> Iterator[tuple[str, Limit]]:
     """Yield the component's pools, bulkheads and workers, at full scale."""
     for usage in held_by_requests(component, load, latencies):
         requests = load.at_least(component)
@@ -142,7 +144,7 @@ def _held_resources(component: Component, work: Work, load: Load, latencies: Lat
             yield "total", Limit(used, used * per_message / requests)
 
 
-def _work_per_message(consume: Consume, load: Load) -> Work:
+def _work_per_message(consume: Consume, load: Load) -> WorkPerMessage:
     """Return the calls and downstream requests that one consumed message has to wait for."""
     terms: Terms[_Node] = {consume: [(None, copies_read(consume))]}
     to_visit = list(terms)
@@ -163,7 +165,9 @@ def _work_per_message(consume: Consume, load: Load) -> Work:
         if isinstance(node, tuple):
             component, access = node
             amounts[component].add(requests, access)
-    return Work(dict(amounts), {node: count.value for node, count in counts.items() if isinstance(node, Call)})
+    return WorkPerMessage(
+        dict(amounts), {node: count.value for node, count in counts.items() if isinstance(node, Call)}
+    )
 
 
 def _next_nodes(node: _Node, consume: Consume, load: Load) -> Iterator[tuple[_Node, float]]:

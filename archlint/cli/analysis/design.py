@@ -12,7 +12,7 @@ from archlint.cli.output import to_stdout
 from archlint.cli.parameters import date_of, force_option, format_option, output_option
 from archlint.cli.queries import prices_option
 from archlint.engine import exit_codes
-from archlint.files.boundary import refuse_link_out
+from archlint.files.boundary import reject_link_out
 from archlint.files.errors import UsageError
 from archlint.files.shell import shell_words
 
@@ -81,7 +81,7 @@ def _read_requirements(file: str) -> Requirements:
     """Return the requirements in a file. Raises UsageError with a line for each mistake."""
     from archlint.design.requirements import requirements_of
 
-    refuse_link_out(file)
+    reject_link_out(file)
     requirements, document = requirements_of(Path(file).read_bytes(), file)
     if requirements is not None:
         return requirements

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING
 
 import click
 
-from archlint.cli.output import refuse_read_only, show_notes, to_file, to_stderr
+from archlint.cli.output import reject_read_only, show_notes, to_file, to_stderr
 from archlint.cli.queries import manifests_of, open_workspace, request_of
-from archlint.files.boundary import refuse_link_out, root_of, why_outside
+from archlint.files.boundary import reject_link_out, root_of, why_outside
 from archlint.files.errors import UsageError
 from archlint.manifest.field_paths import parent_of
 from archlint.phrases import counted
@@ -21,16 +21,16 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.loading import LoadedWorkspace
     from archlint.engine.request import Request
-    from archlint.queries.experiments.results import Result, Run
-    from archlint.queries.obligations.answer import Row
+    from archlint.queries.experiments.results import ExperimentResult, ExperimentRun
+    from archlint.queries.obligations.answer import ObligationRow
 
 
-def write(path: str, answer: list[Row], workspace: LoadedWorkspace, force: bool) -> str:
+def write(path: str, answer: list[ObligationRow], workspace: LoadedWorkspace, force: bool) -> str:
     """Write the experiments to a folder, and return the line for the user. Edited experiments are not replaced."""
-    from archlint.cli.overwrite_guard.own_files import Folder
+    from archlint.cli.overwrite_guard.own_files import GeneratedFolder
     from archlint.queries.experiments.folder import files
 
-    folder = Folder(path, "obligations", manifests_of(workspace), force)
+    folder = GeneratedFolder(path, "obligations", manifests_of(workspace), force)
     texts = files(answer, workspace.analyses)
     # Experiments are made to be adapted by hand.
     edited = folder.write(texts, keep=texts)
@@ -46,16 +46,16 @@ def record(files: tuple[str, ...], is_applied: bool, context: click.Context, say
     from archlint.files.discovery import read_source
     from archlint.manifest.text.decoding import encoding_of
     from archlint.queries.experiments.load_results import results_of_summary
-    from archlint.queries.experiments.results import Run, results_of_journal
+    from archlint.queries.experiments.results import ExperimentRun, results_of_journal
 
     request = request_of(context)
     if request.stand_in is not None:
         raise UsageError("--record edits a manifest and can't be used with --from")
-    results_by_manifest: dict[str, list[Result]] = {}
+    results_by_manifest: dict[str, list[ExperimentResult]] = {}
     for name in files:
-        refuse_link_out(name)
+        reject_link_out(name)
         content = read_source(Path(name)).content
-        run = Run(content.decode(encoding_of(content), "replace"), name)
+        run = ExperimentRun(content.decode(encoding_of(content), "replace"), name)
         manifest = _manifest_of(run, request, context)
         claims = _claims_of(manifest, request, context)
         read_results = results_of_journal if run.is_journal else results_of_summary
@@ -65,7 +65,9 @@ def record(files: tuple[str, ...], is_applied: bool, context: click.Context, say
         _record_in_manifest(manifest, results, is_applied, say)
 
 
-def _record_in_manifest(file: str, results: list[Result], is_applied: bool, say: Callable[[str], None]) -> None:
+def _record_in_manifest(
+    file: str, results: list[ExperimentResult], is_applied: bool, say: Callable[[str], None]
+) -> None:
     """Show the diff that records these results in one manifest, and write it if `is_applied`."""
     from difflib import unified_diff
 
@@ -75,7 +77,7 @@ def _record_in_manifest(file: str, results: list[Result], is_applied: bool, say:
     from archlint.manifest.text.credentials import without_credentials
     from archlint.manifest.text.decoding import encoding_of
 
-    refuse_link_out(file)
+    reject_link_out(file)
     source = read_source(Path(file))
     text, unrecorded = recorded(load(source.content, source.name).document, results)
     old_text = source.content.decode(encoding_of(source.content), "replace")
@@ -85,13 +87,13 @@ def _record_in_manifest(file: str, results: list[Result], is_applied: bool, say:
         route = parent_of(result.path)
         to_stderr(f"`{route}` {outcome} on {result.date}, but the manifest has no matching entry; add it by hand")
     if is_applied and text != old_text:
-        refuse_read_only(file)
+        reject_read_only(file)
         to_file(file, text, mark=source.content.startswith(BOM_UTF8))
     elif text != old_text:
         to_stderr(f"dry run; use --apply to update {file}")
 
 
-def _manifest_of(run: Run, request: Request, context: click.Context) -> str:
+def _manifest_of(run: ExperimentRun, request: Request, context: click.Context) -> str:
     """Return the path of the manifest that a test run belongs to."""
     if run.manifest is None:
         manifests = manifests_of(open_workspace(context, request))
@@ -106,7 +108,7 @@ def _manifest_of(run: Run, request: Request, context: click.Context) -> str:
     return run.manifest
 
 
-def _claims_of(manifest: str, request: Request, context: click.Context) -> list[Row]:
+def _claims_of(manifest: str, request: Request, context: click.Context) -> list[ObligationRow]:
     """Return the claims of one manifest, as `--write` computes them."""
     from archlint.engine.loading import load_workspace
     from archlint.queries.obligations.answer import rows

@@ -18,7 +18,7 @@ from archlint.phrases import listed_names
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
-    from archlint.cli.overwrite_guard.own_files import Folder
+    from archlint.cli.overwrite_guard.own_files import GeneratedFolder
     from archlint.queries.runbook.model import RunbookPage
 
 MAX_LISTED_NAMES = 8
@@ -37,7 +37,7 @@ def command(context: click.Context, /, names: tuple[str, ...], format: str, forc
     message (README.md), and Prometheus alert rules that link to the pages (alerts.yaml). Files that were written or
     edited by hand are only overwritten with --force.
     """
-    from archlint.cli.overwrite_guard.own_files import Folder
+    from archlint.cli.overwrite_guard.own_files import GeneratedFolder
     from archlint.queries.monitoring.unwatched import unwatched_components, unwatched_objectives
     from archlint.queries.runbook.alerts import alert_rules
     from archlint.queries.runbook.pages import pages
@@ -56,7 +56,7 @@ def command(context: click.Context, /, names: tuple[str, ...], format: str, forc
         put(as_markdown(answer, today, is_whole=bool(names)), None)
     else:
         texts = files(answer, alert_rules(answer, workspace.analyses, mapping), today)
-        _write_runbook(Folder(folder, "runbook", manifests_of(workspace), force), texts, is_part=bool(names))
+        _write_runbook(GeneratedFolder(folder, "runbook", manifests_of(workspace), force), texts, is_part=bool(names))
         labels = {page.name for page in answer}
         show_notes(
             unwatched_objectives(
@@ -85,7 +85,7 @@ def _reject_unknown(names: Sequence[str], answer: Sequence[RunbookPage], analyse
     raise UsageError(f"unknown component {listed_names(unknown)}; expected one of {shown_names}")
 
 
-def _write_runbook(folder: Folder, texts: Mapping[str, str], is_part: bool) -> None:
+def _write_runbook(folder: GeneratedFolder, texts: Mapping[str, str], is_part: bool) -> None:
     """Write the pages, the index and the alerts to the folder, and print a summary."""
     from archlint.cli.overwrite_guard.own_files import INDEX
 

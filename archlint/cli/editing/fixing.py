@@ -9,7 +9,7 @@ from difflib import unified_diff
 from pathlib import Path
 
 from archlint.cli.editing.pasted_answers import describe_recording
-from archlint.cli.output import refuse_read_only, to_files, to_stderr, to_stdout
+from archlint.cli.output import reject_read_only, to_files, to_stderr, to_stdout
 from archlint.editing.fixes import Fixer, Removal
 from archlint.editing.pasting import record_answers
 from archlint.editing.typo_fixes import count_fixable_errors
@@ -38,7 +38,7 @@ def fix(request: Request) -> bool:
     changes = [(before, after) for before, after in all_changes if _is_on_disk(before)]
     skipped = {before.name for before, _ in all_changes} - {before.name for before, _ in changes}
     for _, after in changes:
-        refuse_read_only(after.name)
+        reject_read_only(after.name)
     to_files({after.name: after.content for _, after in changes})
     messages += [(removal.before.name, line) for removal in removals for line in _describe_removal(removal)]
     to_stderr("\n".join(line for file, line in messages if file not in skipped))

@@ -20,7 +20,7 @@ _INPUT_PARAMETERS = ("paths", "manifest", "rules", "prices", "config", "baseline
 """Parameters of the commands that name files to be read."""
 
 
-def refuse_inputs(reports: Iterable[str], context: click.Context) -> None:
+def reject_inputs(reports: Iterable[str], context: click.Context) -> None:
     """Raise UsageError if a report would replace an input of the run, by mistake or by malice."""
     configured = _configured_inputs(context)
     for report in reports:

@@ -11,7 +11,7 @@ import re
 from collections.abc import Callable
 
 from archlint.cli.output import is_stream
-from archlint.files.boundary import refuse_link_out
+from archlint.files.boundary import reject_link_out
 from archlint.files.errors import UsageError
 from archlint.manifest.text.decoding import encoding_of
 from archlint.report.comment_heading import HEADING_START
@@ -102,9 +102,9 @@ _FIRST_LINE = re.compile(
 )
 
 
-def refuse_other_file(path: str, format: str) -> None:
+def reject_other_file(path: str, format: str) -> None:
     """Raise UsageError if the file at `path` is neither empty nor a report in `format`."""
-    refuse_link_out(path)
+    reject_link_out(path)
     if is_stream(path) or not os.path.isfile(path):
         return
     try:

@@ -10,7 +10,7 @@ from enum import Enum
 
 from archlint.cli.output import is_stream, show_notes, to_files
 from archlint.cli.overwrite_guard.marks import checksum, is_of_old_version, mark_of, marked
-from archlint.files.boundary import refuse_link_out, root_of
+from archlint.files.boundary import reject_link_out, root_of
 from archlint.files.discovery import READ_AT_MOST
 from archlint.files.errors import UsageError
 from archlint.files.paths import relative_path
@@ -48,11 +48,11 @@ def write_manifest(path: str, text: str, command: str, inputs: Iterable[str], fo
     to_files({path: marked(text, command)})
 
 
-class Folder:
+class GeneratedFolder:
     """A folder in which `command` writes files and their index. With `force` it replaces any other file."""
 
     def __init__(self, path: str, command: str, manifests: Sequence[str], force: bool) -> None:
-        refuse_link_out(path)
+        reject_link_out(path)
         if os.path.lexists(path) and not os.path.isdir(path):
             raise UsageError(f"cannot write to {path}: not a folder")
         self.path = path
@@ -155,7 +155,7 @@ def author_of(path: str, command: str, new_text: str | None = None) -> Author:
 
 def _read_text(path: str) -> str:
     """Return a file's text; empty if there is no file. A file that is not read in full will count as a user's."""
-    refuse_link_out(path)
+    reject_link_out(path)
     if is_stream(path) or not os.path.isfile(path):
         return ""
     try:

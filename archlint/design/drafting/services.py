@@ -36,7 +36,7 @@ from archlint.design.plan import (
 )
 from archlint.design.quantities import exact, rounded_up, written, written_share
 from archlint.design.requirements import External
-from archlint.design.sizing import FUNCTIONS_BUSY, Size
+from archlint.design.sizing import FUNCTIONS_BUSY, FleetSize
 from archlint.design.storage import HIT_RATIO, search_latency
 
 _IDEMPOTENCY_KEY = {"key": "request-id", "ttl": "30d"}
@@ -69,7 +69,7 @@ def _retrier(plan: Plan, group: ConsumerGroup) -> Fields:
     return _consumer(plan, group, calls)
 
 
-def _gateway(plan: Plan, size: Size) -> Fields:
+def _gateway(plan: Plan, size: FleetSize) -> Fields:
     """Return the manifest fields of the service that holds the open connections."""
     concurrency = _concurrency(size, HANDSHAKE)
     fields = _instance_fields(plan, size, HANDSHAKE, concurrency)
@@ -85,7 +85,7 @@ def _gateway(plan: Plan, size: Size) -> Fields:
     }
 
 
-def _serving_fields(size: Size, concurrency: int, drain: float) -> Fields:
+def _serving_fields(size: FleetSize, concurrency: int, drain: float) -> Fields:
     """Return the queue, health check, deploy and idle timeout of a service. `drain` is in seconds."""
     surge = max(1, size.count // 20)
     time = written(drain, "duration")
@@ -124,12 +124,12 @@ def _hold_time(plan: Plan, access: str) -> float:
     return plan.read.mean if access == "read" else plan.write.mean / records_per_write(plan.choice)
 
 
-def _concurrency(size: Size, service_time: float) -> int:
+def _concurrency(size: FleetSize, service_time: float) -> int:
     """Return an instance's concurrency: three times the requests in flight at its highest rate, plus a margin."""
     return round(rounded_up(16 + 3 * size.each * service_time, 2))
 
 
-def _function_fields(plan: Plan, size: Size, service_time: float) -> Fields:
+def _function_fields(plan: Plan, size: FleetSize, service_time: float) -> Fields:
     """Return the manifest fields of a service that runs as functions instead of machines.
 
     Each instance handles one request at a time, and no instance runs without load.
@@ -150,7 +150,7 @@ def _function_fields(plan: Plan, size: Size, service_time: float) -> Fields:
     }
 
 
-def _instance_fields(plan: Plan, size: Size, service_time: float, concurrency: int) -> Fields:
+def _instance_fields(plan: Plan, size: FleetSize, service_time: float, concurrency: int) -> Fields:
     """Return the zones, machine type, capacity and memory of a service, or its fields as functions."""
     if plan.choice.serverless:
         return _function_fields(plan, size, service_time)
@@ -309,7 +309,7 @@ def _breaker(plan: Plan, peak: float) -> Fields:
     return {"error_rate": "50%", "window": f"{seconds}s", "min_calls": min_calls, "half_open_after": "5s"}
 
 
-def _worker_calls(plan: Plan, size: Size) -> Iterator[Fields]:
+def _worker_calls(plan: Plan, size: FleetSize) -> Iterator[Fields]:
     """Yield the manifest fields of each call of the worker: to the store, the index, the gateway and the archive."""
     if plan.load.streamed:
         bulkhead = {"bulkhead": {"max_concurrent": _pool_size(plan, "write", size.each)}}

@@ -28,7 +28,7 @@ from archlint.analysis.availability.cuts import is_followed_with_others
 from archlint.analysis.availability.downtime import Budget, Failure
 from archlint.analysis.formulas.closures.bits import chosen
 from archlint.analysis.formulas.graph import Graph, cyclic_components, strongly_connected_components
-from archlint.engine.caching.outlines import ALL_SYSTEMS, CREDENTIALS, SYSTEM, WHOLE_SYSTEM, Link, Outline
+from archlint.engine.caching.outlines import ALL_SYSTEMS, CREDENTIALS, SYSTEM, WHOLE_SYSTEM, Outline, OutlineEdge
 from archlint.files.disk_cache import digest
 from archlint.records import dataclass
 
@@ -216,14 +216,14 @@ class _WorkspaceGraph:
         return 1 << self._first_file_of_system[system] if slash and system in self._first_file_of_system else 0
 
 
-def _links_to_only_topics(links: Sequence[Link], outlines: Iterable[Outline]) -> list[Link]:
+def _links_to_only_topics(links: Sequence[OutlineEdge], outlines: Iterable[Outline]) -> list[OutlineEdge]:
     """Return a link to the only topic of each broker that a call, a flow or a gateway may send to."""
     topics = (name for outline in outlines for name in _qualified_names(outline, outline.only_topics))
     topic_of = {topic.rpartition("/")[0]: topic for topic in topics}
     publishes = {(link.source, link.targets[0]) for link in links if link.plain and not link.is_call}
     # The link of a consumer, a publisher or a topic to its broker sends nothing more.
     return [
-        Link(link.source, (topic_of[broker],), plain=False)
+        OutlineEdge(link.source, (topic_of[broker],), plain=False)
         for link in links
         for broker in link.targets
         if broker in topic_of and (link.is_call or not link.plain)

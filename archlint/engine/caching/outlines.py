@@ -49,7 +49,7 @@ _DESCRIPTIVE_FIELDS = frozenset({"description", "owner", "tags"})
 
 
 @dataclass(frozen=True, slots=True)
-class Link:
+class OutlineEdge:
     """An edge from one component to others, each named `system/name`.
 
     `plain` means that it concerns only its two ends and what is upstream and downstream of them; for a call, the target
@@ -84,7 +84,7 @@ class Outline:
     """The topics that a call or flow can name by their broker."""
     groups: tuple[str, ...] = ()
     """The consumer groups. Links name them, and they belong to no file."""
-    links: tuple[Link, ...] = ()
+    links: tuple[OutlineEdge, ...] = ()
     named_topics: tuple[str, ...] = ()
     """The names that it uses as topics of other systems."""
     quotas: tuple[str, ...] = ()
@@ -185,7 +185,7 @@ def _qualified_name(component: Component) -> str:
     return component.name if isinstance(component, Outside) else f"{component.system.name}/{component.name}"
 
 
-def _links(system: System, sound: bool) -> Iterator[Link]:
+def _links(system: System, sound: bool) -> Iterator[OutlineEdge]:
     """Yield the links along which the system's components can affect each other or those of other systems."""
     yield from _message_links(system)
     for edge in system.dependencies:
@@ -196,7 +196,7 @@ def _links(system: System, sound: bool) -> Iterator[Link]:
             reached += (edge.source,)
         targets = tuple(map(_qualified_name, reached))
         fans_out = edge.call is not None and edge.call.spec.per_request > 1
-        yield Link(
+        yield OutlineEdge(
             _qualified_name(edge.source),
             targets,
             plain=len(targets) == 1 and is_plain_call(edge),
@@ -205,21 +205,22 @@ def _links(system: System, sound: bool) -> Iterator[Link]:
         )
         # Load also runs against an edge: from a store to its replicas and read models.
         if edge.kind in ("replica_of", "projection"):
-            yield Link(targets[0], (_qualified_name(edge.source),), plain=False)
+            yield OutlineEdge(targets[0], (_qualified_name(edge.source),), plain=False)
     for flow in system.flows.values():
         if flow.entry is not None and flow.through:
             yield from (
-                Link(_qualified_name(network), (_qualified_name(flow.entry),), plain=False) for network in flow.through
+                OutlineEdge(_qualified_name(network), (_qualified_name(flow.entry),), plain=False)
+                for network in flow.through
             )
-            yield Link(_qualified_name(flow.entry), tuple(map(_qualified_name, flow.through)), plain=False)
+            yield OutlineEdge(_qualified_name(flow.entry), tuple(map(_qualified_name, flow.through)), plain=False)
     if not sound or system.manifest.shadow or any(name in system.outside for name in _named_without_edge(system)):
         whole_system = f"{system.name}/{WHOLE_SYSTEM}"
         members = (*map(_qualified_name, system.components.values()), *system.outside)
-        yield Link(whole_system, members, plain=False)
-        yield from (Link(member, (whole_system,), plain=False) for member in members)
+        yield OutlineEdge(whole_system, members, plain=False)
+        yield from (OutlineEdge(member, (whole_system,), plain=False) for member in members)
 
 
-def _message_links(system: System) -> Iterator[Link]:
+def _message_links(system: System) -> Iterator[OutlineEdge]:
     """Yield the links from each publisher over its topic to each consumer, and from both to the broker.
 
     Consumers do not lead to each other, unless they divide the messages as one group.
@@ -227,15 +228,21 @@ def _message_links(system: System) -> Iterator[Link]:
     for publish in system.publishes:
         publisher = _qualified_name(publish.publisher)
         topic = _qualified_topic(publish)
-        yield from (Link(publisher, (topic,), plain=True), Link(publisher, (_broker_of_topic(topic),), plain=False))
+        yield from (
+            OutlineEdge(publisher, (topic,), plain=True),
+            OutlineEdge(publisher, (_broker_of_topic(topic),), plain=False),
+        )
     for consume in system.consumes:
         consumer = _qualified_name(consume.consumer)
         topic = _qualified_topic(consume)
         group = _consumer_group_name(consume)
-        yield from (Link(topic, (consumer,), plain=True), Link(consumer, (_broker_of_topic(topic), group), plain=True))
-        yield Link(group, (consumer,), plain=True)
+        yield from (
+            OutlineEdge(topic, (consumer,), plain=True),
+            OutlineEdge(consumer, (_broker_of_topic(topic), group), plain=True),
+        )
+        yield OutlineEdge(group, (consumer,), plain=True)
         if (dead_letter := consume.spec.dead_letter) is not None and dead_letter in system.outside:
-            yield Link(consumer, (dead_letter,), plain=False)
+            yield OutlineEdge(consumer, (dead_letter,), plain=False)
 
 
 def _qualified_topic(item: Publish | Consume) -> str:
@@ -290,10 +297,10 @@ def _needs_assumed_values(system: System) -> bool:
 
     The run then checks no system a second time without such values.
     """
-    from archlint.manifest.origins import origins_of, without_figures
+    from archlint.manifest.origins import origins_of, without_values
 
     assumed = [origin.path for origin in origins_of(system.document).values() if origin.is_assumed]
-    document = without_figures(system.document, assumed) if assumed else system.document
+    document = without_values(system.document, assumed) if assumed else system.document
     return document is None or not link([load_document(document)], system.technologies).systems
 
 

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.registry.registry import Registry
     from archlint.engine.system_checks import SystemChecker
-    from archlint.engine.trials import Linked
+    from archlint.engine.trials import LinkedManifests
     from archlint.files.discovery import Source
 
 Admitted = tuple[tuple[tuple[str, ...], str], ...]
@@ -85,7 +85,12 @@ class ReportPart:
 
 
 def parts_of(
-    report: Report, linked: Linked, checker: SystemChecker, settings_of: SettingsOf, admitted: Admitted, files: set[str]
+    report: Report,
+    linked: LinkedManifests,
+    checker: SystemChecker,
+    settings_of: SettingsOf,
+    admitted: Admitted,
+    files: set[str],
 ) -> Iterator[ReportPart]:
     """Yield one part of the report for each of the checked `files`."""
     findings = _group_by_file(report.findings)

@@ -20,7 +20,7 @@ from archlint.engine.findings.results import (
 )
 from archlint.engine.findings.scope import Scope
 from archlint.engine.findings.sites import Site
-from archlint.engine.gate.loading.sides import Side
+from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.live.drafting import draft_key
 from archlint.engine.live.drafts import Drafts
 from archlint.engine.live.errors import JoinError
@@ -44,12 +44,12 @@ from archlint.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import Settings, SettingsOf
-    from archlint.engine.live.joining import Joined
+    from archlint.engine.live.joining import JoinedManifest
     from archlint.engine.registry.registry import Registry
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
 
-CheckSide = Callable[["SettingsOf", "Registry", Sequence["Source"], "Request", Admits], Side]
+CheckSide = Callable[["SettingsOf", "Registry", Sequence["Source"], "Request", Admits], CheckedRevision]
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,7 +89,7 @@ class _CachedReport:
 class _CheckedSide:
     """One checked side of a comparison, and what the checks asked for."""
 
-    side: Side
+    side: CheckedRevision
     settings: set[str]
     """The files whose settings were asked for."""
     standings: dict[tuple[str, ...], Standing]
@@ -123,10 +123,10 @@ class ReportCache:
         else:
             debug("cache: %s for the report", "miss" if self._report is None else "hit")
 
-    def __call__(self, sources: Sequence[Source], request: Request, admits: Admits) -> Side:
+    def __call__(self, sources: Sequence[Source], request: Request, admits: Admits) -> CheckedRevision:
         """Return one checked side: from the cache if possible, else by running the checks and caching the report."""
         if self._report is not None:
-            return Side(self._report, sources, {}, request)
+            return CheckedRevision(self._report, sources, {}, request)
         if self._memory is None or not (sources is self._sources and request.tree is self._request.tree):
             return self._cached_base(sources, request, admits) or self._run_checks(sources, request, admits).side
         checked = self._reuse_base(request) or self._run_checks(sources, request, admits)
@@ -134,7 +134,7 @@ class ReportCache:
             self._store(self._key, to_json_data(self._to_cache_entry(checked)), checked.side.drafts, self._memory)
         return checked.side
 
-    def _store(self, key: object, entry: object, drafts: Mapping[str, Joined], memory: Memory) -> None:
+    def _store(self, key: object, entry: object, drafts: Mapping[str, JoinedManifest], memory: Memory) -> None:
         """Cache an entry together with the file reads of the drafts, unless the entry contains a credential."""
         if any(without_credentials(text) != text for text in set(_texts_in(entry))):
             debug("cache: the report is not kept, because it holds a credential")
@@ -273,9 +273,9 @@ class ReportCache:
             return None
         if revision is None:
             return self._rebuild_report(cached, self._sources)
-        from archlint.engine.gate.one_production import older_side_input
+        from archlint.engine.gate.one_production import input_for_base
 
-        request, sources = older_side_input(revision, self._sources, self._request)
+        request, sources = input_for_base(revision, self._sources, self._request)
         # If the revision does not have a drafted file, as when git ignores it, the comparison must run and report that.
         is_same = self._key_of(sources, request) == self._key and not any(map(revision.lacks, cached.files))
         return self._rebuild_report(cached, sources) if is_same and reads.holds_for(request.tree) else None
@@ -292,7 +292,7 @@ class ReportCache:
         waiver_ends = (finding.suppressed.until for finding in cached.findings if finding.suppressed)
         return cached.day <= today and all(end is None or today <= end for end in waiver_ends)
 
-    def _cached_base(self, sources: Sequence[Source], request: Request, admits: Admits) -> Side | None:
+    def _cached_base(self, sources: Sequence[Source], request: Request, admits: Admits) -> CheckedRevision | None:
         """Return the base revision of a comparison with today's cached report, or None if there is no such report.
 
         The run that let that revision pass has cached it. The side is still drafted, because the checks of changes need
@@ -309,7 +309,7 @@ class ReportCache:
         if any(admits(identity) != "old" for identity in cached.admitted):
             return None
         debug("cache: hit for the report on the older revision")
-        return Side(self._rebuild_report(cached, sources), sources, drafts, request)
+        return CheckedRevision(self._rebuild_report(cached, sources), sources, drafts, request)
 
     def _rebuild_report(self, cached: _CachedReport, sources: Sequence[Source]) -> Report:
         checks = all_checks(self._settings_of(source.name) for source in sources)
@@ -336,14 +336,14 @@ class ReportCache:
         )  # fmt: skip
 
 
-def _draft_live_manifests(sources: Sequence[Source], request: Request) -> dict[str, Joined]:
+def _draft_live_manifests(sources: Sequence[Source], request: Request) -> dict[str, JoinedManifest]:
     """Return the drafts of the live manifests among the sources, by file name."""
     drafts = Drafts()
     load_sources(list(filter(is_live, sources)), request, drafts)
     return drafts.of
 
 
-def _file_reads(drafts: Mapping[str, Joined]) -> dict[Read, object]:
+def _file_reads(drafts: Mapping[str, JoinedManifest]) -> dict[Read, object]:
     """Return all file reads that the drafts made, each with its result."""
     return {read: answer for draft in drafts.values() for read, answer in draft.reads.answers.items()}
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from archlint.engine.configuration.keys import suggestion
-from archlint.engine.configuration.search import Configuration, Stated
+from archlint.engine.configuration.search import Configuration, ConfiguredValue
 from archlint.knowledge.metrics.mapping import MetricMapping, built_in_mapping
 from archlint.records import replace
 
@@ -29,6 +29,8 @@ def metrics_of(configuration: Configuration) -> MetricMapping:
     )
 
 
-def _reject_unknown_convention(name: str, conventions: Collection[str], setting: Stated, *subpath: str) -> None:
+def _reject_unknown_convention(
+    name: str, conventions: Collection[str], setting: ConfiguredValue, *subpath: str
+) -> None:
     if name not in conventions:
         raise setting.error(f"unknown metrics convention `{name}`{suggestion(name, tuple(conventions))}", *subpath)

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class Stated:
+class ConfiguredValue:
     """A value in a configuration, with its `file` and its `path` in the settings of that file."""
 
     value: Any
@@ -60,16 +60,16 @@ class Configuration:
 
     files: tuple[ConfigurationFile, ...] = ()
 
-    def stated(self, key: str) -> Stated | None:
+    def stated(self, key: str) -> ConfiguredValue | None:
         """Return the value of a key in the last file that sets it, or None if no file does."""
         for file in reversed(self.files):
             if key in file.data:
-                return Stated(file.data[key], file, (key,))
+                return ConfiguredValue(file.data[key], file, (key,))
         return None
 
-    def lists(self, key: str) -> list[Stated]:
+    def lists(self, key: str) -> list[ConfiguredValue]:
         """Return the values of a key whose lists add up: those of plugins, then that of the last other file."""
-        values = [Stated(file.data[key], file, (key,)) for file in self.files if key in file.data]
+        values = [ConfiguredValue(file.data[key], file, (key,)) for file in self.files if key in file.data]
         team_values = [setting for setting in values if not setting.file.plugin]
         return [*(setting for setting in values if setting.file.plugin), *team_values[-1:]]
 
@@ -82,13 +82,13 @@ class Configuration:
         lists = reversed(self.lists("exclude"))
         return tuple(rules for setting in lists for rules in exclusion(setting.value, setting.file.folder))
 
-    def entries(self, key: str) -> dict[str, Stated]:
+    def entries(self, key: str) -> dict[str, ConfiguredValue]:
         """Return the entries of a table from all files. A later file replaces an entry of the same name."""
-        entries: dict[str, Stated] = {}
+        entries: dict[str, ConfiguredValue] = {}
         for file in self.files:
             for name, value in file.data.get(key, {}).items():
                 entries.pop(name, None)
-                entries[name] = Stated(value, file, (key, name))
+                entries[name] = ConfiguredValue(value, file, (key, name))
         return entries
 
 
@@ -205,7 +205,7 @@ class Configurations:
         _reject_mistakes(file)
         if "extend" not in file.data:
             return None
-        setting = Stated(file.data["extend"], file, ("extend",))
+        setting = ConfiguredValue(file.data["extend"], file, ("extend",))
         path = setting.located(setting.value)
         if file.plugin or not self._files.is_file(path):
             from archlint.engine.configuration.packaged import base_in_plugin

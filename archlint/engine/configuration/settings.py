@@ -6,7 +6,7 @@ import os
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from archlint.engine.configuration.file import Mistake
-from archlint.engine.configuration.search import NO_CONFIGURATION, Configuration, Configurations, Stated
+from archlint.engine.configuration.search import NO_CONFIGURATION, Configuration, Configurations, ConfiguredValue
 from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.engine.registry.registry import Registry
 from archlint.engine.registry.selection import (
@@ -153,7 +153,7 @@ def layers_of(configuration: Configuration) -> list[Layer]:
     return layers
 
 
-def matching_ignores(configuration: Configuration, name: str) -> list[Stated]:
+def matching_ignores(configuration: Configuration, name: str) -> list[ConfiguredValue]:
     """Return the entries of `per-file-ignores` that match the named manifest.
 
     A pattern is relative to the folder of its file.
@@ -211,7 +211,7 @@ def _selector_and_option_mistakes(configuration: Configuration, registry: Regist
     yield from _option_mistakes(configuration, registry)
 
 
-def _unknown_selectors(setting: Stated, registry: Registry) -> Iterator[Mistake]:
+def _unknown_selectors(setting: ConfiguredValue, registry: Registry) -> Iterator[Mistake]:
     """Yield a mistake for each selector in the list that matches no check."""
     for index, selector in enumerate(setting.value):
         problem = selector_problem(selector, registry)
@@ -264,7 +264,7 @@ def _merge_options(configuration: Configuration, registry: Registry) -> dict[str
     Raises UsageError if the merged options are invalid together.
     """
     merged: dict[str, dict[str, object]] = {}
-    last_table: dict[str, Stated] = {}
+    last_table: dict[str, ConfiguredValue] = {}
     for file in configuration.files:
         for name, setting in Configuration((file,)).entries("checks").items():
             code = given(registry.find(name)).code

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from archlint.engine.configuration.search import Configuration, Stated
+from archlint.engine.configuration.search import Configuration, ConfiguredValue
 from archlint.engine.configuration.settings import DEFAULT_PROFILE, CommandLine, SettingsFinder, matching_ignores
 from archlint.engine.registry.selection import Layer
 
@@ -59,21 +59,21 @@ def _selection_rows(configuration: Configuration, command_line: Layer) -> Iterat
     for key, from_command_line in (("extend-select", command_line.extend_select), ("ignore", command_line.ignore)):
         for file in configuration.files:
             if key in file.data:
-                yield _row(Stated(file.data[key], file, (key,)))
+                yield _row(ConfiguredValue(file.data[key], file, (key,)))
         if from_command_line:
             yield key, list(from_command_line), COMMAND_LINE
 
 
-def _leaf_rows(setting: Stated) -> Iterator[Row]:
+def _leaf_rows(setting: ConfiguredValue) -> Iterator[Row]:
     """Yield a row for each value in a nested table that is not a table itself."""
     if not isinstance(setting.value, dict):
         yield _row(setting)
         return
     for name, value in setting.value.items():
-        yield from _leaf_rows(Stated(value, setting.file, (*setting.path, name)))
+        yield from _leaf_rows(ConfiguredValue(value, setting.file, (*setting.path, name)))
 
 
-def _row(setting: Stated) -> Row:
+def _row(setting: ConfiguredValue) -> Row:
     """Return the dotted key, the value and the origin of a declared value."""
     return ".".join(map(_quote_key, setting.path)), setting.value, setting.origin
 

@@ -36,7 +36,7 @@ class OtherSystem:
 
 
 @dataclass(frozen=True, slots=True)
-class Unread:
+class UnreadSystem:
     """A system, or a path of `others`, that could not be read. `linked_to` are the own files that may need it.
 
     `reached_through` are the systems that pass requests on to it. `uses` are its references, such as `billing/ledger`;
@@ -100,7 +100,7 @@ class RemovedSystem:
 
 
 @dataclass(frozen=True, slots=True)
-class Others:
+class OtherSystems:
     """The other systems of a run. The base and the head get the same `copies`.
 
     `replaced` are the base commit's manifests that the comparison leaves out. `touched` are the own manifests
@@ -112,7 +112,7 @@ class Others:
 
     copies: tuple[Source, ...] = ()
     read: tuple[OtherSystem, ...] = ()
-    unread: tuple[Unread, ...] = ()
+    unread: tuple[UnreadSystem, ...] = ()
     removed: tuple[RemovedSystem, ...] = ()
     replaced: frozenset[str] = frozenset()
     touched: frozenset[str] = frozenset()
@@ -123,4 +123,4 @@ class Others:
     renamed: tuple[tuple[str, str], ...] = ()
 
 
-NO_OTHERS = Others()
+NO_OTHERS = OtherSystems()

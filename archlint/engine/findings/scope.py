@@ -33,7 +33,7 @@ class Scope:
     routes: Mapping[str, Sequence[tuple[str, Sequence[str]]]] = field(default_factory=dict)
     sites: Mapping[str, Site] = field(default_factory=dict)
 
-    def judged(self, code: str, system: str) -> bool:
+    def has_checked(self, code: str, system: str) -> bool:
         """Return whether the system's manifest is valid and the check ran on it."""
         return system in self.systems and code in self.codes_of.get(system, self.codes)
 

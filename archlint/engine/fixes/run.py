@@ -14,7 +14,7 @@ from archlint.engine.linting import load_and_link
 from archlint.engine.request import settings_finder
 from archlint.engine.running.advised_values import UnfitValueError
 from archlint.engine.running.trial_budget import MIN_TRIAL_COST, TrialBudget
-from archlint.engine.trials import Linked
+from archlint.engine.trials import LinkedManifests
 from archlint.files.live_manifests import is_live
 from archlint.plugin import quantity
 from archlint.records import replace
@@ -36,7 +36,7 @@ def try_fixes(
     sources: Sequence[Source],
     request: Request,
     registry: Registry,
-    whole: Linked | None,
+    whole: LinkedManifests | None,
     budget: TrialBudget,
     *,
     is_split: bool,

@@ -15,7 +15,7 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.registry.registry import Registry
     from archlint.engine.request import Request
-    from archlint.engine.trials import Linked
+    from archlint.engine.trials import LinkedManifests
     from archlint.files.discovery import Source
 
 Cache = Callable[[Sequence[str], Callable[[], list[TriedFix]]], list[TriedFix]]
@@ -32,7 +32,7 @@ def with_tried_fixes(
     *,
     registry: Registry,
     cache: Cache | None = None,
-    linked: Linked | None = None,
+    linked: LinkedManifests | None = None,
 ) -> Report:
     """Return the report with the remedies of its risks completed by trying their advised values.
 

@@ -17,7 +17,7 @@ from archlint.engine.linting import check_linked
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.running.advised_values import ReadValues, UnfitValueError, fields_of, with_fields
 from archlint.engine.suppression.admission import admit_all
-from archlint.engine.trials import Linked, Trials, TrialScope, with_edits
+from archlint.engine.trials import LinkedManifests, Trials, TrialScope, with_edits
 from archlint.manifest.loading import Loaded
 from archlint.manifest.overrides import AssumedSpans
 from archlint.manifest.text.reader import Document
@@ -39,7 +39,7 @@ class FixTrials:
 
     def __init__(
         self,
-        linked: Linked,
+        linked: LinkedManifests,
         request: Request,
         settings_of: SettingsOf,
         registry: Registry,

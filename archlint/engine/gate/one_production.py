@@ -11,13 +11,13 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.gate.cautions.listing import cautions_of
-from archlint.engine.gate.deciding.change import Compared
-from archlint.engine.gate.deciding.existing_suppressions import follow_older_acceptances, narrow_shared_acceptances
-from archlint.engine.gate.deciding.hidden_findings import add_blind_spots
+from archlint.engine.gate.deciding.change import ComparedProduction
+from archlint.engine.gate.deciding.existing_suppressions import follow_existing_suppressions, narrow_shared_acceptances
+from archlint.engine.gate.deciding.hidden_findings import add_hidden_risks
 from archlint.engine.gate.deciding.new_findings import Comparison
 from archlint.engine.gate.deciding.repeated_findings import drop_repeated_findings
 from archlint.engine.gate.edits.edited_sides import SideChecker, SideInput, check_sides
-from archlint.engine.gate.file_coverage.notes import mark_older_notes
+from archlint.engine.gate.file_coverage.notes import mark_existing_notes
 from archlint.engine.gate.loading.sides import system_of
 from archlint.engine.gate.suppression.new_ignores import ChangeAcceptances
 from archlint.engine.request import changes_cited_code
@@ -29,7 +29,7 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.findings.other_systems import Others, Unread
+    from archlint.engine.findings.other_systems import OtherSystems, UnreadSystem
     from archlint.engine.findings.results import FileVerdict, Report
     from archlint.engine.gate.teams.authors import Authors
     from archlint.engine.request import Request
@@ -45,7 +45,7 @@ def compare_production(
     check_side: SideChecker,
     settings_of: SettingsOf,
     baselines: Sequence[Baseline],
-) -> Compared:
+) -> ComparedProduction:
     """Compare one production with the base revision, and return a report in which only new findings count."""
     revision = request.revision
     assert revision is not None
@@ -53,7 +53,7 @@ def compare_production(
     def compare_with(base: Revision) -> Comparison:
         debug(_COMPARING, base.revision, base.commit[:12], len(base.changed))
         head_input = replace(request, revision=base, before=base.tree), sources
-        return compare(base, older_side_input(base, sources, request), head_input, check_side, settings_of)
+        return compare(base, input_for_base(base, sources, request), head_input, check_side, settings_of)
 
     # 1. Check both revisions, match their findings, and add the findings on the change itself.
     comparison = compare_with(revision)
@@ -95,7 +95,7 @@ def compare_production(
         unanswered = open_questions(comparison, other_parents)
         report = without_doubtful_fixes(report, unanswered)
     # 8. Name the checks that failed on the base, the notes that are old, and the systems that were not read.
-    report = mark_older_notes(_with_base_faults(report, comparison), comparison)
+    report = mark_existing_notes(_with_base_faults(report, comparison), comparison)
     needed = _needed_systems(comparison, request.others)
     systems = tuple(comparison.matching.pair(system_of(draft)) for draft in comparison.after.drafts.values())
     if any(draft.layers.declared_links for draft in comparison.after.drafts.values()):
@@ -104,7 +104,7 @@ def compare_production(
         report = replace(report, note_records=(*report.note_records, *overridden_lease_notes(systems)))
     unfollowed_loads = comparison.sides.joined.unfollowed if comparison.sides.joined else ()
     unfollowed = *unfollowed_loads, *comparison.unfollowed_code
-    return Compared(report, comparison.before, comparison.after, systems, needed, unfollowed, unanswered)
+    return ComparedProduction(report, comparison.before, comparison.after, systems, needed, unfollowed, unanswered)
 
 
 def compare(
@@ -119,7 +119,7 @@ def compare(
     sides = check_sides(base_input, head_input, check_side)
     comparison = Comparison(revision, sides, request, settings_of)
     # These findings need both reports. A manifest that is reported to hide a risk is not reported for that again.
-    hiding_manifests = add_blind_spots(comparison)
+    hiding_manifests = add_hidden_risks(comparison)
     if any(edit.effect for edit in sides.edits.declared):
         from archlint.engine.gate.deciding.manifest_findings import ManifestFindings
 
@@ -141,7 +141,7 @@ def compare(
 
         review_code(comparison)
     narrow_shared_acceptances(comparison)
-    follow_older_acceptances(comparison)
+    follow_existing_suppressions(comparison)
     drop_repeated_findings(comparison)  # last: it needs all new findings
     if comparison.after.drafts:
         from archlint.engine.gate.suppression.one_edit import join_findings_of_one_edit
@@ -162,7 +162,7 @@ def _needs_code_review(revision: Difference, old: Sequence[Source], head_input: 
     return any(map(may_cite_code, edited)) or changes_cited_code(revision, new, request)
 
 
-def _needed_systems(comparison: Comparison, others: Others) -> tuple[Unread, ...]:
+def _needed_systems(comparison: Comparison, others: OtherSystems) -> tuple[UnreadSystem, ...]:
     """Return the systems that were not read, but are needed to check the change."""
     linked = [unread for unread in others.unread if not unread.linked_to.isdisjoint(others.touched)]
     if not linked:
@@ -181,7 +181,7 @@ def _authors_of(comparison: Comparison, request: Request) -> Authors | None:
     return Authors(comparison, comparison.sides.joined, request)
 
 
-def older_side_input(revision: Revision, sources: Sequence[Source], request: Request) -> SideInput:
+def input_for_base(revision: Revision, sources: Sequence[Source], request: Request) -> SideInput:
     """Return the request and the manifests for checking the base revision, given those for the head."""
     if revision.commit and request.stand_in is None:
         own_names = [source.name for source in sources if not source.is_other]

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.deciding.change import ComparedProduction
 from archlint.engine.gate.edits.edited_sides import SideChecker
 from archlint.engine.gate.file_coverage.notes import changed_policy, gate_notes
-from archlint.engine.gate.file_coverage.uncompared import add_not_judged, add_uncompared, add_unread_files
-from archlint.engine.gate.loading.older_errors import with_older_errors_corrected
-from archlint.engine.gate.loading.sides import Side
-from archlint.engine.gate.one_production import compare_production, older_side_input
+from archlint.engine.gate.file_coverage.uncompared import add_unchecked_files, add_uncompared, add_unread_files
+from archlint.engine.gate.loading.older_errors import with_base_errors_corrected
+from archlint.engine.gate.loading.sides import CheckedRevision
+from archlint.engine.gate.one_production import compare_production, input_for_base
 from archlint.engine.gate.teams.broken_manifests import without_broken_manifests
 from archlint.engine.suppression.admission import admit_all
 from archlint.engine.teams.coverage import with_others_named
@@ -42,9 +42,9 @@ def check_change(
     """Compare the working tree with the base revision, and return a report in which only new findings count."""
     assert request.revision is not None
     unfollowed: list[FileVerdict] = []
-    displacing: list[Compared] = []
+    displacing: list[ComparedProduction] = []
 
-    def compare(manifests: Sequence[Source], pair_request: Request) -> Compared:
+    def compare(manifests: Sequence[Source], pair_request: Request) -> ComparedProduction:
         """Compare the two revisions for these manifests, and for the productions of the request."""
         is_first = all(pair.is_first for pair in pair_request.productions)
         with stage("compare (with both revisions)"):
@@ -57,10 +57,12 @@ def check_change(
                 baselines if is_first else [baseline.with_known_places() for baseline in baselines],
             )
 
-    def with_tried_fixes(compared: Compared, manifests: Sequence[Source], pair_request: Request) -> Compared:
+    def with_tried_fixes(
+        compared: ComparedProduction, manifests: Sequence[Source], pair_request: Request
+    ) -> ComparedProduction:
         return replace(compared, report=try_fixes(compared.report, manifests, pair_request, compared.after.report))
 
-    def compare_and_try_fixes(manifests: Sequence[Source], pairs: Sequence[ProductionPair]) -> Compared:
+    def compare_and_try_fixes(manifests: Sequence[Source], pairs: Sequence[ProductionPair]) -> ComparedProduction:
         pair_request = _request_for(pairs, request)
         compared = compare(manifests, pair_request)
         unfollowed.extend(compared.unfollowed)
@@ -68,9 +70,9 @@ def check_change(
             displacing.append(compared)
         return with_tried_fixes(compared, manifests, pair_request)
 
-    def check_base(manifests: Sequence[Source]) -> Side:
+    def check_base(manifests: Sequence[Source]) -> CheckedRevision:
         assert request.revision is not None
-        base_request, _ = older_side_input(request.revision, sources, default_request)
+        base_request, _ = input_for_base(request.revision, sources, default_request)
         return checker_for(sources, default_request)(manifests, base_request, admit_all)
 
     default_request = _request_for((), request)
@@ -78,7 +80,7 @@ def check_change(
     if request.stand_in is None and (readable := without_broken_manifests(default_comparison, sources, request)):
         readable_request, readable_sources = readable
         return check_change(readable_sources, readable_request, checker_for, settings_of, baselines, try_fixes)
-    if corrected := with_older_errors_corrected(
+    if corrected := with_base_errors_corrected(
         default_comparison.before, default_comparison.after, request, check_base
     ):
         corrected_request, notes = corrected
@@ -96,9 +98,9 @@ def check_change(
     else:
         report = add_uncompared(report, request.revision, request)
     report = add_unread_files(report, default_comparison, sources, request)
-    report = add_not_judged(report, (*unfollowed, *default_comparison.unfollowed))
+    report = add_unchecked_files(report, (*unfollowed, *default_comparison.unfollowed))
     first = displacing[0] if displacing else default_comparison
-    report = add_not_judged(report, first.unanswered)
+    report = add_unchecked_files(report, first.unanswered)
     # Name what the change does to the way in which it and later changes are checked.
     policy = changed_policy(request.revision, sources, request)
     report = report.with_first_notes(map(Note, gate_notes(request.revision, sources, request, report, policy)))

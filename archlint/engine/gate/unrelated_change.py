@@ -95,7 +95,7 @@ def _configurations(request: Request, revision: Revision, manifests: Sequence[So
     """Return today's configurations of the run and of its manifests, each once. The first is that of the run."""
     if request.configurations is None:
         return []
-    today = request.configurations.at(revision.newer.with_untracked)
+    today = request.configurations.at(revision.head.with_untracked)
     configurations = (today.of_run(), *(today.of_manifest(manifest.name) for manifest in manifests))
     return list({id(configuration): configuration for configuration in configurations}.values())
 

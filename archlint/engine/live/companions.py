@@ -7,14 +7,14 @@ from collections.abc import Sequence
 from archlint.analysis.precautions.table import UNSET
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.results import ReportedAlternative, with_sentence
-from archlint.engine.live.fixes import Subject
+from archlint.engine.live.fixes import FixSubject
 from archlint.manifest.field_paths import format_route
 from archlint.production.conflicts import Correction, Settings, folded, has_constraints, settings_of
 from archlint.records import replace
 
 
 def with_companions(
-    fix: Sequence[ReportedAlternative], number: int, subject: Subject, steps: Sequence[FixStep]
+    fix: Sequence[ReportedAlternative], number: int, subject: FixSubject, steps: Sequence[FixStep]
 ) -> Sequence[ReportedAlternative]:
     """Return the fix with the further steps that the platform requires before it accepts alternative `number`."""
     if not fix[number].values and not any(step.value for step in steps):
@@ -43,7 +43,7 @@ def _as_step(correction: Correction) -> FixStep:
 
 
 def _changes(
-    alternative: ReportedAlternative, subject: Subject, steps: Sequence[FixStep], settings: Settings
+    alternative: ReportedAlternative, subject: FixSubject, steps: Sequence[FixStep], settings: Settings
 ) -> dict[str, str]:
     """Return the new value of each constrained key that the alternative changes."""
     fields = subject.advised_fields
@@ -67,7 +67,7 @@ def _changes(
     return changes
 
 
-def _holds_field(settings: Settings, key: str, subject: Subject) -> bool:
+def _holds_field(settings: Settings, key: str, subject: FixSubject) -> bool:
     """Return whether the key gets its value from the subject's line. One variable can set several keys."""
     part = settings.part(key)
     if part.text() != str(subject.value):

@@ -16,21 +16,21 @@ from archlint.files.paths import relative_path
 from archlint.files.revision import Revision
 from archlint.files.tree import Tree
 from archlint.importers.drafting.draft import Remark
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.importers.selection.environments import PRODUCTION
 from archlint.importers.selection.record import Choice
 from archlint.records import replace
 
 
 def import_comparable(
-    request: Request, sources: Sequence[Asked], objective: str | None, choice: Choice, base: Imported | None
+    request: Request, sources: Sequence[SourceRequest], objective: str | None, choice: Choice, base: Imported | None
 ) -> Imported:
     """Import the deployment files from the request's tree, so that the result is comparable with `base`.
 
     `base` is the import of the same sources and options at the base revision, if the run has one.
     """
 
-    def read(sources: Sequence[Asked], choice: Choice) -> Imported:
+    def read(sources: Sequence[SourceRequest], choice: Choice) -> Imported:
         """Import these sources, or reuse the older import if none of the files that it read has changed."""
         stdin = request.stdin if request.stand_in else None
         tree = request.tree
@@ -54,7 +54,7 @@ def import_comparable(
         for source in sources:
             base_paths = [_path_at_revision(path, revision) for path in source.paths]
             if existing_paths := tuple(filter(None, base_paths)):
-                base_sources.append(Asked(source.source, existing_paths))
+                base_sources.append(SourceRequest(source.source, existing_paths))
         try:
             return read(base_sources, replace(choice, values=values, var_files=var_files))
         except UsageError:  # the environment is new
@@ -83,7 +83,7 @@ def _memory_of_comparison(request: Request) -> Memory | None:
     return next((imported.memory for imported in earlier), None)
 
 
-def import_key(sources: Sequence[Asked], choice: Choice, tree: Tree) -> object:
+def import_key(sources: Sequence[SourceRequest], choice: Choice, tree: Tree) -> object:
     """Return a cache key for an import: its sources, its choice of production, and the roots of their repositories."""
     # The roots are added because no tree has them: only a `.git` shows them.
     paths = (

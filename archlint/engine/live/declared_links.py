@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.importers.selection.record import DeclaredLink
 from archlint.manifest.field_paths import targets_of_link
 from archlint.manifest.layering import links_of
 from archlint.manifest.layers import DEPLOYED, ELSEWHERE, Layers
-from archlint.manifest.matching import Matching, Node, components_of
+from archlint.manifest.matching import DraftNode, Matching, components_of
 from archlint.manifest.text.problems import Path
 
 _Components = Mapping[str, tuple[str, dict[str, Any]]]
@@ -52,14 +52,14 @@ def _deployed_name(name: str, fields: dict[str, Any]) -> str:
     return name if deployed == ELSEWHERE else deployed
 
 
-def take_link_settings(manifest_data: dict[str, Any], finished: Finished, matching: Matching) -> None:
+def take_link_settings(manifest_data: dict[str, Any], finished: FinishedDraft, matching: Matching) -> None:
     """Move the settings of declared links from the fitted draft to `link_settings`, and drop the stand-ins."""
     nodes = {node.source: node for _, node in matching.tree.walk()}
     settings = {key: nodes[source] for key, source in finished.declared_links.items() if source in nodes}
     for path, link in declared_links(manifest_data):
         if link.key in settings:
             matching.link_settings.setdefault(path, settings[link.key])
-    removed: set[Node] = set(settings.values())
+    removed: set[DraftNode] = set(settings.values())
     for source in finished.stand_ins & nodes.keys():
         # Other workloads may call a database, so it stays if the manifest no longer has it.
         if source[1] in matching.names or source[0] != "datastores":
@@ -67,7 +67,7 @@ def take_link_settings(manifest_data: dict[str, Any], finished: Finished, matchi
     matching.tree.drop(removed)
 
 
-def overridden_leases(layers: Layers, finished: Finished) -> frozenset[Path]:
+def overridden_leases(layers: Layers, finished: FinishedDraft) -> frozenset[Path]:
     """Return the path of each declared `lease` that takes the place of its queue's or subscription's."""
     leases = (
         (*path, "lease") for path, source in layers.declared_links.items() if (*source, "lease") in finished.defaults

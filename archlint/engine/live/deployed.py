@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.engine.live.drafted_system import DraftedSystem
-from archlint.engine.live.joining import Joined
+from archlint.engine.live.joining import JoinedManifest
 from archlint.engine.live.links.revision import DraftedLinks
 from archlint.production.identity import Address
 from archlint.production.model import Impact
@@ -12,13 +12,13 @@ from archlint.records import replace
 from archlint.system.elements import NONE
 
 
-class Deployed:
+class DeployedRevision:
     """The production and the drafted system of one revision.
 
     If `draft` joins older files with a newer manifest, `as_committed` joins them with the manifest that they had.
     """
 
-    def __init__(self, draft: Joined, as_committed: Joined | None = None) -> None:
+    def __init__(self, draft: JoinedManifest, as_committed: JoinedManifest | None = None) -> None:
         self.drafted = DraftedSystem(draft)
         links = DraftedLinks(self.drafted, as_committed or draft)
         self.production = replace(draft.production, impact=self._impact, links=links)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import cached_property
 
-from archlint.engine.live.joining import Joined
+from archlint.engine.live.joining import JoinedManifest
 from archlint.manifest.loading import load_document
 from archlint.manifest.text.problems import Path
 from archlint.production.identity import Address
@@ -18,7 +18,7 @@ from archlint.system.workspace import link
 class DraftedSystem:
     """Looks up the components of a draft by address and by name."""
 
-    def __init__(self, draft: Joined) -> None:
+    def __init__(self, draft: JoinedManifest) -> None:
         imported = draft.imported
         self.production = imported.production
         self._imported = imported

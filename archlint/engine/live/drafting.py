@@ -8,13 +8,13 @@ from archlint.engine.findings.manifest_errors import UNKNOWN_REFERENCE
 from archlint.engine.live.comparable import import_comparable, import_key
 from archlint.engine.live.errors import JoinError
 from archlint.engine.live.from_field import empty_folder_problems, read_from_field
-from archlint.engine.live.joining import Joined
+from archlint.engine.live.joining import JoinedManifest
 from archlint.engine.request import FromFiles, Request
 from archlint.files.errors import UsageError
 from archlint.files.inventory import ProductionPair
 from archlint.files.log import debug
 from archlint.importers.drafting.flows import SYSTEM_OBJECTIVE
-from archlint.importers.importing import Asked, Imported
+from archlint.importers.importing import Imported, SourceRequest
 from archlint.importers.selection.productions import choose_production
 from archlint.importers.selection.record import Choice
 from archlint.manifest.layers import FROM
@@ -23,7 +23,7 @@ from archlint.manifest.text.reader import Document
 from archlint.records import replace
 
 
-def draft_for(manifest: Document, request: Request) -> Joined:
+def draft_for(manifest: Document, request: Request) -> JoinedManifest:
     """Join a valid manifest that has `from` with its files. Raises JoinError, and for `--from` UsageError."""
     files = _files_to_read(manifest, request)
     if request.from_files is not None:
@@ -43,12 +43,12 @@ def draft_for(manifest: Document, request: Request) -> Joined:
     return _join(manifest, last[manifest.name], request, is_written=request.stand_in is None)
 
 
-def _join(manifest: Document, imported: Imported, request: Request, *, is_written: bool) -> Joined:
+def _join(manifest: Document, imported: Imported, request: Request, *, is_written: bool) -> JoinedManifest:
     """Return the manifest joined with the import. Reuse the last result if neither has changed."""
     last = request.imports.joined.get(manifest.name)
-    if isinstance(last, Joined) and last.imported is imported and last.manifest.text == manifest.text:
+    if isinstance(last, JoinedManifest) and last.imported is imported and last.manifest.text == manifest.text:
         return last
-    joined = Joined(manifest, imported, is_written)
+    joined = JoinedManifest(manifest, imported, is_written)
     request.imports.joined[manifest.name] = joined
     return joined
 
@@ -147,7 +147,7 @@ def _read_for_manifest(files: FromFiles, request: Request) -> Imported:
     return imported
 
 
-def _draft_without_manifest(stand_in: Document, files: FromFiles, request: Request) -> Joined:
+def _draft_without_manifest(stand_in: Document, files: FromFiles, request: Request) -> JoinedManifest:
     """Import the files of `--from`, and join them with the stand-in manifest.
 
     Raises UsageError if no revision has a component or anything else that deploys.
@@ -160,10 +160,10 @@ def _draft_without_manifest(stand_in: Document, files: FromFiles, request: Reque
     message = _no_component_message(files.asked, imported)
     if not imported.production.objects:
         raise UsageError(message)
-    return Joined(stand_in, imported, is_written=False, no_components_error=message)
+    return JoinedManifest(stand_in, imported, is_written=False, no_components_error=message)
 
 
-def _no_component_message(sources: Sequence[Asked], imported: Imported) -> str:
+def _no_component_message(sources: Sequence[SourceRequest], imported: Imported) -> str:
     """Return the error message that the given paths describe no component, with the likely reason."""
     paths = ", ".join(path for source in sources for path in source.paths)
     remarks = imported.errors or imported.remarks

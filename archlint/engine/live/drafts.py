@@ -10,7 +10,7 @@ from archlint.records import dataclass, field, replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report
-    from archlint.engine.live.joining import Joined
+    from archlint.engine.live.joining import JoinedManifest
     from archlint.manifest.pasted.answers import Join
     from archlint.manifest.text.reader import Document
     from archlint.system.elements import Element
@@ -24,7 +24,7 @@ class Drafts:
     `ignores` has the ignore comments in the deployment files of each system, once they are applied.
     """
 
-    of: dict[str, Joined] = field(default_factory=dict)
+    of: dict[str, JoinedManifest] = field(default_factory=dict)
     unread: list[str] = field(default_factory=list)
     ignores: dict[str, list[Element]] = field(default_factory=dict)
 
@@ -72,13 +72,13 @@ class Drafts:
         )
 
 
-def _join_again(draft: Joined, manifest: Document) -> Document:
+def _join_again(draft: JoinedManifest, manifest: Document) -> Document:
     from archlint.engine.live.errors import JoinError
-    from archlint.engine.live.joining import Joined
+    from archlint.engine.live.joining import JoinedManifest
     from archlint.manifest.pasted.answers import RejectionError
 
     try:
-        return Joined(manifest, draft.imported).document
+        return JoinedManifest(manifest, draft.imported).document
     except JoinError as error:
         raise RejectionError(error.problems[0].message) from error
 

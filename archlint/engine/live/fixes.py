@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from itertools import product
 
-from archlint.analysis.precautions.table import Target
+from archlint.analysis.precautions.table import PrecautionTarget
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding, with_sentence
 from archlint.engine.live.chart_values import redundancy_instruction
@@ -75,7 +75,7 @@ def field_of(path: Path) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Subject:
+class FixSubject:
     """The field that a remedy changes. `path` leads to it in the draft, and `source` drafted its component.
 
     `is_stated` means that `origin` is the place of exactly that field, and not of its component. If `has_other_hosts`
@@ -115,9 +115,11 @@ class Subject:
         return (text or "").partition("_")[0].lower()
 
     @property
-    def target(self) -> Target:
+    def target(self) -> PrecautionTarget:
         deployment = self.deployment
-        return Target(str(self.path[1]), frozenset([deployment.type]), conditions=frozenset([deployment.format]))
+        return PrecautionTarget(
+            str(self.path[1]), frozenset([deployment.type]), conditions=frozenset([deployment.format])
+        )
 
     @property
     def slug(self) -> str:
@@ -168,7 +170,7 @@ class Remedies:
         self._sources = list(filter(has_format_keys, sources))
         self._source_by_file: dict[SourceFile, str | None] = {}
 
-    def translate(self, finding: ReportedFinding, subject: Subject) -> Sequence[ReportedAlternative]:
+    def translate(self, finding: ReportedFinding, subject: FixSubject) -> Sequence[ReportedAlternative]:
         """Return the finding's Fix with the keys of its deployment file, and with an instruction for that format."""
         if subject.source not in DEPLOYED or subject.path[2:3] == ("no_effect",):  # that has the file's own keys
             return finding.alternatives
@@ -220,7 +222,9 @@ class Remedies:
         fix = [replace(alternative, text=_without_repeated_keys(alternative.text, covered)) for alternative in fix]
         return _with_instruction(fix, index, _fit_to_files(instruction, subject, setter))
 
-    def _choose_instruction(self, finding: ReportedFinding, source: str, subject: Subject, setter: str) -> Instruction:
+    def _choose_instruction(
+        self, finding: ReportedFinding, source: str, subject: FixSubject, setter: str
+    ) -> Instruction:
         """Return the instruction that says which key to set in this format. It may be empty."""
         instruction = _instruction(finding.selector, source, subject)
         if not instruction and subject.field in _REPLICA_FIELDS and not _names_field(finding, subject.field):
@@ -231,7 +235,7 @@ class Remedies:
             return Instruction(_SET_KEYS, (FixStep(key, ADVISED_VALUE),))
         return instruction
 
-    def translate_key(self, text: str, advised: AdvisedValue, subject: Subject) -> str:
+    def translate_key(self, text: str, advised: AdvisedValue, subject: FixSubject) -> str:
         """Return the text with the subject's field replaced by its key and its place in a deployment file.
 
         This is for a finding that stays in the manifest.
@@ -247,7 +251,7 @@ class Remedies:
         return rewrite_quotes(text, convert).replace(f"`{name}`", f"`{key}` ({subject.origin})", 1)
 
     def _with_keys_of_files(
-        self, alternative: ReportedAlternative, source: str, subject: Subject, setter: str
+        self, alternative: ReportedAlternative, source: str, subject: FixSubject, setter: str
     ) -> ReportedAlternative:
         """Return the alternative with its steps, and with the file's key and unit for each field that it quotes."""
         keys = subject.keys_in(source)
@@ -268,7 +272,7 @@ class Remedies:
         steps = tuple(step for field in fields for step in _steps_for_field(field, keys))
         return replace(alternative, text=rewrite_quotes(alternative.text, translate), steps=steps)
 
-    def _key_to_edit(self, field: str, source: str, subject: Subject, setter: str) -> str:
+    def _key_to_edit(self, field: str, source: str, subject: FixSubject, setter: str) -> str:
         """Return the key to edit for a field: the key that sets it today if that is known, else the usual key."""
         usual = subject.keys_in(source).key(field)
         origin = subject.places.get(field)
@@ -281,7 +285,7 @@ class Remedies:
             return _key_of_count(subject) or usual
         return usual
 
-    def _key_at(self, origin: Origin, subject: Subject, usual: str) -> str:
+    def _key_at(self, origin: Origin, subject: FixSubject, usual: str) -> str:
         """Return the key that sets the value at this place, or `usual` if that key is not known."""
         if origin.is_absent:
             return origin.absent_key or usual
@@ -291,7 +295,7 @@ class Remedies:
             return setter or usual
         return _key_of_number(origin, usual)
 
-    def _count_instruction(self, source: str, subject: Subject, setter: str) -> Instruction:
+    def _count_instruction(self, source: str, subject: FixSubject, setter: str) -> Instruction:
         """Return the instruction that sets the number of instances. With an autoscaler, it sets the bounds."""
         if subject.deployment.type == "Pod":
             return Instruction(_BARE_POD, (FixStep(_REPLICAS_KEY, ADVISED_VALUE),))
@@ -319,7 +323,7 @@ class Remedies:
 
 
 def _instruction_of_installer(
-    finding: ReportedFinding, subject: Subject, source: str, setter: str
+    finding: ReportedFinding, subject: FixSubject, source: str, setter: str
 ) -> Instruction | None:
     """Return the input or value to set in a call of a module or a release of a chart; empty if that is not known.
 
@@ -339,7 +343,7 @@ def _instruction_of_installer(
     return None if setter else Instruction()
 
 
-def _chart_instruction(finding: ReportedFinding, subject: Subject, setter: str, count: str) -> Instruction:
+def _chart_instruction(finding: ReportedFinding, subject: FixSubject, setter: str, count: str) -> Instruction:
     """Return which values of a well-known chart give it more pods or a failover; empty for anything else."""
     chart = subject.item.part[KNOWN_CHART] if subject.item else None
     if not chart:
@@ -353,7 +357,7 @@ def _chart_instruction(finding: ReportedFinding, subject: Subject, setter: str, 
     return Instruction()
 
 
-def _members_instruction(subject: Subject, count: str) -> str:
+def _members_instruction(subject: FixSubject, count: str) -> str:
     """Return how a cluster gets this number of instances from `count` or `for_each`; "" for anything else."""
     origin = subject.resource.counted_at if subject.resource else None
     if origin is None or subject.field != "nodes" or not count or is_reached(str(subject.value), count):
@@ -371,7 +375,7 @@ def _members_instruction(subject: Subject, count: str) -> str:
     return f"Add entries to `{key}` until the cluster has {count} instances."
 
 
-def _fit_to_files(instruction: Instruction, subject: Subject, field_setter: str = "") -> Instruction:
+def _fit_to_files(instruction: Instruction, subject: FixSubject, field_setter: str = "") -> Instruction:
     """Return the instruction without the steps that are done, and with what sets each remaining key today."""
     values = subject.current_values
     if values is not None:
@@ -453,12 +457,12 @@ def _in_unit_of_key(quote: Quote, values: Iterable[AdvisedValue], keys: FormatKe
     return quote
 
 
-def instruction_for_key(check: str, subject: Subject) -> Instruction:
+def instruction_for_key(check: str, subject: FixSubject) -> Instruction:
     """Return the instruction that says where its source sets the field; empty if there is none."""
     return _instruction(check, subject.source, subject).with_value("")
 
 
-def _key_of_count(subject: Subject) -> str:
+def _key_of_count(subject: FixSubject) -> str:
     """Return the key at the subject's place if its number is the subject's value, else ""
 
     They differ if the count is a sum, or if the key counts something else, such as the replicas next to a leader.
@@ -487,14 +491,14 @@ def _has_other_keys(source: str, origin: Origin) -> bool:
     return bool(key_path(origin)) or (source == "kubernetes" and not _OBJECT_OR_PATCH.search(origin.file.text))
 
 
-def _instruction(check: str, source: str, subject: Subject) -> Instruction:
+def _instruction(check: str, source: str, subject: FixSubject) -> Instruction:
     """Return the most specific instruction in format_fixes.tsv for the check, source and subject. It may be empty."""
     fields = (f"engine={subject.engine}", excerpt_of(subject.origin), subject.field, ANY)
     rows = product([check], [source], (subject.deployment.type, subject.slug, ANY), fields)
     return next(filter(None, map(format_fixes().get, rows)), Instruction())
 
 
-def _rewrite_field_without_key(subject: Subject, quote: Quote) -> str:
+def _rewrite_field_without_key(subject: FixSubject, quote: Quote) -> str:
     """Return the text with plain words for a manifest field that the format lacks. Anything else stays quoted."""
     field = quote.field
     if not _manifest_keys().issuperset(field.split(".")) or subject.field == f"settings.{field}":
@@ -507,7 +511,7 @@ def _rewrite_field_without_key(subject: Subject, quote: Quote) -> str:
     return quote.written_as(field.replace(".", " ").replace("_", " "))
 
 
-def _add_nodes_instruction(subject: Subject, setter: str, count: str) -> str:
+def _add_nodes_instruction(subject: FixSubject, setter: str, count: str) -> str:
     """Return how to give a single-node store in Kubernetes this number of nodes, or "" without a count.
 
     Such a store replicates only if its chart or its operator sets that up.
@@ -521,12 +525,12 @@ def _add_nodes_instruction(subject: Subject, setter: str, count: str) -> str:
     return _use_operator_instruction(subject)
 
 
-def _use_operator_instruction(subject: Subject) -> str:
+def _use_operator_instruction(subject: FixSubject) -> str:
     operator = f"an operator such as {_OPERATORS[subject.slug]}" if subject.slug in _OPERATORS else "an operator"
     return f"Raising `replicas` alone doesn't replicate the data, so use a managed service or {operator}."
 
 
-def _setter(subject: Subject, *, is_native: bool) -> str:
+def _setter(subject: FixSubject, *, is_native: bool) -> str:
     """Return the key of a values file, an overlay, an operator or a variable that sets the field, or ""."""
     origin = subject.origin
     if not subject.is_stated or _opens_mapping(origin):

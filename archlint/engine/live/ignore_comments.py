@@ -8,10 +8,10 @@ from functools import partial
 from archlint.analysis.analyses import Analyses
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.results import Report, ReportedFinding
-from archlint.engine.live.joining import Joined
+from archlint.engine.live.joining import JoinedManifest
 from archlint.engine.live.module_calls import calls_by_argument_line, places_of_calls
 from archlint.engine.registry.registry import Registry
-from archlint.engine.reporting.building import Checked
+from archlint.engine.reporting.building import RunInput
 from archlint.engine.request import Request
 from archlint.engine.suppression.admission import Admits
 from archlint.engine.suppression.ignores import CommentedText
@@ -38,7 +38,7 @@ class FileIgnores:
     `system` is its linked form, if it is valid. `seen` gets each comment that is applied.
     """
 
-    draft: Joined
+    draft: JoinedManifest
     request: Request
     registry: Registry
     settings_of: SettingsOf
@@ -91,7 +91,7 @@ class FileIgnores:
             CommentedText(system, file.text, file.lines, comments, paths.get, [line_of], calls.get)
             for system in systems
         ]
-        checked = Checked([], workspace, checks, request.today, settings_of=settings_of)
+        checked = RunInput([], workspace, checks, request.today, settings_of=settings_of)
         targets = Targets(self.registry, catalogue, settings_of, self.system)
         report = apply_ignores(report, checked, texts, targets, checker.run, self.admits)
         self.seen.extend(ignore for system in systems for ignore in system.ignores)
@@ -103,7 +103,7 @@ def comments_in(file: SourceFile) -> list[Comment]:
     return of_hcl.comments_of(file) if file.name.endswith(of_hcl.ENDINGS) else comments_of(file)
 
 
-def _component_line(file: SourceFile, draft: Joined, finding: ReportedFinding) -> int | None:
+def _component_line(file: SourceFile, draft: JoinedManifest, finding: ReportedFinding) -> int | None:
     """Return the line that declares the finding's component, or None if it is not in this file."""
     if finding.system != draft.system_name:
         return None

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from functools import cache
 from itertools import product
 
-from archlint.analysis.precautions.table import KEY, Target, find_precaution
+from archlint.analysis.precautions.table import KEY, PrecautionTarget, find_precaution
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.fix import UNSPECIFIED, Precaution
 from archlint.knowledge.parsing import rows_of
@@ -50,7 +50,7 @@ class Instruction:
         sentence = self.template.format(steps=describe_steps(self.steps), keys=keys, value=self.value)
         return sentence + "".join(f" The value of `{key}` comes from `{setter}`." for key, setter in self.setters)
 
-    def precautions(self, target: Target, path: str) -> list[Precaution]:
+    def precautions(self, target: PrecautionTarget, path: str) -> list[Precaution]:
         """Return the precautions for following the instruction on a resource, to fix the field at `path`."""
         changes = {".".join(step.path): step.value.lower() or UNSPECIFIED for step in self.steps}
         for change in self.described:

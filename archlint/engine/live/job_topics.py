@@ -8,7 +8,7 @@ from archlint.analysis.duplicates.redelivery import JOB_QUEUES
 from archlint.importers.drafting.draft import PlaceholderTopic
 from archlint.importers.sources.applications.targets import protocols_of
 from archlint.knowledge.catalogue import Catalogue
-from archlint.manifest.matching import Matching, Node, components_of, topics_in
+from archlint.manifest.matching import DraftNode, Matching, components_of, topics_in
 from archlint.manifest.references import references
 from archlint.manifest.text.tree import ABSENT, value_at
 
@@ -56,11 +56,13 @@ def replace_placeholder(placeholder: PlaceholderTopic, manifest_data: dict[str, 
     tree.drop(removed)
 
 
-def _children(node: Node, key: str) -> list[Node]:
+def _children(node: DraftNode, key: str) -> list[DraftNode]:
     return node.value[key].value if key in node.value else []
 
 
-def _may_hold_jobs(reference: str, placeholder: PlaceholderTopic, manifest_data: dict[str, Any], tree: Node) -> bool:
+def _may_hold_jobs(
+    reference: str, placeholder: PlaceholderTopic, manifest_data: dict[str, Any], tree: DraftNode
+) -> bool:
     """Return whether a topic's broker may be the queue of the worker's job library, as Kafka can't for Sidekiq."""
     path = ("brokers", reference.partition("/")[0])
     sides = [side for side in (value_at(tree.plain(), path), value_at(manifest_data, path)) if side is not ABSENT]
@@ -73,16 +75,16 @@ def _may_hold_jobs(reference: str, placeholder: PlaceholderTopic, manifest_data:
     return not protocols or not protocols.isdisjoint(placeholder.stores)
 
 
-def _inherited_retries(consume: dict[str, Any], drafted: Node) -> Node:
+def _inherited_retries(consume: dict[str, Any], drafted: DraftNode) -> DraftNode:
     """Return the library's retry settings for a declared consumer. A job's own settings override the library's."""
     # The delay between attempts follows from their number.
     if "max_deliveries" in consume:
-        return Node({}, drafted.source)
-    return Node({key: node for key, node in drafted.value.items() if key not in consume}, drafted.source)
+        return DraftNode({}, drafted.source)
+    return DraftNode({key: node for key, node in drafted.value.items() if key not in consume}, drafted.source)
 
 
 def _inherit_delivery(
-    consume: dict[str, Any], drafted: Node, topics: dict[str, Node], manifest_data: dict[str, Any]
+    consume: dict[str, Any], drafted: DraftNode, topics: dict[str, DraftNode], manifest_data: dict[str, Any]
 ) -> None:
     """Draft the library's delivery guarantee for a declared topic, unless its job is attempted only once."""
     broker, _, name = consume["from"].partition("/")
@@ -90,4 +92,4 @@ def _inherit_delivery(
     if declared is ABSENT or consume.get("max_deliveries") == 1:
         return
     inherited = {key: node for key, node in drafted.value.items() if key not in declared}
-    topics.setdefault(name, Node(inherited, ()))
+    topics.setdefault(name, DraftNode(inherited, ()))

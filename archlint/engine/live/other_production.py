@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from archlint.engine.live.errors import JoinError
-from archlint.engine.live.joining import Joined
+from archlint.engine.live.joining import JoinedManifest
 from archlint.importers.importing import Imported
 from archlint.manifest.layers import DEPLOYED, FROM
 from archlint.manifest.loading import load_document
@@ -19,20 +19,20 @@ _SYSTEM_WIDE_KEYS = ("archlint", FROM, "system", "teams", "waivers")
 _OBJECTIVE_KEYS = ("slo", "tier", DEPLOYED)
 
 
-def join_without_load(manifest: Document, imported: Imported) -> Joined:
+def join_without_load(manifest: Document, imported: Imported) -> JoinedManifest:
     """Join the manifest, without its `load` fields, with the files of a further production.
 
     If the manifest names something that is not deployed there, keep only its objectives.
     """
     data = _without_load(manifest.data or {})
     try:
-        joined = Joined(replace(manifest, data=data), imported)
+        joined = JoinedManifest(replace(manifest, data=data), imported)
     except JoinError:
-        return Joined(replace(manifest, data=_only_objectives(data, set())), imported)
+        return JoinedManifest(replace(manifest, data=_only_objectives(data, set())), imported)
     loaded = load_document(joined.document)
     if loaded.manifest is not None and not any(link([loaded]).problems.values()):
         return joined
-    return Joined(replace(manifest, data=_only_objectives(data, set(joined.addresses))), imported)
+    return JoinedManifest(replace(manifest, data=_only_objectives(data, set(joined.addresses))), imported)
 
 
 def states_load(data: Data) -> bool:

@@ -7,11 +7,11 @@ import posixpath
 from collections.abc import Iterator, Sequence
 
 from archlint.engine.findings.sites import Site
-from archlint.engine.live.joining import Joined
+from archlint.engine.live.joining import JoinedManifest
 from archlint.files.discovery import STANDARD_INPUT
 from archlint.files.inventory import Contents
-from archlint.importers.importing import Asked
-from archlint.importers.selection.environments import Wanted, is_same_production, naming_words, read_path
+from archlint.importers.importing import SourceRequest
+from archlint.importers.selection.environments import WantedEnvironment, is_same_production, naming_words, read_path
 from archlint.importers.selection.productions import is_stage
 from archlint.importers.selection.record import Choice
 from archlint.importers.selection.unreadable import has_reader
@@ -19,7 +19,7 @@ from archlint.manifest.layers import FROM
 from archlint.system.build import COMPONENT_SECTIONS
 
 
-def site_of(draft: Joined) -> Site:
+def site_of(draft: JoinedManifest) -> Site:
     """Return the project and production environment that a draft was read for, with its read and unread files."""
     assert draft.imported.question is not None
     sources, choice = draft.imported.question
@@ -55,7 +55,7 @@ def _chosen_name(choice: Choice) -> str:
     return choice.production
 
 
-def _name_from_files(sources: Sequence[Asked], choice: Choice) -> str:
+def _name_from_files(sources: Sequence[SourceRequest], choice: Choice) -> str:
     """Return a name for what the files of the command line choose: `prod-us` for `--values values-prod-us.yaml`."""
     layers = [path for source in sources for path in source.paths[1:] if _names_environment(path)]
     words = [word for file in (*layers, *choice.values, *choice.var_files) for word in _words_of_file(file)]
@@ -100,7 +100,7 @@ def _other_productions(contents: Contents, choice: Choice) -> tuple[str, ...]:
     return tuple(name for name in contents.other_environments if not is_stage(name))
 
 
-def _is_default(draft: Joined, choice: Choice, contents: Contents) -> bool:
+def _is_default(draft: JoinedManifest, choice: Choice, contents: Contents) -> bool:
     """Return whether a run without `--env` reads the same production."""
     if choice.production:
         return False
@@ -109,12 +109,12 @@ def _is_default(draft: Joined, choice: Choice, contents: Contents) -> bool:
     default = manifest_environment or choice.configured_environment
     if choice.environment == default:
         return True
-    if default is None and choice.environment in Wanted().spellings:
+    if default is None and choice.environment in WantedEnvironment().spellings:
         return True
     return contents.is_production and not _other_productions(contents, choice)
 
 
-def _files_of_production(draft: Joined, contents: Contents) -> Iterator[str]:
+def _files_of_production(draft: JoinedManifest, contents: Contents) -> Iterator[str]:
     """Yield the files that were read, except those that the search only opened to set them aside."""
     roles = {entry.path: entry.role for entry in contents.listed if not entry.subject}
     roles |= {entry.path: entry.role for entry in contents.of("deploys", "describes")}
@@ -127,7 +127,7 @@ def _files_of_production(draft: Joined, contents: Contents) -> Iterator[str]:
             yield name
 
 
-def _whole_components(draft: Joined) -> Iterator[str]:
+def _whole_components(draft: JoinedManifest) -> Iterator[str]:
     """Yield the components that are declared on a line which feeds no unread part."""
     unread = draft.imported.unread_inputs
     for path, origin in draft.finished.origins.items():

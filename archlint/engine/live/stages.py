@@ -8,12 +8,12 @@ from functools import cached_property
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Report, ReportedFinding
-from archlint.engine.live.deployed import Deployed
+from archlint.engine.live.deployed import DeployedRevision
 from archlint.engine.live.drafting import draft_for
 from archlint.engine.live.errors import JoinError
 from archlint.engine.live.identity import add_address_fingerprints
 from archlint.engine.live.ignore_comments import FileIgnores
-from archlint.engine.live.joining import Joined
+from archlint.engine.live.joining import JoinedManifest
 from archlint.engine.live.relocation import Relocation
 from archlint.engine.live.subjects import SubjectFinder
 from archlint.engine.registry.registry import Registry
@@ -33,13 +33,13 @@ from archlint.system.elements import Element, System
 class LiveSystem:
     """A system that is drafted from deployment files, with one method for each of its extra stages."""
 
-    def __init__(self, draft: Joined, request: Request, settings_of: SettingsOf, registry: Registry) -> None:
+    def __init__(self, draft: JoinedManifest, request: Request, settings_of: SettingsOf, registry: Registry) -> None:
         self._draft = draft
         self._request = request
         self._settings_of = settings_of
         self._settings = settings_of(draft.document.name)
         self._registry = registry
-        self._now = Deployed(draft)
+        self._now = DeployedRevision(draft)
 
     def check_files(self) -> Outcomes:
         """Run the checks of objects and resources, and in a comparison also the checks of changes."""
@@ -50,7 +50,7 @@ class LiveSystem:
         outcomes.add(run_file_checks(subjects.deployed(), self._settings, self._request, distributions))
         if self._base_draft is not None:
             committed = dict(self._request.drafts_before).get(self._draft.manifest.name)
-            before = Deployed(self._base_draft, committed if isinstance(committed, Joined) else None)
+            before = DeployedRevision(self._base_draft, committed if isinstance(committed, JoinedManifest) else None)
             # Each finding on a change is new, so under `strict` one unknown value would stop every commit.
             settings = replace(self._settings, profile="standard")
             change_outcomes = run_file_checks(subjects.changes(before), settings, self._request, distributions)
@@ -98,7 +98,7 @@ class LiveSystem:
             yield from deployed_names(draft.production)
 
     @cached_property
-    def _base_draft(self) -> Joined | None:
+    def _base_draft(self) -> JoinedManifest | None:
         """Return the draft of the base revision, or None if there is no such revision or it cannot be joined."""
         request = self._request
         if request.before is None:

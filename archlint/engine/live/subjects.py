@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from archlint.engine.live.deployed import Deployed
+from archlint.engine.live.deployed import DeployedRevision
 from archlint.engine.running.file_checks import FileSubject, FileSubjects
 from archlint.engine.running.subjects import CHANGE_SUBJECTS, OR_EDITED_FIELD
 from archlint.plugin import Check, System
@@ -17,7 +17,7 @@ from archlint.production.workloads import Workload
 
 
 class SubjectFinder:
-    def __init__(self, system: System, now: Deployed, checks: Iterable[Check]) -> None:
+    def __init__(self, system: System, now: DeployedRevision, checks: Iterable[Check]) -> None:
         self._system = system
         self._now = now
         self._kinds = {check.subject for check in checks}
@@ -38,7 +38,7 @@ class SubjectFinder:
                 by_kind[kinds] = [subject for kind in kinds.split(" | ") for subject in by_kind[kind]]
         return FileSubjects(self._system, by_kind, (production,), self._subject)
 
-    def changes(self, before: Deployed) -> FileSubjects:
+    def changes(self, before: DeployedRevision) -> FileSubjects:
         """Return the pair of revisions, and the changes since `before`, as subjects by kind."""
         revisions = Revisions(before.production, self._now.production)
         whole = [self._subject(NOWHERE, None, revisions)]

@@ -88,7 +88,7 @@ _OBJECTIVE = "flows.*.slo.availability"
 
 
 @dataclass(frozen=True, slots=True)
-class Missed:
+class MissedFieldQuestion:
     """A field that checks missed, at the component where it matters most. `key` is the same in all systems.
 
     `has_threshold` means that the question names the value at which its finding begins. `is_specific` means that a
@@ -144,7 +144,7 @@ class Gaps:
 
     objective: Question | None
     calls: Question | None
-    missed: Sequence[Missed]
+    missed: Sequence[MissedFieldQuestion]
     candidates: tuple[CandidateAnswer, ...]
     topics: Question | None = None
     load: Question | None = None
@@ -225,11 +225,11 @@ class GapFinder:
             for candidate in unpaired
         ]
 
-    def _missed_fields(self) -> list[Missed]:
+    def _missed_fields(self) -> list[MissedFieldQuestion]:
         with remembering():
             return list(self._missed())
 
-    def _missed(self) -> Iterator[Missed]:
+    def _missed(self) -> Iterator[MissedFieldQuestion]:
         """Yield a question for each field that checks missed, and one on who calls an unused component."""
         by_route: dict[str, _MissedField] = {}
         for (code, fields), elements in self._unknown.items():
@@ -244,7 +244,7 @@ class GapFinder:
             if stake := needed_capacity(self._system, place.path, self._analyses):
                 words = replace(stake.applied_to(words), stake=f"{stake.sentence} {_MAY_WARN_SOONER}")
             question = question_at(self._system, place.path, words, place.reach, place.codes, place.count)
-            yield Missed(route, question, _weight(words, place.reach), has_threshold=stake is not None)
+            yield MissedFieldQuestion(route, question, _weight(words, place.reach), has_threshold=stake is not None)
         for load in open_loads(self._system, self._analyses, self._checks):
             if not self._scope.includes(load.at):
                 continue
@@ -253,13 +253,15 @@ class GapFinder:
             question = question_at(self._system, path, load.words, importance, load.codes)
             question = replace(question, in_short=question.matters_at)
             weight = _weight(load.words, importance)
-            yield Missed(route_pattern(path), question, weight, has_threshold=True, is_specific=load.is_specific)
+            yield MissedFieldQuestion(
+                route_pattern(path), question, weight, has_threshold=True, is_specific=load.is_specific
+            )
         if callee := self._callee():
             words = replace(_CALLER, example=f"[{callee.name}]")
             question = question_at(self._system, callee.path, words, 1, self._codes_of_unused, len(self._unused))
             line = AnswerLine("services.CALLER.calls", words.example, words.explanation)
             question = replace(question, answer_lines=(line,), at_stake=_UNTIL_DECLARED)
-            yield Missed(words.kind, question, _weight(words, 1))
+            yield MissedFieldQuestion(words.kind, question, _weight(words, 1))
 
     def _add_missed(self, by_route: dict[str, _MissedField], code: str, name: str, elements: Sequence[Element]) -> None:
         """Record that a check missed a field of these elements, at the most important element of each kind."""

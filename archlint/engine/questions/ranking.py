@@ -19,14 +19,14 @@ from archlint.plugin import INFO
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.questions.gaps import CandidateAnswer, Gaps, Missed
-    from archlint.engine.questions.trials import AnswerTrials, Confirmed, Place
+    from archlint.engine.questions.gaps import CandidateAnswer, Gaps, MissedFieldQuestion
+    from archlint.engine.questions.trials import AnswerPlace, AnswerTrials, ConfirmedQuestion
 
 _MAX_PLACES = 5
 """The most places that one question names."""
 
 
-class Stage(IntEnum):
+class QuestionStage(IntEnum):
     """The ranks of questions, in order. Each rank is the reason why a question comes where it does."""
 
     SPECIFIC = auto()  # a declared fact points to one of the three risks, or gives it a threshold
@@ -42,7 +42,7 @@ class Stage(IntEnum):
     RARE = auto()  # few systems have the answer that is a risk
 
 
-_LATE_STAGES = {"some": Stage.OCCASIONAL, "few": Stage.RARE}
+_LATE_STAGES = {"some": QuestionStage.OCCASIONAL, "few": QuestionStage.RARE}
 
 
 class Questions(LazyRows[Question]):
@@ -237,7 +237,7 @@ def _within_budget(candidates: Iterable[CandidateAnswer]) -> Iterator[CandidateA
             yield candidate
 
 
-def _late_stage(candidate: CandidateAnswer) -> Stage | None:
+def _late_stage(candidate: CandidateAnswer) -> QuestionStage | None:
     """Return the stage of an answer that only some or few systems have, or None for a usual one."""
     return _LATE_STAGES.get(candidate.raised_by)
 
@@ -275,10 +275,10 @@ def _by_answer_and_importance(candidate: CandidateAnswer) -> tuple[int, ...]:
     return candidate.answer, not candidate.specific, -candidate.reach, -len(candidate.paths)
 
 
-def _rank_confirmed(confirmed: Iterable[Confirmed]) -> list[Question]:
+def _rank_confirmed(confirmed: Iterable[ConfirmedQuestion]) -> list[Question]:
     """Return the questions by their stage. Within a stage the topics take turns, the worst finding first."""
     # A row is a sort key (stage, turn within the topic, whether it is generic, negated severity) and its question.
-    ranked: list[tuple[Stage, int, bool, int, Question]] = []
+    ranked: list[tuple[QuestionStage, int, bool, int, Question]] = []
     counts_by_topic = Counter[str]()
     subjects: set[Hashable] = set()
     worth_asking = (result for result in confirmed if result.severity > INFO or not _late_stage(result.candidate))
@@ -292,7 +292,7 @@ def _rank_confirmed(confirmed: Iterable[Confirmed]) -> list[Question]:
         stage = _stage(worst, is_new)
         fits_any = worst.answer.raised_by == "any"
         question = _joint_question(worst, places)
-        if stage >= Stage.OCCASIONAL:
+        if stage >= QuestionStage.OCCASIONAL:
             ranked.append((stage, 0, False, 0, question))  # before those for the same field elsewhere
         else:
             ranked.append((stage, counts_by_topic[topic], fits_any, -worst.severity, question))
@@ -300,27 +300,27 @@ def _rank_confirmed(confirmed: Iterable[Confirmed]) -> list[Question]:
             counts_by_topic[topic] += is_new
         included = [other.question for other in group[1:]]
         included += [question for other in group for question in other.elsewhere]
-        ranked += [(max(stage, Stage.INCLUDED), 0, False, 0, other) for other in included]
+        ranked += [(max(stage, QuestionStage.INCLUDED), 0, False, 0, other) for other in included]
     ranked.sort(key=lambda row: row[:4])
-    return [replace(question, is_general=stage >= Stage.GENERAL) for stage, *_, question in ranked]
+    return [replace(question, is_general=stage >= QuestionStage.GENERAL) for stage, *_, question in ranked]
 
 
-def _stage(confirmed: Confirmed, is_new: bool) -> Stage:
+def _stage(confirmed: ConfirmedQuestion, is_new: bool) -> QuestionStage:
     """Return the rank of a confirmed question. `is_new` means that no earlier one is about the same risk there."""
     if late_stage := _late_stage(confirmed.candidate):
         return late_stage
     if confirmed.severity == INFO:
-        return Stage.INFORMATION
+        return QuestionStage.INFORMATION
     if confirmed.answer.topic not in RISKS:
-        return Stage.THRESHOLD if confirmed.is_specific else Stage.OTHER_TOPIC
+        return QuestionStage.THRESHOLD if confirmed.is_specific else QuestionStage.OTHER_TOPIC
     if not is_new:
-        return Stage.MORE_SPECIFIC if confirmed.is_specific else Stage.SAME_SUBJECT
+        return QuestionStage.MORE_SPECIFIC if confirmed.is_specific else QuestionStage.SAME_SUBJECT
     if confirmed.is_specific:
-        return Stage.SPECIFIC
-    return Stage.USUAL if confirmed.answer.raised_by == "most" else Stage.GENERAL
+        return QuestionStage.SPECIFIC
+    return QuestionStage.USUAL if confirmed.answer.raised_by == "most" else QuestionStage.GENERAL
 
 
-def _urgency(confirmed: Confirmed) -> tuple[int, ...]:
+def _urgency(confirmed: ConfirmedQuestion) -> tuple[int, ...]:
     """Return the key that orders the questions of one topic."""
     is_mild = confirmed.severity == INFO
     order = confirmed.candidate.answer
@@ -331,9 +331,9 @@ def _urgency(confirmed: Confirmed) -> tuple[int, ...]:
     return is_mild, True, -confirmed.severity, not is_final, order
 
 
-def _group_for_joint_questions(worst_first: Iterable[Confirmed]) -> Iterable[list[Confirmed]]:
+def _group_for_joint_questions(worst_first: Iterable[ConfirmedQuestion]) -> Iterable[list[ConfirmedQuestion]]:
     """Return the confirmed questions in groups that can be asked as one question."""
-    groups: dict[Hashable, list[Confirmed]] = {}
+    groups: dict[Hashable, list[ConfirmedQuestion]] = {}
     for confirmed in worst_first:
         group = confirmed.answer.group or confirmed.candidate.answer
         key = group, confirmed.question.system, confirmed.severity == INFO, _late_stage(confirmed.candidate)
@@ -341,13 +341,13 @@ def _group_for_joint_questions(worst_first: Iterable[Confirmed]) -> Iterable[lis
     return groups.values()
 
 
-def _places_in_turn(group: Sequence[Confirmed]) -> list[Place]:
+def _places_in_turn(group: Sequence[ConfirmedQuestion]) -> list[AnswerPlace]:
     """Return the places of the group's answers in turn, so that ten services do not crowd out the one database."""
     in_turn = chain.from_iterable(zip_longest(*(confirmed.places for confirmed in group)))
     return [place for place in in_turn if place is not None]
 
 
-def _joint_question(worst: Confirmed, places: Sequence[Place]) -> Question:
+def _joint_question(worst: ConfirmedQuestion, places: Sequence[AnswerPlace]) -> Question:
     """Return one question that names all these places, or the worst question alone if there is no joint wording."""
     if worst.answer.group is None or len(places) == 1:
         return worst.question
@@ -369,14 +369,14 @@ def _topic(answer: int) -> str:
     return ordinary_answers()[answer].topic
 
 
-def _each_field_once(missed: Iterable[Missed], first: Container[str]) -> Iterator[Question]:
+def _each_field_once(missed: Iterable[MissedFieldQuestion], first: Container[str]) -> Iterator[Question]:
     """Yield one question for each missed field, by weight, at the system where it matters most.
 
     Fields whose key is in `first` come first, then those with a threshold. All but the first are general: no ordinary
     answer to them is known to give a finding.
     """
 
-    def order(field: Missed) -> tuple[bool, bool, float, bool, str]:
+    def order(field: MissedFieldQuestion) -> tuple[bool, bool, float, bool, str]:
         # Among equals, a question about a whole component comes before one about a single call.
         path = field.question.path
         return field.key not in first, not field.has_threshold, -field.weight, bool(item_route(path)), path

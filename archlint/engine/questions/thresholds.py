@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import at_most, exceeds
 from archlint.analysis.growing.open_ceilings import OpenCeiling, OpenCeilings
-from archlint.analysis.load.consumers import rate_in_group, slots_of_consumer
+from archlint.analysis.load.consumers import consumer_concurrency, rate_in_group
 from archlint.analysis.values import Known
 from archlint.engine.findings.places import concrete_path
 from archlint.engine.questions.examples import Stake
@@ -121,7 +121,7 @@ def _pace_sentence(ceiling: OpenCeiling, consume: Consume) -> Stake:
     """Return a sentence on the rate per consumer below which messages pile up."""
     consumers = ceiling.limit
     if ceiling.missing == "time":  # its limit is the total concurrency of all consumers
-        consumers /= slots_of_consumer(consume) or 1
+        consumers /= consumer_concurrency(consume) or 1
     pace = ceiling.load / consumers
     shared = f"{show(consumers)} consumers share {show(ceiling.load)} messages/s"
     reason = "a single consumer receives them all" if consumers == 1 else shared

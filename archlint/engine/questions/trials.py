@@ -26,7 +26,7 @@ from archlint.engine.questions.unlikely import is_unlikely
 from archlint.engine.questions.wording import key_name_at, label_at, question_at, route_pattern, stated_at
 from archlint.engine.reporting.building import code_system_and_route
 from archlint.engine.running.worse import Size, is_worse
-from archlint.engine.trials import Linked, run_named_checks
+from archlint.engine.trials import LinkedManifests, run_named_checks
 from archlint.knowledge.questions import RISKS, OrdinaryAnswer, field_questions, ordinary_answers
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.text.reader import read
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class AnswerPlace:
     """Where a field can be set: its route, its component's name, and what its finding is about."""
 
     route: str
@@ -53,7 +53,7 @@ class Place:
 
 
 @dataclass(frozen=True, slots=True)
-class Confirmed:
+class ConfirmedQuestion:
     """A question whose ordinary answer gives a new finding.
 
     `places` are all places at which the answer gives an equally bad finding, the question's place first.
@@ -66,7 +66,7 @@ class Confirmed:
     candidate: CandidateAnswer
     severity: Severity
     is_specific: bool
-    places: tuple[Place, ...]
+    places: tuple[AnswerPlace, ...]
     reaches_provider: bool
     elsewhere: tuple[Question, ...] = ()
 
@@ -85,7 +85,7 @@ class AnswerTrials:
     def __init__(
         self,
         document_of: Callable[[str], Document],
-        link: Callable[[Document], Linked],
+        link: Callable[[Document], LinkedManifests],
         settings_of: SettingsOf,
         findings: Iterable[ReportedFinding],
     ) -> None:
@@ -94,11 +94,11 @@ class AnswerTrials:
         self._settings_of = settings_of
         self._findings = findings
         self._thresholds_by_file: dict[str, Mapping[Path, Stake | None]] = {}
-        self._results: dict[CandidateAnswer, Confirmed | None] = {}
+        self._results: dict[CandidateAnswer, ConfirmedQuestion | None] = {}
         self._sooner: dict[CandidateAnswer, Mapping[Path, Stake]] = {}
         self.ruled_out: set[tuple[str, str]] = set()
 
-    def confirmed(self, candidates: Sequence[CandidateAnswer]) -> list[Confirmed]:
+    def confirmed(self, candidates: Sequence[CandidateAnswer]) -> list[ConfirmedQuestion]:
         """Try the candidates, and return the questions whose answer gives a new finding. Each is tried only once."""
         for candidate in candidates:
             if candidate not in self._results:
@@ -137,7 +137,7 @@ class AnswerTrials:
         codes = {code for part in candidate.with_partner for code in ordinary_answers()[part.answer].codes}
         return [check for check in self._settings_of(candidate.file).checks if check.code in codes]
 
-    def _try_candidate(self, candidate: CandidateAnswer) -> Confirmed | None:
+    def _try_candidate(self, candidate: CandidateAnswer) -> ConfirmedQuestion | None:
         """Run the trial of one candidate, and return its question if the answer matters, else None."""
         analyses, outcomes = self._run_checks(candidate)
         causes = list(self._causes(candidate, outcomes))
@@ -171,7 +171,7 @@ class AnswerTrials:
 
     def _confirm_by_finding(
         self, candidate: CandidateAnswer, causes: Sequence[tuple[Raised, Path]], analyses: Analyses
-    ) -> Confirmed:
+    ) -> ConfirmedQuestion:
         """Return the confirmed question for the first likely one of the findings that the answer gave."""
         answer = ordinary_answers()[candidate.answer]
         likely = next((cause for cause in causes if self._is_likely(candidate, cause, analyses)), None)
@@ -191,7 +191,7 @@ class AnswerTrials:
             answer.topic in RISKS or answer.raised_by == "most" or (is_specific and answer.raised_by == "any")
         )
         elsewhere = tuple(self._questions_elsewhere(candidate, causes, path, analyses)) if asks_everywhere else ()
-        return Confirmed(question, candidate, severity, is_specific, places, reaches_provider, elsewhere)
+        return ConfirmedQuestion(question, candidate, severity, is_specific, places, reaches_provider, elsewhere)
 
     def _questions_elsewhere(
         self, candidate: CandidateAnswer, causes: Sequence[tuple[Raised, Path]], first: Path, analyses: Analyses
@@ -231,7 +231,7 @@ class AnswerTrials:
         raised, path = cause
         return not is_unlikely(raised.finding.at.system, path, self._stake(candidate, cause, analyses), analyses)
 
-    def _confirm_by_named_keys(self, candidate: CandidateAnswer, system: System) -> list[Confirmed]:
+    def _confirm_by_named_keys(self, candidate: CandidateAnswer, system: System) -> list[ConfirmedQuestion]:
         """Return a question for the hottest value of each named partition key that is not known to fit.
 
         Without a load or a limit no answer gives a finding, yet the key may be hot.
@@ -247,7 +247,7 @@ class AnswerTrials:
                 confirmed.append(self._confirmed_on_key(candidate, system, path, stake))
         return confirmed
 
-    def _confirm_by_named_period(self, candidate: CandidateAnswer, system: System) -> Confirmed | None:
+    def _confirm_by_named_period(self, candidate: CandidateAnswer, system: System) -> ConfirmedQuestion | None:
         """Return a question on `partition_key.grows` for a key that has a finding and a time period in its name."""
         if ordinary_answers()[candidate.answer].field != "partition_key.grows":
             return None
@@ -257,10 +257,14 @@ class AnswerTrials:
                 return self._confirmed_on_key(candidate, system, path, ONE_PERIOD)
         return None
 
-    def _confirmed_on_key(self, candidate: CandidateAnswer, system: System, path: Path, stake: Stake) -> Confirmed:
+    def _confirmed_on_key(
+        self, candidate: CandidateAnswer, system: System, path: Path, stake: Stake
+    ) -> ConfirmedQuestion:
         question = self._question(candidate, system, path, candidate.reach, stake)
-        place = Place(question.path, label_at(system, path), path[:-2])
-        return Confirmed(question, candidate, WARNING, is_specific=True, places=(place,), reaches_provider=False)
+        place = AnswerPlace(question.path, label_at(system, path), path[:-2])
+        return ConfirmedQuestion(
+            question, candidate, WARNING, is_specific=True, places=(place,), reaches_provider=False
+        )
 
     def _has_finding_on_key(self, system: System, path: Path) -> bool:
         """Return whether the run already has a finding on the partition key that the path leads into."""
@@ -386,13 +390,13 @@ def _is_specific_risk(cause: tuple[Raised, Path], candidate: CandidateAnswer) ->
     return raised.severity > INFO and path in candidate.specific
 
 
-def _places(causes: Iterable[tuple[Raised, Path]]) -> tuple[Place, ...]:
+def _places(causes: Iterable[tuple[Raised, Path]]) -> tuple[AnswerPlace, ...]:
     """Return one Place for each distinct path among the causes, in their order."""
-    places: dict[Path, Place] = {}
+    places: dict[Path, AnswerPlace] = {}
     for raised, path in causes:
         if path not in places:
             system = raised.finding.at.system
-            places[path] = Place(_route(system, path), label_at(system, path), raised.finding.at.path)
+            places[path] = AnswerPlace(_route(system, path), label_at(system, path), raised.finding.at.path)
     return tuple(places.values())
 
 

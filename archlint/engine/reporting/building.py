@@ -58,7 +58,7 @@ READABLE_DEPTH = 12
 
 
 @dataclass(frozen=True, slots=True)
-class Checked:
+class RunInput:
     """The input of a run: the files, their systems, the selected checks and the assumptions."""
 
     files: list[Loaded]
@@ -81,7 +81,7 @@ class Checked:
         yield from self.workspace.problems[loaded.document.name]
 
 
-def build_report(checked: Checked, outcomes: Outcomes, faults: Iterable[Fault] = ()) -> Report:
+def build_report(checked: RunInput, outcomes: Outcomes, faults: Iterable[Fault] = ()) -> Report:
     """Return the Report for manifest problems and check outcomes: sorted, with fingerprints, without credentials."""
     ordinals: Ordinals = {}
     shown = [finding for loaded in checked.files for finding in _findings_of_problems(checked, loaded, ordinals)]
@@ -125,7 +125,7 @@ def _finish_findings(
     return tuple(map(redact, identified) if redact else identified)
 
 
-def _redactor(checked: Checked) -> Redact:
+def _redactor(checked: RunInput) -> Redact:
     documents = [loaded.document for loaded in checked.files]
     return manifest_redactor(checked.workspace.systems.values(), checked.checks, documents)
 
@@ -136,7 +136,7 @@ def quotable_text(text: str) -> str:
     return text if _MANIFEST_KEY.search(text) is not None else ""
 
 
-def _count_work(checked: Checked, outcomes: Outcomes) -> Summary:
+def _count_work(checked: RunInput, outcomes: Outcomes) -> Summary:
     """Return the counts of files, components, checks and their outcomes, without those of findings."""
     own = [system for system in checked.workspace.systems.values() if not system.is_other]
     return Summary(
@@ -150,7 +150,7 @@ def _count_work(checked: Checked, outcomes: Outcomes) -> Summary:
     )
 
 
-def _scope_of_run(checked: Checked, outcomes: Outcomes) -> Scope:
+def _scope_of_run(checked: RunInput, outcomes: Outcomes) -> Scope:
     """Return which checks ran on which valid systems, and what they could not evaluate."""
     invalid_files = {loaded.document.name for loaded in checked.files if any(checked.problems(loaded))}
     systems = checked.workspace.systems
@@ -177,7 +177,7 @@ def system_name_in(data: object) -> str | None:
     return name if isinstance(name, str) else None
 
 
-def _findings_of_problems(checked: Checked, loaded: Loaded, ordinals: Ordinals) -> Iterator[ReportedFinding]:
+def _findings_of_problems(checked: RunInput, loaded: Loaded, ordinals: Ordinals) -> Iterator[ReportedFinding]:
     """Yield a file's problems as findings. A problem with a check's code counts only if that check is selected."""
     for problem in checked.problems(loaded):
         if problem.code in MANIFEST_ERRORS:

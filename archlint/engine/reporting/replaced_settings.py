@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from math import isclose
 
-from archlint.analysis.limits.configured_fields import figures_of_settings
+from archlint.analysis.limits.configured_fields import numeric_settings
 from archlint.analysis.no_effect.overridden_settings import ROUNDING
 from archlint.analysis.no_effect.written import is_handwritten
 from archlint.engine.findings.places import route_of
@@ -43,7 +43,7 @@ def _with_removals(alternative: ReportedAlternative, component: Component) -> Re
 
 def _replaced_keys(component: Component, values: Mapping[str, str]) -> Iterator[str]:
     """Yield the keys of the handwritten settings whose field gets another value. `values` are by route."""
-    for setting, field, current in figures_of_settings(component):
+    for setting, field, current in numeric_settings(component):
         value = values.get(route_of(component, field))
         if not value or _is_close(value, current) or route_of(component, setting.field) in values:
             continue

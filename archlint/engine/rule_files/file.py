@@ -13,7 +13,7 @@ from archlint.engine.registry.schema_problems import JsonSchemaValidator
 from archlint.engine.rule_files.check import Template, check_of
 from archlint.engine.rule_files.expressions import Expression, ExpressionError, compile_expression
 from archlint.engine.rule_files.schema import rules_schema
-from archlint.files.boundary import refuse_link_out
+from archlint.files.boundary import reject_link_out
 from archlint.files.discovery import READ_AT_MOST, shown_path
 from archlint.files.errors import UsageError
 from archlint.files.files import Files
@@ -60,7 +60,7 @@ def with_rules(registry: Registry, files: Sequence[str], source: Files = DISK) -
 
 def _read_rule_file(file: str, source: Files) -> Document:
     """Read and parse a YAML file. Raises UsageError if it cannot be read or links outside its repository."""
-    refuse_link_out(file)
+    reject_link_out(file)
     try:
         return read(source.content(file, READ_AT_MOST), source.label + shown_path(file))
     except OSError as error:

@@ -18,7 +18,7 @@ from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import lowered_for_guess
 from archlint.engine.running.visiting import is_built_in
 from archlint.manifest.field_paths import format_route
-from archlint.manifest.origins import FigureOrigin, imported_origin, origins_of
+from archlint.manifest.origins import ValueOrigin, imported_origin, origins_of
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import value_at
 from archlint.phrases import listed
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 Identity = tuple[str, str, str]
 """The code of a check, a system and the route of a subject. It is the same in both runs."""
-_ValueWithOrigin = tuple["System", FigureOrigin]
+_ValueWithOrigin = tuple["System", ValueOrigin]
 """A system, and the origin of one of its values."""
 FieldGroup = tuple[str | int, bool, bool]
 """Assumed values that are removed together: their key, and whether they are estimates or common defaults."""
@@ -251,7 +251,7 @@ def _decisive_values(
     if len({_group_of(origin) for ring in rings for _, origin in ring}) == 1:
         return nearest
 
-    def is_decisive(origin: FigureOrigin) -> bool:
+    def is_decisive(origin: ValueOrigin) -> bool:
         run = run_without(raised.check.code, _group_of(origin))
         return run is not None and not run.has(raised)
 
@@ -262,7 +262,7 @@ def _decisive_values(
 
 
 def _nearest_matches(
-    rings: list[list[_ValueWithOrigin]], matches: Callable[[FigureOrigin], bool]
+    rings: list[list[_ValueWithOrigin]], matches: Callable[[ValueOrigin], bool]
 ) -> list[_ValueWithOrigin]:
     """Return the matching values of the first ring that has any."""
     for ring in rings:
@@ -271,12 +271,12 @@ def _nearest_matches(
     return []
 
 
-def _group_of(origin: FigureOrigin) -> FieldGroup:
+def _group_of(origin: ValueOrigin) -> FieldGroup:
     key = "retries" if "retries" in origin.path else origin.path[-1]  # a retry policy is removed whole
     return key, origin.is_estimate, origin.is_common
 
 
-def _default_retry_policies(origins: list[FigureOrigin], system: System) -> Iterator[Path]:
+def _default_retry_policies(origins: list[ValueOrigin], system: System) -> Iterator[Path]:
     """Yield the paths of the retry policies that consist only of defaults.
 
     They must be removed whole: an empty policy would still say that the call is retried.
@@ -340,7 +340,7 @@ def _is_field(path: Path, field: str) -> bool:
     return f".{field}." in f".{keys}." or f".{field}".endswith(f".{keys}")
 
 
-def _value_route(system: System, origin: FigureOrigin) -> str:
+def _value_route(system: System, origin: ValueOrigin) -> str:
     return format_route(origin.path, system.document.data, system.ordinals)
 
 
@@ -357,7 +357,7 @@ def _short_route(value: _ValueWithOrigin, finding: Finding) -> str:
     return route
 
 
-def _describe_origin(origin: FigureOrigin) -> str:
+def _describe_origin(origin: ValueOrigin) -> str:
     """Return "an estimated value", or a phrase such as "HikariCP's default"."""
     if origin.is_estimate:
         return "an estimated value"

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.suppression.raised_severities import SEVERITIES, as_measured_by, is_raised_by_release
-from archlint.engine.suppression.worsened_findings import Accepted
+from archlint.engine.suppression.worsened_findings import AcceptedLevel
 from archlint.files.discovery import shown_path
 from archlint.plugin import Severity
 from archlint.records import dataclass, field, replace
@@ -39,7 +39,7 @@ class Entry:
     key: str = ""
     """For an entry by address: the check's key. With the route, it finds an object whose address has changed."""
     limit: float | None = None
-    """As in `Accepted`."""
+    """As in `AcceptedLevel`."""
     project: str = ""
     production: str = ""
     source: str = ""
@@ -53,9 +53,9 @@ class Entry:
         return self.fingerprint, self.project, self.production, self.file
 
     @property
-    def accepted(self) -> Accepted:
+    def accepted(self) -> AcceptedLevel:
         """Return the severity, exposure and limit at which the finding was accepted."""
-        return Accepted(self.severity, self.exposure, self.limit)
+        return AcceptedLevel(self.severity, self.exposure, self.limit)
 
     def outgrown_by(self, finding: ReportedFinding) -> bool:
         """Return whether the finding is worse than this entry accepts.
@@ -64,7 +64,7 @@ class Entry:
         """
         is_raised = is_raised_by_release(finding, self.severity, self.exposure, self.release)
         severity = finding.severity if is_raised else self.severity
-        return Accepted(severity, self.exposure, self.limit).outgrown_by(as_measured_by(self.release, finding))
+        return AcceptedLevel(severity, self.exposure, self.limit).outgrown_by(as_measured_by(self.release, finding))
 
     @property
     def order(self) -> tuple[str, ...]:

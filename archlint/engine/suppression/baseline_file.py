@@ -16,7 +16,7 @@ from archlint.engine.suppression.raised_severities import (
     SEVERITIES,
     may_have_risen,
 )
-from archlint.files.boundary import refuse_link_out
+from archlint.files.boundary import reject_link_out
 from archlint.files.discovery import shown_path
 from archlint.files.errors import UsageError
 from archlint.files.files import Files
@@ -65,7 +65,7 @@ def read_baseline(file: str, registry: Registry, must_exist: bool = True, files:
 
     Raises UsageError, with the place, for a file that is absent, unreadable or malformed.
     """
-    refuse_link_out(file)
+    reject_link_out(file)
     name = files.label + shown_path(file)
     try:
         content = files.content(file)

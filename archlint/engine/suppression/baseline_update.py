@@ -9,17 +9,17 @@ from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.suppression.baseline import Baseline, Entry, baseline_of, round_exposure
 from archlint.engine.suppression.baseline_match import BaselineMatch, key_to_store, renewed
 from archlint.engine.suppression.raised_severities import may_have_risen
-from archlint.engine.suppression.stale_entries import Absences, Search, Unjudged
-from archlint.engine.suppression.worsened_findings import Accepted
+from archlint.engine.suppression.stale_entries import Absences, Search, UncheckedPart
+from archlint.engine.suppression.worsened_findings import AcceptedLevel
 from archlint.records import dataclass, replace
 
 
 @dataclass(frozen=True, slots=True)
-class Comparison:
+class BaselineComparison:
     """The differences between a baseline and the findings of a run.
 
     `missing` are findings without an entry. `outgrown` are findings that are worse than their entry. `stale` are
-    entries whose finding is gone. `unjudged` are the other entries without a finding, each with what the run did not
+    entries whose finding is gone. `unchecked` are the other entries without a finding, each with what the run did not
     check. `errors` are manifest errors, which no baseline accepts.
     """
 
@@ -28,7 +28,7 @@ class Comparison:
     missing: tuple[ReportedFinding, ...]
     outgrown: tuple[ReportedFinding, ...]
     stale: tuple[Entry, ...]
-    unjudged: Mapping[Entry, Unjudged]
+    unchecked: Mapping[Entry, UncheckedPart]
     errors: tuple[ReportedFinding, ...]
 
     @property
@@ -55,7 +55,7 @@ class Update:
     removed: int
 
 
-def compare(baseline: Baseline, report: Report, search: Search | None = None) -> Comparison:
+def compare(baseline: Baseline, report: Report, search: Search | None = None) -> BaselineComparison:
     """Return the differences between a baseline and the report of a run without that baseline.
 
     A finding that an ignore or a waiver suppresses needs no entry, but keeps one.
@@ -65,18 +65,18 @@ def compare(baseline: Baseline, report: Report, search: Search | None = None) ->
     absent = [entry for entry in baseline.entries.values() if entry.identity not in match.used]
     parts = {entry: absences.unchecked_part(entry) for entry in absent}
     unaccepted = [finding for finding in _acceptable_findings(report) if match.suppress(finding) is None]
-    return Comparison(
+    return BaselineComparison(
         report,
         absences,
         missing=tuple(finding for finding in unaccepted if not match.entries_of(finding)),
         outgrown=tuple(finding for finding in unaccepted if match.entries_of(finding)),
         stale=tuple(entry for entry, part in parts.items() if part is None),
-        unjudged={entry: part for entry, part in parts.items() if part is not None},
+        unchecked={entry: part for entry, part in parts.items() if part is not None},
         errors=tuple(finding for finding in report.findings if finding.code in MANIFEST_ERRORS),
     )
 
 
-def written(comparison: Comparison, reason: str | None = None) -> Update:
+def written(comparison: BaselineComparison, reason: str | None = None) -> Update:
     """Return the baseline with the run's findings in place of the entries that the run has checked.
 
     Existing reasons stay. `reason` is for the entries that have none.
@@ -90,17 +90,17 @@ def written(comparison: Comparison, reason: str | None = None) -> Update:
     return _update(comparison, entries, added=len(comparison.missing))
 
 
-def pruned(comparison: Comparison) -> Update:
+def pruned(comparison: BaselineComparison) -> Update:
     """Return the baseline without the entries whose findings are gone."""
     findings = comparison.report.with_subsumed
     entries = [renewed(entry, finding) for finding in findings for entry in comparison.match.entries_of(finding)]
     return _update(comparison, entries, added=0)
 
 
-def _update(comparison: Comparison, entries: list[Entry], added: int) -> Update:
+def _update(comparison: BaselineComparison, entries: list[Entry], added: int) -> Update:
     """Return the update that leaves these entries in the baseline, plus those that the run did not check."""
     before = comparison.baseline
-    after = baseline_of([*comparison.unjudged, *entries], before.file)
+    after = baseline_of([*comparison.unchecked, *entries], before.file)
     differing = sum(before.entries.get(identity) != entry for identity, entry in after.entries.items())
     return Update(after, added, differing - added, len(before.entries) + added - len(after.entries))
 
@@ -112,7 +112,7 @@ def _acceptable_findings(report: Report) -> list[ReportedFinding]:
     ]
 
 
-def _entry_for(finding: ReportedFinding, comparison: Comparison, reason: str | None) -> Entry:
+def _entry_for(finding: ReportedFinding, comparison: BaselineComparison, reason: str | None) -> Entry:
     """Return the baseline entry for a finding. The reason of an old entry wins over `reason`."""
     match = comparison.match
     old = match.entry_of(finding)
@@ -130,13 +130,13 @@ def _entry_for(finding: ReportedFinding, comparison: Comparison, reason: str | N
         exposure=round_exposure(finding.exposure),
         reason=reason,
         key=key_to_store(finding),
-        limit=Accepted.of(finding).limit,
+        limit=AcceptedLevel.of(finding).limit,
         may_have_risen=may_have_risen(finding.rises, finding.severity),
     )
     return _placed(entry, finding, comparison)
 
 
-def _placed(entry: Entry, finding: ReportedFinding, comparison: Comparison) -> Entry:
+def _placed(entry: Entry, finding: ReportedFinding, comparison: BaselineComparison) -> Entry:
     """Return the entry with the project, the production and the file of its finding."""
     projects = comparison.match.projects
     system = comparison.report.deciding_system(finding)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 
 from archlint.engine.findings.results import Report
-from archlint.engine.reporting.building import Checked, add_outcomes, build_report
+from archlint.engine.reporting.building import RunInput, add_outcomes, build_report
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS
 from archlint.engine.suppression.admission import Admits
@@ -21,7 +21,7 @@ RunChecks = Callable[[Sequence[Check]], Outcomes]
 
 
 def apply_ignores_and_waivers(
-    report: Report, checked: Checked, targets: Targets, run_checks: RunChecks, admits: Admits
+    report: Report, checked: RunInput, targets: Targets, run_checks: RunChecks, admits: Admits
 ) -> Report:
     """Return the report with the manifests' ignores and waivers applied, and with the findings about them.
 
@@ -38,7 +38,7 @@ def apply_ignores_and_waivers(
 
 def apply_ignores(
     report: Report,
-    checked: Checked,
+    checked: RunInput,
     texts: Iterable[CommentedText],
     targets: Targets,
     run_checks: RunChecks,
@@ -59,7 +59,7 @@ def _with_ignores(report: Report, ignores: Ignores) -> Report:
     return replace(report, note_records=notes, ignore_uses=(*report.ignore_uses, *ignores.uses))
 
 
-def _check_acceptances(report: Report, checked: Checked, run_checks: RunChecks) -> Report:
+def _check_acceptances(report: Report, checked: RunInput, run_checks: RunChecks) -> Report:
     """Run the checks of ignores and waivers, and add their findings. It must be known by now which were used."""
     checks = [check for check in checked.checks if check.subject in ACCEPTANCE_SUBJECTS]
     if not checks:

@@ -11,7 +11,7 @@ from pathlib import Path
 from archlint.engine.findings.fingerprint import ADDRESS_VERSION
 from archlint.engine.findings.sites import Site
 from archlint.engine.suppression.baseline import Entry
-from archlint.engine.suppression.reach import Reach, is_inside
+from archlint.engine.suppression.reach import SuppressionScope, is_inside
 from archlint.files.boundary import GIT
 from archlint.files.discovery import READ_AT_MOST, UNNAMED_INPUT, folders_below, is_manifest, repository_root
 from archlint.files.paths import decode_paths, relative_path, with_slashes
@@ -33,8 +33,10 @@ class Projects:
         self.located = cache(lambda stored: relative_path(os.path.join(self.root, stored), os.path.realpath(os.curdir)))
         self._read_files = cache(lambda system: frozenset(map(self.stored, sites[system].files)))
 
-    def reach_of(self, entry: Entry) -> Reach:
-        return Reach(self.located(entry.project), (entry.production,)) if entry.project else Reach()
+    def reach_of(self, entry: Entry) -> SuppressionScope:
+        return (
+            SuppressionScope(self.located(entry.project), (entry.production,)) if entry.project else SuppressionScope()
+        )
 
     def is_for(self, entry: Entry, system: str) -> bool:
         """Return whether the entry may accept a finding of this system."""
@@ -109,7 +111,7 @@ class Projects:
         if entry.system == system or not site.paths or not is_drafted:
             return True
         folders = self.folders_named(entry.system)
-        return not folders or any(Reach(folder).covers(site) for folder in folders)
+        return not folders or any(SuppressionScope(folder).covers(site) for folder in folders)
 
     def folders_named(self, system: str) -> list[str]:
         """Return the folders of the repository for which `--from` gives a system this name."""

@@ -12,7 +12,7 @@ from archlint.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)
-class Reach:
+class SuppressionScope:
     """Where an ignore, a waiver or an entry of a baseline applies. Paths start at the current folder.
 
     Without a `project` it applies to each project, and without `productions` to each production. The name "" is that
@@ -68,7 +68,7 @@ def is_unknown_production(name: str, site: Site) -> bool:
     """Return whether the system has no production or stage of this name. A run that has chosen one cannot tell."""
     if not site.paths:
         return True
-    if not site.is_default or Reach(productions=(name,)).covers(site):
+    if not site.is_default or SuppressionScope(productions=(name,)).covers(site):
         return False
     from archlint.importers.selection.environments import is_same_production
 
@@ -80,18 +80,18 @@ def is_unknown_production(name: str, site: Site) -> bool:
     return True
 
 
-def reach_of_file(file: str, site: Site) -> Reach:
+def reach_of_file(file: str, site: Site) -> SuppressionScope:
     """Return the reach of a comment in a file: the production that the file is named after, if any."""
     if not site.other_environments:
-        return Reach()
+        return SuppressionScope()
     from archlint.importers.selection.environments import production_of
 
     names = [name for name in (site.production, *site.other_environments) if name]
     owner = production_of(file, names)
     # `values-prod.yaml` may be the layer below `values-prod-us.yaml`.
     if owner is None or (owner != site.production and file in site.files):
-        return Reach()
-    return Reach(productions=(owner,))
+        return SuppressionScope()
+    return SuppressionScope(productions=(owner,))
 
 
 def is_shared(file: str, site: Site, sites: Iterable[Site]) -> bool:

@@ -22,7 +22,7 @@ from archlint.files.tree import DISK, Tree
 from archlint.manifest.text.reader import read
 from archlint.records import dataclass
 
-Unjudged = Literal["project", "production", "file", "check"]
+UncheckedPart = Literal["project", "production", "file", "check"]
 """The part of an entry's scope that a run did not check."""
 
 
@@ -56,7 +56,7 @@ class Absences:
         self._undecided = cache(lambda code: UnevaluatedPlaces(row[1:] for row in report.scope.undecided([code])))
         self._in_environment = cache(self._absences_in)
 
-    def unchecked_part(self, entry: Entry) -> Unjudged | None:
+    def unchecked_part(self, entry: Entry) -> UncheckedPart | None:
         """Return the part of an unmatched entry's scope that wasn't checked, or None if its finding is really gone."""
         system = self._system_of(entry)
         if system is None:
@@ -142,9 +142,9 @@ class Absences:
         is_own_file = production_of(entry.file, [entry.production]) is not None
         return is_own_file and not any(is_same_production(entry.production, name) for name in site.other_environments)
 
-    def _unchecked_in(self, entry: Entry, system: str) -> Unjudged | None:
+    def _unchecked_in(self, entry: Entry, system: str) -> UncheckedPart | None:
         """Return "file" or "check" if the run didn't cover the entry's file or check in this system, or else None."""
-        if not self._scope.judged(entry.code, system) or self._undecided(entry.code).touches(system, entry.route):
+        if not self._scope.has_checked(entry.code, system) or self._undecided(entry.code).touches(system, entry.route):
             return "check"
         if self._lacks_objective(entry, system):
             return "check"

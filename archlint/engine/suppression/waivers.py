@@ -16,7 +16,7 @@ from archlint.engine.findings.sites import Site
 from archlint.engine.running.worse import has_worsened
 from archlint.engine.suppression.admission import COUNTING_STANDINGS, EXACT, Admits, Standing, not_counted_row
 from archlint.engine.suppression.marking import deciding_suppression
-from archlint.engine.suppression.reach import Reach, is_unknown_production
+from archlint.engine.suppression.reach import SuppressionScope, is_unknown_production
 from archlint.engine.suppression.targets import Target, Targets
 from archlint.engine.suppression.worsened_findings import exposure_text
 from archlint.files.paths import with_slashes
@@ -34,7 +34,7 @@ class _WaiverScope:
     target: Target
     standing: Standing
     site: Site
-    reach: Reach
+    reach: SuppressionScope
     route: tuple[FieldPathStep, ...]
 
     @property
@@ -53,7 +53,7 @@ class _WaiverScope:
         """Return whether it applies to the production that was read, and to no other."""
         if self.is_shared:
             return False
-        return all(Reach(productions=(name,)).covers(self.site) for name in self.reach.productions)
+        return all(SuppressionScope(productions=(name,)).covers(self.site) for name in self.reach.productions)
 
 
 class Waivers:
@@ -125,7 +125,7 @@ class Waivers:
         spec = waiver.spec
         system = waiver.system
         site = self._sites[system.name]
-        reach = Reach(productions=tuple(map(with_slashes, spec.productions or ())))
+        reach = SuppressionScope(productions=tuple(map(with_slashes, spec.productions or ())))
         waiver.unknown_productions = tuple(name for name in reach.productions if is_unknown_production(name, site))
         if isinstance(target, Target) and not isinstance(route, Mistake):
             exact = EXACT if len(route) > 1 and not any(part.any for part in route) else ""

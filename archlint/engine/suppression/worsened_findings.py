@@ -11,7 +11,7 @@ from archlint.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)
-class Accepted:
+class AcceptedLevel:
     """How bad a finding was when it was accepted."""
 
     severity: Severity
@@ -20,7 +20,7 @@ class Accepted:
     """Only set if the demand was a maximum, as of an autoscaler. A higher maximum is no worse, but a lower limit is."""
 
     @classmethod
-    def of(cls, finding: ReportedFinding) -> Accepted:
+    def of(cls, finding: ReportedFinding) -> AcceptedLevel:
         """Return the severity, exposure and limit that the finding has now."""
         limit = finding.limit if Trait.DEMAND_IS_MAXIMUM in finding.traits else None
         return cls(finding.severity, finding.exposure, limit)

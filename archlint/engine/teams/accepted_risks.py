@@ -18,7 +18,7 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding, Suppressed
-    from archlint.engine.trials import Linked
+    from archlint.engine.trials import LinkedManifests
     from archlint.files.discovery import Source
     from archlint.system.elements import System
 
@@ -26,7 +26,7 @@ _WAYS = {"inline": "ignore", "waiver": "waiver", "baseline": "baseline"}
 _TEXT_KEYS = ("check", "system", "path", "risk", "by", "owner", "reason", "until")
 
 
-def with_accepted_risks(report: Report, sources: Sequence[Source], linked: Linked | None) -> Report:
+def with_accepted_risks(report: Report, sources: Sequence[Source], linked: LinkedManifests | None) -> Report:
     """Return the report with all risks that are accepted in or by one of the team's systems.
 
     An open finding says who else has accepted it. That suppresses nothing. Without `linked`, only exports are read.
@@ -44,7 +44,7 @@ def with_accepted_risks(report: Report, sources: Sequence[Source], linked: Linke
     return replace(report, accepted=accepted, findings=tuple(_with_remarks(report.findings, accepted)))
 
 
-def as_stated(risk: AcceptedRisk) -> dict[str, object]:
+def as_export_entry(risk: AcceptedRisk) -> dict[str, object]:
     """Return the entry of an export for a risk that its system accepts."""
     entry: dict[str, object] = {key: getattr(risk, key) for key in _TEXT_KEYS if getattr(risk, key)}
     return entry if risk.at is None else entry | {"at": float(f"{risk.at:.3g}")}
@@ -68,7 +68,7 @@ def _accepted_in_exports(sources: Iterable[Source]) -> Iterator[AcceptedRisk]:
                 yield AcceptedRisk(check, system, path, risk, by, owner, reason, until, accepted_in, at)
 
 
-def _accepted_in_run(report: Report, linked: Linked) -> Iterator[AcceptedRisk]:
+def _accepted_in_run(report: Report, linked: LinkedManifests) -> Iterator[AcceptedRisk]:
     """Yield what the ignores, waivers and baselines of the linked systems accept among the findings of the report."""
     systems = linked.workspace.systems
     acceptances = OwnAcceptances(linked, report.findings)
@@ -86,7 +86,7 @@ def _accepted_in_run(report: Report, linked: Linked) -> Iterator[AcceptedRisk]:
                 yield _risk(finding, suppression, system)
 
 
-def _may_accept(system: System, linked: Linked) -> bool:
+def _may_accept(system: System, linked: LinkedManifests) -> bool:
     return bool(system.ignores or system.manifest.waivers or linked.drafts.ignores.get(system.name))
 
 
@@ -105,7 +105,7 @@ def _risk(finding: ReportedFinding, suppression: Suppressed, system: System) -> 
     )
 
 
-def _with_state(risk: AcceptedRisk, finding: ReportedFinding | None, linked: Linked | None) -> AcceptedRisk:
+def _with_state(risk: AcceptedRisk, finding: ReportedFinding | None, linked: LinkedManifests | None) -> AcceptedRisk:
     """Return the risk with what this run knows of it: its finding, and the team at risk."""
     system = linked.workspace.systems.get(risk.system) if linked else None
     subject = subject_of(finding, linked.workspace) if finding and linked else None

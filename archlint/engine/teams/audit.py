@@ -16,7 +16,7 @@ from archlint.engine.suppression.admission import admit_all
 from archlint.engine.suppression.marking import with_findings
 from archlint.engine.teams.moving import is_their_own_matter, moved, with_other_teams
 from archlint.engine.teams.own_suppressions import OwnAcceptances, ways_between
-from archlint.engine.trials import Linked, link_files
+from archlint.engine.trials import LinkedManifests, link_files
 from archlint.manifest.loading import Loaded, load
 from archlint.plugin import WARNING
 from archlint.records import replace
@@ -27,7 +27,7 @@ _SAME_EXPOSURE = 1.001
 
 
 def audit_own_systems(
-    report: Report, linked: Linked, request: Request, settings_of: SettingsOf, registry: Registry
+    report: Report, linked: LinkedManifests, request: Request, settings_of: SettingsOf, registry: Registry
 ) -> Report:
     """Return the report with only the findings that concern the team's systems, each at a line in its own files."""
     workspace = linked.workspace
@@ -57,7 +57,9 @@ def _is_shared_risk(finding: ReportedFinding) -> bool:
     return finding.severity >= WARNING and not is_their_own_matter(finding)
 
 
-def _reached_by_own(findings: Iterable[ReportedFinding], linked: Linked) -> Iterator[tuple[ReportedFinding, Element]]:
+def _reached_by_own(
+    findings: Iterable[ReportedFinding], linked: LinkedManifests
+) -> Iterator[tuple[ReportedFinding, Element]]:
     """Yield each finding that one of the team's calls, publishes or flows leads to, with that link."""
     own_systems = {name for name, system in linked.workspace.systems.items() if not system.is_other}
     for finding in findings:
@@ -66,7 +68,7 @@ def _reached_by_own(findings: Iterable[ReportedFinding], linked: Linked) -> Iter
             yield finding, link
 
 
-def _stopped_flow(finding: ReportedFinding, linked: Linked) -> Element | None:
+def _stopped_flow(finding: ReportedFinding, linked: LinkedManifests) -> Element | None:
     """Return one of the team's flows that an outage finding names. The finding may be at a third system's call."""
     lines = {(related.file, related.place.line) for related in finding.related} if finding.lost else set()
     for system in linked.analyses.own_systems:
@@ -77,7 +79,7 @@ def _stopped_flow(finding: ReportedFinding, linked: Linked) -> Element | None:
     return None
 
 
-def _without_own(linked: Linked) -> Iterator[Loaded]:
+def _without_own(linked: LinkedManifests) -> Iterator[Loaded]:
     """Yield the other systems, and an empty one: names in findings depend on whether a run has several systems."""
     yield from (file for file in linked.files if file.document.is_other)
     yield load(b"archlint: 1\nsystem: {name: 0.own}\n", linked.files[0].document.name)
@@ -95,7 +97,7 @@ def _concerns_own(finding: ReportedFinding, alone: ReportedFinding | None, own_f
 
 
 def _at_link(
-    finding: ReportedFinding, link: Element, linked: Linked, own_files: set[str], acceptances: OwnAcceptances
+    finding: ReportedFinding, link: Element, linked: LinkedManifests, own_files: set[str], acceptances: OwnAcceptances
 ) -> ReportedFinding:
     """Return the finding moved to the team's `link`, and suppressed if that system has an ignore or waiver for it."""
     suppression = acceptances.of(finding, link.system)
@@ -104,7 +106,7 @@ def _at_link(
 
 
 def _accepted_for_users(
-    findings: Iterable[ReportedFinding], linked: Linked, acceptances: OwnAcceptances
+    findings: Iterable[ReportedFinding], linked: LinkedManifests, acceptances: OwnAcceptances
 ) -> Iterator[tuple[ReportedFinding, Element]]:
     """Yield each finding in another system that the team has accepted, with the team's element behind it."""
     for finding in findings:

@@ -6,9 +6,9 @@ import datetime
 from collections.abc import Container, Iterator, Mapping
 from contextlib import suppress
 
-from archlint.engine.findings.other_systems import EXPORTED, OtherSystem, Unread, digest_of_key, digests_left_out
+from archlint.engine.findings.other_systems import EXPORTED, OtherSystem, UnreadSystem, digest_of_key, digests_left_out
 from archlint.engine.request import Request
-from archlint.engine.teams.links import Described
+from archlint.engine.teams.links import DescribedSystem
 from archlint.engine.texts import join_with_files
 from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
@@ -27,7 +27,7 @@ MAX_AGE = datetime.timedelta(days=30)
 _LANGUAGE_VERSION = 1
 
 
-def plain_copy(manifest: Described, request: Request, of_plugins: Container[str]) -> Source | Unread:
+def plain_copy(manifest: DescribedSystem, request: Request, of_plugins: Container[str]) -> Source | UnreadSystem:
     """Return the manifest as a plain one. A live one is exported: `request` reads its deployment files."""
     if unread := why_invalid(manifest):
         return unread
@@ -40,28 +40,30 @@ def plain_copy(manifest: Described, request: Request, of_plugins: Container[str]
         joined, _ = join_with_files(manifest.loaded, request)
     except UsageError:  # its message may quote their files
         reason = f"the deployment files of {manifest.file} don't describe a complete system"
-        return Unread(manifest.name, reason, "use its export, or ask its team to run `archlint check`")
+        return UnreadSystem(manifest.name, reason, "use its export, or ask its team to run `archlint check`")
     text = export_text(joined.document, request.today, load_catalogue(request), of_plugins=of_plugins)
     return Source(manifest.file, text.encode(), is_other=True)
 
 
-def why_invalid(manifest: Described) -> Unread | None:
+def why_invalid(manifest: DescribedSystem) -> UnreadSystem | None:
     """Return why this archlint cannot read the manifest, or None if it can."""
     if manifest.is_ambiguous:
         files = listed([copy.file for copy in (manifest, *manifest.twins)], most=4)
         advice = f"keep one, or name it {manifest.name}.archlint.yaml"
-        return Unread(manifest.name, f"{files} describe the same system", advice)
+        return UnreadSystem(manifest.name, f"{files} describe the same system", advice)
     loaded = manifest.loaded
     if loaded.manifest is not None and link([loaded]).systems:
         return None
     version = (loaded.document.data or {}).get("archlint")
     if isinstance(version, int) and version > _LANGUAGE_VERSION:
-        return Unread(manifest.name, f"{manifest.file} needs a newer archlint", "update archlint")
+        return UnreadSystem(manifest.name, f"{manifest.file} needs a newer archlint", "update archlint")
     reason = f"{manifest.file} is invalid or needs a newer archlint"
-    return Unread(manifest.name, reason, f"run `archlint check --isolated {shell_words(manifest.file)}` for details")
+    return UnreadSystem(
+        manifest.name, reason, f"run `archlint check --isolated {shell_words(manifest.file)}` for details"
+    )
 
 
-def missing_settings(manifest: Described, of_plugins: Mapping[str, str]) -> Unread | None:
+def missing_settings(manifest: DescribedSystem, of_plugins: Mapping[str, str]) -> UnreadSystem | None:
     """Return what an export leaves out of the settings that plugins read, or None. `of_plugins` has their readers."""
     digests = digests_left_out(manifest.loaded.document)
     keys = sorted(key for key in of_plugins if digest_of_key(key) in digests)
@@ -70,10 +72,10 @@ def missing_settings(manifest: Described, of_plugins: Mapping[str, str]) -> Unre
     readers = listed(sorted({of_plugins[key] for key in keys}), most=4)
     names = listed_fields(keys, most=4)
     reason = f"its export omits settings needed by {readers}: {names}"
-    return Unread(manifest.name, reason, f"ask its team to run `archlint export` with {readers}")
+    return UnreadSystem(manifest.name, reason, f"ask its team to run `archlint export` with {readers}")
 
 
-def describe_copy(manifest: Described, today: datetime.date, catalogue: Catalogue) -> OtherSystem:
+def describe_copy(manifest: DescribedSystem, today: datetime.date, catalogue: Catalogue) -> OtherSystem:
     """Return the record of a valid copy, with its date if it is old, and with its unknown technologies."""
     notes = list(_old_dates(manifest.loaded, today))[:1]
     if manifest.twins:

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.engine.findings.other_systems import Others, Unread
+from archlint.engine.findings.other_systems import OtherSystems, UnreadSystem
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.notes import Note
 from archlint.phrases import listed_names
 from archlint.records import replace
 
 
-def without_findings_in_copies(report: Report, others: Others) -> Report:
+def without_findings_in_copies(report: Report, others: OtherSystems) -> Report:
     copies = {copy.name for copy in others.copies}
     return replace(report, findings=tuple(finding for finding in report.findings if finding.file not in copies))
 
 
-def with_others_named(report: Report, others: Others, needed: Sequence[Unread] = ()) -> Report:
+def with_others_named(report: Report, others: OtherSystems, needed: Sequence[UnreadSystem] = ()) -> Report:
     """Return the report with its other systems. Each unread one that is `needed` is listed as not checked."""
     copies = {copy.name for copy in others.copies} | {system.stub.name for system in others.removed}
     sources = {name: text for name, text in report.sources.items() if name not in copies}

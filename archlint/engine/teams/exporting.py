@@ -18,12 +18,12 @@ from archlint.engine.findings.other_systems import (
     digests_left_out,
 )
 from archlint.engine.findings.sites import Site
-from archlint.engine.suppression.reach import Reach
-from archlint.engine.teams.accepted_risks import as_stated
+from archlint.engine.suppression.reach import SuppressionScope
+from archlint.engine.teams.accepted_risks import as_export_entry
 from archlint.engine.teams.exported_settings import settings_that_are_read
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.layers import FROM
-from archlint.manifest.origins import COMMON, ORIGINS, holders, origins_of, place_of_origin
+from archlint.manifest.origins import COMMON, ORIGINS, elements_with_origins, origins_of, place_of_origin
 from archlint.manifest.text.credentials import HIDDEN, holds_credentials, names_a_secret, without_credentials
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
@@ -62,7 +62,9 @@ def export_text(
     data.pop(FROM, None)  # `from: none` only concerns the team's own gate
     data["system"] = {"name": data["system"]["name"], **data["system"]}  # readers find it without parsing
     data["waivers"] = list(_waivers_for(data.get("waivers", ()), site))
-    data[ACCEPTED] = [_public(as_stated(risk), (ACCEPTED, 0)) for risk in sorted(accepted, key=attrgetter("identity"))]
+    data[ACCEPTED] = [
+        _public(as_export_entry(risk), (ACCEPTED, 0)) for risk in sorted(accepted, key=attrgetter("identity"))
+    ]
     left_out = map(digest_of_key, settings_left_out(document, catalogue, of_plugins))
     data[LEFT_OUT] = sorted({*left_out, *digests_left_out(document)})  # the source may be an export
     head = {"archlint": data["archlint"], EXPORTED: today.isoformat(), "as_of": data.get("as_of", today.isoformat())}
@@ -116,16 +118,16 @@ def _waivers_for(waivers: Iterable[dict[str, Any]], site: Site | None) -> Iterat
     """Yield the waivers that apply to the exported production. A plain manifest has no others to name."""
     for waiver in waivers:
         productions = tuple(waiver.get("productions", ()))
-        if not productions or (site is not None and Reach(productions=productions).covers(site)):
+        if not productions or (site is not None and SuppressionScope(productions=productions).covers(site)):
             yield {key: value for key, value in waiver.items() if key != "productions"}
 
 
 def _with_origins(document: Document) -> dict[str, Any]:
     """Return the data with the origin of each value that has one, so that no guess or default becomes a fact."""
     data = document.data or {}
-    by_holder: dict[Path, dict[str, str]] = {holder: {} for holder, _ in holders(data)}
+    by_holder: dict[Path, dict[str, str]] = {holder: {} for holder, _ in elements_with_origins(data)}
     if document.layers is None:
-        for holder, fields in holders(data):
+        for holder, fields in elements_with_origins(data):
             by_holder[holder] = {route: _kind_of_origin(text) for route, text in fields[ORIGINS].items()}
     else:
         for path, origin in origins_of(document).items():

@@ -25,13 +25,13 @@ _BROKERS = re.compile(r"\nbrokers:.*?(?=\n[A-Za-z]|\Z)", re.DOTALL)
 _COMMENT = re.compile(r"\n *+#.*| # [^\n\"'#]*+(?=\n)")
 
 
-class Described:
+class DescribedSystem:
     """One manifest, with the name of its system and the systems that it refers to."""
 
     def __init__(self, source: Source) -> None:
         self.source = source
         self.file = source.name
-        self.twins: Sequence[Described] = ()
+        self.twins: Sequence[DescribedSystem] = ()
         """The other files of its folder that describe the same system."""
 
     @cached_property
@@ -130,12 +130,12 @@ def _references_in(value: object) -> Iterator[str]:
         yield value
 
 
-def one_of_each_system(manifests: Iterable[Described]) -> Iterator[Described]:
+def one_of_each_system(manifests: Iterable[DescribedSystem]) -> Iterator[DescribedSystem]:
     """Yield one manifest for each system of each folder, with the others as its `twins`.
 
     The file that is named after its system counts.
     """
-    by_system: dict[tuple[str, str], list[Described]] = {}
+    by_system: dict[tuple[str, str], list[DescribedSystem]] = {}
     for manifest in manifests:
         by_system.setdefault((os.path.dirname(manifest.file), manifest.name), []).append(manifest)
     for twins in by_system.values():
@@ -146,14 +146,16 @@ def one_of_each_system(manifests: Iterable[Described]) -> Iterator[Described]:
 
 def all_stand_alone(sources: Sequence[Source]) -> bool:
     """Return whether the texts show that these manifests refer to no system but their own."""
-    manifests = list(map(Described, sources))
+    manifests = list(map(DescribedSystem, sources))
     names = {usual[1] for manifest in manifests if (usual := _USUAL_SYSTEM.search(manifest.text))}
     return not any(manifest.may_refer_beyond(names) for manifest in manifests)
 
 
 def joined_with(
-    start: Sequence[Described], candidates: Sequence[Described], refers: Callable[[Described, str], bool]
-) -> list[Described]:
+    start: Sequence[DescribedSystem],
+    candidates: Sequence[DescribedSystem],
+    refers: Callable[[DescribedSystem, str], bool],
+) -> list[DescribedSystem]:
     """Return the candidates that references join with `start`, in any direction and also through a third."""
     reached = list(start)
     waiting = [candidate for candidate in candidates if candidate not in start]
@@ -166,7 +168,7 @@ def joined_with(
 
 
 def renamed_systems(
-    old: Sequence[Described], new: Sequence[Described], copies: Sequence[Described]
+    old: Sequence[DescribedSystem], new: Sequence[DescribedSystem], copies: Sequence[DescribedSystem]
 ) -> Iterator[tuple[str, str]]:
     """Yield the old and new name of each system that another team seems to have renamed.
 
@@ -188,7 +190,7 @@ def renamed_systems(
                 yield old_copy.name, new_copy.name
 
 
-def first_of_each_name(manifests: Iterable[Described], taken: Iterable[str]) -> Iterator[Described]:
+def first_of_each_name(manifests: Iterable[DescribedSystem], taken: Iterable[str]) -> Iterator[DescribedSystem]:
     """Yield the first manifest of each system, except for the systems whose names are taken."""
     names = set(taken)
     for manifest in manifests:

@@ -17,7 +17,7 @@ from archlint.system.elements import Component, Element, Flow, System
 from archlint.system.suppressions import Ignore, Waiver
 
 if TYPE_CHECKING:
-    from archlint.engine.trials import Linked
+    from archlint.engine.trials import LinkedManifests
 
 _LINKS = ("calls", "publishes", "consumes", "depends_on")
 
@@ -45,7 +45,7 @@ def waivers_of(finding: ReportedFinding, ways: Sequence[Element], today: datetim
 class OwnAcceptances:
     """The ignores and waivers of checked systems. `findings` are those of the run, in all systems."""
 
-    def __init__(self, linked: Linked, findings: Sequence[ReportedFinding]) -> None:
+    def __init__(self, linked: LinkedManifests, findings: Sequence[ReportedFinding]) -> None:
         self._linked = linked
         accepted = (finding for finding in findings if finding.suppressed and finding.suppressed.by == "inline")
         self._used = {

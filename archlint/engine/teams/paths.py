@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
 from archlint.engine.configuration.search import Configurations
-from archlint.engine.findings.other_systems import Unread
+from archlint.engine.findings.other_systems import UnreadSystem
 from archlint.engine.request import Request
 from archlint.files.boundary import contains, why_outside
 from archlint.files.discovery import Source, discover, is_manifest, read_source
@@ -40,7 +40,7 @@ def other_paths(request: Request, manifests: Sequence[str]) -> list[OtherPath]:
     paths = list(_configured(request.configurations, manifests))
     if request.revision is not None:
         # Use both revisions' paths: a change may add or fix one, but dropping one must not hide its effects there.
-        head = request.configurations.at(request.revision.newer.with_untracked)
+        head = request.configurations.at(request.revision.head.with_untracked)
         paths = [*_configured(head, manifests), *(old for old in paths if os.path.exists(old.path))]
     return list(dict.fromkeys(paths))
 
@@ -64,22 +64,22 @@ def exclusions(paths: Iterable[OtherPath], request: Request) -> Iterator[Rules]:
                 yield Rules(folder, parse(["/" + re.sub(r"([\\*?\[ ])", r"\\\1", name)]))
 
 
-def manifests_in(other: OtherPath) -> list[Source] | Unread:
+def manifests_in(other: OtherPath) -> list[Source] | UnreadSystem:
     """Return the manifests of a path, those nearest to its top first; or why it gives none."""
     path = other.path
     name = relative_path(path)
     if not os.path.exists(path):
-        return Unread(name, "it is listed in `others` but doesn't exist", "clone it, or correct the path")
+        return UnreadSystem(name, "it is listed in `others` but doesn't exist", "clone it, or correct the path")
     if not os.path.isdir(path) and not os.path.isfile(path):
-        return Unread(name, "it is listed in `others` but isn't a file or folder", "correct the path")
+        return UnreadSystem(name, "it is listed in `others` but isn't a file or folder", "correct the path")
     is_foreign_file = other.root is not None and os.path.isfile(path) and why_outside(path, other.root) is not None
     if is_foreign_file and not is_manifest(os.path.basename(path)):
-        return Unread(name, "it is outside the repository and isn't named like a manifest", _NAME_IT)
+        return UnreadSystem(name, "it is outside the repository and isn't named like a manifest", _NAME_IT)
     try:
         # A checkout may hold older copies of third systems further down.
         files = sorted(discover([Path(path)]), key=lambda file: len(file.parts))
         sources = [Source(relative_path(str(file)), read_source(file).content, is_other=True) for file in files]
     except UsageError as error:
-        return Unread(name, str(error).replace(path, name), "correct the path")
+        return UnreadSystem(name, str(error).replace(path, name), "correct the path")
     advice = "put exports named NAME.archlint.yaml into it, or run `git submodule update --init`"
-    return sources or Unread(name, "it is listed in `others` but contains no manifest", advice)
+    return sources or UnreadSystem(name, "it is listed in `others` but contains no manifest", advice)

@@ -7,12 +7,18 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from itertools import accumulate
 
-from archlint.engine.findings.other_systems import NO_OTHERS, Others, OtherSystem, Unread
+from archlint.engine.findings.other_systems import NO_OTHERS, OtherSystem, OtherSystems, UnreadSystem
 from archlint.engine.linting import load_catalogue
 from archlint.engine.registry.registry import Registry
 from archlint.engine.request import Imports, Request
 from archlint.engine.teams.copies import describe_copy, missing_settings, plain_copy, why_invalid
-from archlint.engine.teams.links import Described, first_of_each_name, joined_with, one_of_each_system, renamed_systems
+from archlint.engine.teams.links import (
+    DescribedSystem,
+    first_of_each_name,
+    joined_with,
+    one_of_each_system,
+    renamed_systems,
+)
 from archlint.engine.teams.paths import exclusions, manifests_in, other_paths
 from archlint.engine.teams.repository import RepositoryManifests
 from archlint.engine.texts import join_with_files, read_sources
@@ -38,12 +44,12 @@ def read_with_others(
     if request.stand_in is not None:
         return request, sources
     # Find the manifests, in this repository or in `others`, that references link with the team's own.
-    own = list(map(Described, sources))
+    own = list(map(DescribedSystem, sources))
     repository = RepositoryManifests(request, own)
     copies, unread_paths = _named_copies(request, own) if with_copies else ([], [])
     own_systems = [*own, *repository.own_in_base]
     candidates = list(first_of_each_name((*repository.siblings, *copies), (manifest.name for manifest in own_systems)))
-    linked = joined_with(own_systems, candidates, Described.refers_to)
+    linked = joined_with(own_systems, candidates, DescribedSystem.refers_to)
     changed = [manifest for manifest in linked if repository.is_touched(manifest)]
     if changed:
         request = replace(request, paths=(*(request.paths or (os.curdir,)), *(manifest.file for manifest in changed)))
@@ -85,7 +91,7 @@ def own_manifests(request: Request, note: NoteCallback = ignore_note) -> tuple[R
     return narrower, read_sources(narrower)
 
 
-def _references_of(manifests: Iterable[Described]) -> frozenset[str]:
+def _references_of(manifests: Iterable[DescribedSystem]) -> frozenset[str]:
     return frozenset(reference for manifest in manifests for reference in manifest.references or ())
 
 
@@ -94,27 +100,27 @@ def _excluding_others(request: Request, manifests: Sequence[str]) -> Request:
     return replace(request, exclude=tuple(dict.fromkeys((*rules, *request.exclude))))
 
 
-def _named_copies(request: Request, own: Sequence[Described]) -> tuple[list[Described], list[Unread]]:
+def _named_copies(request: Request, own: Sequence[DescribedSystem]) -> tuple[list[DescribedSystem], list[UnreadSystem]]:
     """Return the manifests in the paths of `others`, and the paths that give none."""
     files = frozenset(manifest.file for manifest in own)
-    copies: list[Described] = []
+    copies: list[DescribedSystem] = []
     unread = []
     for path in {other.path: other for other in other_paths(request, sorted(files))}.values():
         result = manifests_in(path)
-        if isinstance(result, Unread):
+        if isinstance(result, UnreadSystem):
             unread.append(replace(result, linked_to=files, is_path=True))  # any system may be in there
         else:
-            copies += one_of_each_system(map(Described, result))
+            copies += one_of_each_system(map(DescribedSystem, result))
     return copies, unread
 
 
 def _read_linked(
-    linked: Sequence[Described],
-    own: Sequence[Described],
+    linked: Sequence[DescribedSystem],
+    own: Sequence[DescribedSystem],
     repository: RepositoryManifests,
     request: Request,
     registry: Registry | None,
-) -> Others:
+) -> OtherSystems:
     """Return the plain copies of the linked manifests, and why the others of them cannot be read."""
     if not linked:
         return NO_OTHERS
@@ -136,19 +142,21 @@ def _read_linked(
         is_sibling = manifest in repository.siblings
         reader = replace(for_siblings, tree=request.tree) if is_sibling else for_checkouts
         copy = plain_copy(manifest, reader, of_plugins)
-        gap = copy if isinstance(copy, Unread) else missing_settings(manifest, of_plugins)
+        gap = copy if isinstance(copy, UnreadSystem) else missing_settings(manifest, of_plugins)
         if gap:
             unread.append(_with_links(gap, manifest, [*own, *repository.own_in_base], linked))
-        if isinstance(copy, Unread):
+        if isinstance(copy, UnreadSystem):
             continue
         copies.append(copy)
         read.append(OtherSystem(manifest.name) if is_sibling else describe_copy(manifest, request.today, catalogue))
-    return Others(tuple(copies), tuple(read), tuple(unread), replaced=repository.base_files_of(linked))
+    return OtherSystems(tuple(copies), tuple(read), tuple(unread), replaced=repository.base_files_of(linked))
 
 
-def _with_links(unread: Unread, manifest: Described, own: Sequence[Described], linked: Sequence[Described]) -> Unread:
+def _with_links(
+    unread: UnreadSystem, manifest: DescribedSystem, own: Sequence[DescribedSystem], linked: Sequence[DescribedSystem]
+) -> UnreadSystem:
     """Return the record of a manifest that cannot be read, with how it is linked to the own ones."""
-    joined = [manifest, *joined_with([manifest], [*own, *linked], Described.mentions)]
+    joined = [manifest, *joined_with([manifest], [*own, *linked], DescribedSystem.mentions)]
     files = [manifest, *manifest.twins] if manifest.is_ambiguous else [manifest]
     return replace(
         unread,
@@ -159,10 +167,10 @@ def _with_links(unread: Unread, manifest: Described, own: Sequence[Described], l
 
 
 def _absent_systems(
-    own: Sequence[Described], linked: Sequence[Described], known: set[str], request: Request
-) -> Iterator[Unread]:
+    own: Sequence[DescribedSystem], linked: Sequence[DescribedSystem], known: set[str], request: Request
+) -> Iterator[UnreadSystem]:
     """Yield the systems that a manifest of the run refers to, and that no manifest describes."""
-    users: dict[str, list[Described]] = {}
+    users: dict[str, list[DescribedSystem]] = {}
     for manifest in (*own, *linked):
         if manifest.may_refer_beyond(known) and manifest.loaded.manifest is not None:
             for name in sorted(manifest.referred - known):
@@ -173,10 +181,12 @@ def _absent_systems(
         files = frozenset(manifest.file for manifest in behind if manifest in own)
         through = frozenset(manifest.name for manifest in behind if manifest not in own)
         reason = f"'{manifests[0].name}' uses this system, but its manifest wasn't read"
-        yield Unread(name, reason, "add its export or folder to `others`, or pass it with `--others`", files, through)
+        yield UnreadSystem(
+            name, reason, "add its export or folder to `others`, or pass it with `--others`", files, through
+        )
 
 
-def _with_users(start: Sequence[Described], manifests: Sequence[Described]) -> list[Described]:
+def _with_users(start: Sequence[DescribedSystem], manifests: Sequence[DescribedSystem]) -> list[DescribedSystem]:
     """Return `start`, and all manifests whose requests may reach one of these."""
     behind = list(start)
     for known in behind:
@@ -184,7 +194,7 @@ def _with_users(start: Sequence[Described], manifests: Sequence[Described]) -> l
     return behind
 
 
-def _is_drafted_broker(name: str, manifest: Described, request: Request) -> bool:
+def _is_drafted_broker(name: str, manifest: DescribedSystem, request: Request) -> bool:
     """Return whether only the deployment files of a live manifest show that the name means no other system."""
     if is_live(manifest.source):
         with suppress(UsageError):
@@ -194,7 +204,7 @@ def _is_drafted_broker(name: str, manifest: Described, request: Request) -> bool
     return False
 
 
-def _broken_copies(unlinked: Iterable[Described]) -> Iterator[Unread]:
+def _broken_copies(unlinked: Iterable[DescribedSystem]) -> Iterator[UnreadSystem]:
     """Yield the invalid unlinked copies. Past `_VALIDATED_BYTES`, only those that seem broken are validated."""
     copies = list(unlinked)
     sizes = accumulate(len(copy.source.content) for copy in copies)
@@ -204,7 +214,9 @@ def _broken_copies(unlinked: Iterable[Described]) -> Iterator[Unread]:
             yield unread
 
 
-def _with_authors(others: Others, manifests: Sequence[Described], repository: RepositoryManifests) -> Others:
+def _with_authors(
+    others: OtherSystems, manifests: Sequence[DescribedSystem], repository: RepositoryManifests
+) -> OtherSystems:
     """Return `others` with the files that the change touches, and the manifest whose settings each other file gets."""
     touched = [manifest for manifest in manifests if repository.is_touched(manifest)]
     deleted = [old for old in repository.own_in_base if all(old.file != manifest.file for manifest in manifests)]
@@ -213,13 +225,15 @@ def _with_authors(others: Others, manifests: Sequence[Described], repository: Re
     joined: set[str] = set()
     for author in touched:
         if author.file not in joined:
-            files = [other.file for other in joined_with(repository.versions(author), manifests, Described.mentions)]
+            files = [
+                other.file for other in joined_with(repository.versions(author), manifests, DescribedSystem.mentions)
+            ]
             settings_from |= dict.fromkeys(files, author.file)
             if files:
                 joined.update(files)
                 joined.add(author.file)
-    for old in (*deleted, *(Described(system.old) for system in others.removed)):
-        joined.update(other.file for other in joined_with([old], manifests, Described.mentions))
+    for old in (*deleted, *(DescribedSystem(system.old) for system in others.removed)):
+        joined.update(other.file for other in joined_with([old], manifests, DescribedSystem.mentions))
     for manifest in touched:
         settings_from.pop(manifest.file, None)
     # Without an author, the first own manifest decides. A copy never has its own configuration.

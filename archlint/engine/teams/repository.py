@@ -9,7 +9,7 @@ from pathlib import Path
 
 from archlint.engine.findings.other_systems import RemovedSystem
 from archlint.engine.request import Request
-from archlint.engine.teams.links import Described
+from archlint.engine.teams.links import DescribedSystem
 from archlint.files.discovery import Source, is_discovered, read_source
 from archlint.files.live_manifests import is_live
 from archlint.files.paths import relative_path
@@ -18,7 +18,7 @@ from archlint.files.paths import relative_path
 class RepositoryManifests:
     """Relates the `own` manifests of a run to the rest of their repository. Without `--new-since` all is empty."""
 
-    def __init__(self, request: Request, own: Sequence[Described]) -> None:
+    def __init__(self, request: Request, own: Sequence[DescribedSystem]) -> None:
         self._request = request
         self._revision = request.revision
         self._own = own
@@ -26,9 +26,9 @@ class RepositoryManifests:
         self._changed = frozenset(request.revision.changed if request.revision else ())
 
     @cached_property
-    def _base_manifests(self) -> list[Described]:
+    def _base_manifests(self) -> list[DescribedSystem]:
         """Return all manifests of the base revision."""
-        return list(map(Described, self._old_manifests(below_places=False)))
+        return list(map(DescribedSystem, self._old_manifests(below_places=False)))
 
     def _old_manifests(self, *, below_places: bool) -> Sequence[Source]:
         if self._revision is None or not self._revision.commit:
@@ -39,7 +39,7 @@ class RepositoryManifests:
         return old_manifests(self._revision, places, self._request.exclude, (), below_places)
 
     @cached_property
-    def own_in_base(self) -> list[Described]:
+    def own_in_base(self) -> list[DescribedSystem]:
         """Return the older versions of the own manifests that the change edits, moves or deletes."""
         files = {source.name for source in self._old_manifests(below_places=True)}
         return [
@@ -47,14 +47,14 @@ class RepositoryManifests:
         ]
 
     @cached_property
-    def siblings(self) -> list[Described]:
+    def siblings(self) -> list[DescribedSystem]:
         """Return the manifests of the repository that the run does not name, as they are now."""
         if self._revision is None:
             return []
         from archlint.files.gitignore import TrackedExclusion
 
         siblings = [
-            Described(Source(relative_path(old.file), old.source.content))
+            DescribedSystem(Source(relative_path(old.file), old.source.content))
             for old in self._base_manifests
             if os.path.realpath(old.file) not in self._own_paths and os.path.realpath(old.file) not in self._changed
         ]
@@ -65,10 +65,10 @@ class RepositoryManifests:
                 is_discovered(self._revision.from_root(path)) and tree.is_file(path) and not tree.is_link(path)
             )
             if is_manifest and not exclusion.leaves_out_path_or_parent(path):
-                siblings.append(Described(read_source(Path(path), tree)))
+                siblings.append(DescribedSystem(read_source(Path(path), tree)))
         return siblings
 
-    def is_touched(self, manifest: Described) -> bool:
+    def is_touched(self, manifest: DescribedSystem) -> bool:
         """Return whether the change edits the manifest, or a file in the folder of a live one. A copy never counts."""
         if self._revision is None or manifest.source.is_other:
             return False
@@ -86,16 +86,16 @@ class RepositoryManifests:
         )
         return set(nearest)
 
-    def versions(self, manifest: Described) -> list[Described]:
+    def versions(self, manifest: DescribedSystem) -> list[DescribedSystem]:
         """Return the manifest, and its older version if that differs."""
         return [manifest, *(old for old in self.own_in_base if manifest.name == old.name or manifest.file == old.file)]
 
-    def base_files_of(self, manifests: Sequence[Described]) -> frozenset[str]:
+    def base_files_of(self, manifests: Sequence[DescribedSystem]) -> frozenset[str]:
         """Return the base revision's files of the systems that enter the run as copies."""
         names = {manifest.name for manifest in manifests}
         return frozenset(old.file for old in self._base_manifests if old.name in names)
 
-    def removed_systems(self, manifests: Sequence[Described]) -> Iterator[RemovedSystem]:
+    def removed_systems(self, manifests: Sequence[DescribedSystem]) -> Iterator[RemovedSystem]:
         """Yield the own systems that the change removes or renames, if one of the manifests still refers to them."""
         if not self.own_in_base or any(manifest.stated_name is None for manifest in self._own):
             return

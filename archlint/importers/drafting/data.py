@@ -16,7 +16,7 @@ from archlint.records import dataclass, field
 
 
 @dataclass(slots=True)
-class Finished:
+class FinishedDraft:
     """The data of a drafted manifest, and the origin of each of its parts by path."""
 
     data: dict[str, Any]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from archlint.importers.drafting.data import Finished, fields_of
+from archlint.importers.drafting.data import FinishedDraft, fields_of
 from archlint.importers.drafting.draft import INSTANCES, Branch, Component, Draft, Leaf, Listing
 from archlint.importers.drafting.notes import undefined_dependency
 from archlint.manifest.models import SECTIONS
@@ -18,14 +18,14 @@ _NAMED_LISTS = ("runs_on",)
 _LAST = len(SECTIONS)
 
 
-def finish(draft: Draft) -> Finished:
+def finish(draft: Draft) -> FinishedDraft:
     """Return the manifest data of a draft. Each dropped reference becomes a note in the draft."""
     for component in draft:
         if draft.is_whole and _is_cache_without_eviction(component):
             component.section = "datastores"
         _fit_to_section(draft, component)
     _add_owner_teams(draft)
-    finished = Finished({"archlint": 1})
+    finished = FinishedDraft({"archlint": 1})
     sections: dict[str, list[Component]] = {}
     for component in draft:
         sections.setdefault(component.section, []).append(component)
@@ -43,7 +43,7 @@ def finish(draft: Draft) -> Finished:
     return finished
 
 
-def _add_link_settings(draft: Draft, finished: Finished) -> None:
+def _add_link_settings(draft: Draft, finished: FinishedDraft) -> None:
     """Append the settings of each declared link to its owner's list, so that they are validated with the draft."""
     for key, settings in draft.link_settings.items():
         owner = draft.stand_in("services", key.owner, settings.origin)
@@ -56,7 +56,7 @@ def _add_link_settings(draft: Draft, finished: Finished) -> None:
     finished.stand_ins = {(part.section, part.name) for part in draft if part.name in draft.stand_ins}
 
 
-def _section_data(section: str, components: Iterable[Component], finished: Finished) -> dict[str, Any]:
+def _section_data(section: str, components: Iterable[Component], finished: FinishedDraft) -> dict[str, Any]:
     """Return the plain data of a section's components, sorted by name, and record their origins."""
     order = fields_of(section)
     data = {}
@@ -67,13 +67,13 @@ def _section_data(section: str, components: Iterable[Component], finished: Finis
     return data
 
 
-def _ordered_fields(branch: Branch, path: Path, finished: Finished, order: Mapping[str, int]) -> dict[str, Any]:
+def _ordered_fields(branch: Branch, path: Path, finished: FinishedDraft, order: Mapping[str, int]) -> dict[str, Any]:
     """Return the fields of a mapping as plain data, in the standard order."""
     names = sorted(branch.fields, key=lambda name: (order.get(name, _LAST), name))
     return {name: _to_plain_data(branch.fields[name], (*path, name), finished) for name in names}
 
 
-def _to_plain_data(node: Leaf | Branch | Listing | None, path: Path, finished: Finished) -> Any:
+def _to_plain_data(node: Leaf | Branch | Listing | None, path: Path, finished: FinishedDraft) -> Any:
     """Convert a node of the draft into dicts, lists and values, and record its origins and defaults."""
     if node is None:
         return {}

@@ -7,8 +7,8 @@ import re
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from archlint.files.boundary import refuse_link_out
-from archlint.files.discovery import STANDARD_INPUT, is_manifest, refuse_missing
+from archlint.files.boundary import reject_link_out
+from archlint.files.discovery import STANDARD_INPUT, is_manifest, require_existing
 from archlint.files.errors import UsageError
 from archlint.files.gitignore import Rules
 from archlint.files.inventory import Contents, Entry, UnreadPart
@@ -152,7 +152,7 @@ class Search:
         chooses = chooses or self._has_declared_file(folder, importer)
         key = self.tree.real(folder), chooses
         if key not in self._repositories:
-            refuse_link_out(folder, self.tree)
+            reject_link_out(folder, self.tree)
             self._repositories[key] = Repository(folder, self.opened, self.inventory, self._exclude, chooses=chooses)
         if is_auto:
             self._searched_for_all[self._repositories[key]] = None
@@ -162,7 +162,7 @@ class Search:
         """Return whether `roles` mark a file of this source as deploying, which the source might otherwise skip."""
         if all(stated.role != "deploys" for stated in self.inventory.choice.roles):
             return False
-        refuse_link_out(folder, self.tree)
+        reject_link_out(folder, self.tree)
         layout = Layout(folder, self.opened, self.inventory, self._exclude)
         files = map(layout.file, filter(layout.lies_in_stated, layout.named(*importer.reads)))
         return any(self._recognises(importer, file) for file in files if file)
@@ -183,7 +183,7 @@ class Search:
             yield from importer.choose(repository, recognised, self._draft)
             return
         form = importer.title.removeprefix("a ").removeprefix("an ")
-        for path in repository.select(recognised, form):
+        for path in repository.rejected_among(recognised, form):
             repository.deploys(path, form, role)
             yield recognised[path]
 
@@ -217,11 +217,11 @@ class Search:
         if is_template:
             if _is_compose(text or "") and not repository.keeps(ComposeTemplate(path, "template")):
                 return
-            if repository.select([path], "template"):
+            if repository.rejected_among([path], "template"):
                 repository.skip(Gap(path, "template", "it hasn't been rendered", "render it and check the output"))
-        elif repository.select([path], "broken file"):
+        elif repository.rejected_among([path], "broken file"):
             reason = error.cause if text else "it can't be opened"
-            repository.skip(Gap(path, "broken file", reason, is_refused=isinstance(error, SyntaxFault)))
+            repository.skip(Gap(path, "broken file", reason, is_rejected=isinstance(error, SyntaxFault)))
             self._record_error(error, is_error=True)
 
     def _recognises(self, importer: Importer, file: SourceFile) -> bool:
@@ -234,8 +234,8 @@ class Search:
     def _open_named_file(self, importer: Importer, path: str, is_auto: bool) -> SourceFile | None:
         """Return a file that the user named if the importer recognises it. Otherwise report why, and return None."""
         if path != STANDARD_INPUT:
-            refuse_missing(Path(path), self.tree)
-            refuse_link_out(path, self.tree)
+            require_existing(Path(path), self.tree)
+            reject_link_out(path, self.tree)
         try:
             file = self.opened.open(Path(path))
         except SourceError as error:

@@ -38,7 +38,7 @@ _OBJECT_STORE_WORDS = frozenset({"bucket", "blob"})
 
 
 @dataclass(frozen=True, slots=True)
-class Kind:
+class ComponentKind:
     """A component's section, its technology if known, and whether it is an object store."""
 
     section: Section
@@ -47,26 +47,26 @@ class Kind:
 
 
 @cache
-def kind_of_type(text: str) -> Kind | None:
+def kind_of_type(text: str) -> ComponentKind | None:
     """Return the kind that a type such as `s3-bucket`, `kafka-topic` or `PostgresInstance` names, or None."""
     words = words_of_name(text, digits="attach", camel_case=False)
     return _kind_of_words(words) or _kind_of_words(words_of_name(text, digits="attach"))
 
 
-def _kind_of_words(words: list[str]) -> Kind | None:
+def _kind_of_words(words: list[str]) -> ComponentKind | None:
     technology = of_slug("-".join(words)) or of_words(" ".join(words))
     if technology is not None:
-        return Kind(technology.section, technology.technology)
+        return ComponentKind(technology.section, technology.technology)
     catalogued = _kind_in_catalogue(words)
     if catalogued is not None:
         return catalogued
     for section, section_words in _SECTION_WORDS.items():
         if not section_words.isdisjoint(words) or "".join(words) in section_words:
-            return Kind(section, None, not _OBJECT_STORE_WORDS.isdisjoint(words))
+            return ComponentKind(section, None, not _OBJECT_STORE_WORDS.isdisjoint(words))
     return None
 
 
-def _kind_in_catalogue(words: list[str]) -> Kind | None:
+def _kind_in_catalogue(words: list[str]) -> ComponentKind | None:
     """Return the kind of a catalogue technology that the words name, such as `s3` or `api-gateway`, or None."""
     catalogue = Catalogue()
     for length in (3, 2, 1):
@@ -74,5 +74,5 @@ def _kind_in_catalogue(words: list[str]) -> Kind | None:
             slug = catalogue.resolve("-".join(words[start : start + length]))
             technology = None if slug is None else catalogue.technology(slug)
             if technology is not None and (kind := technology.kinds[0]) in _SECTIONS:
-                return Kind(_SECTIONS[kind], slug)
+                return ComponentKind(_SECTIONS[kind], slug)
     return None

@@ -35,7 +35,7 @@ class ObservedComponent:
 
 
 @dataclass(slots=True)
-class Call:
+class ObservedCall:
     """Calls from one component to another. `protocols` are all that were seen."""
 
     origin: Origin
@@ -45,12 +45,12 @@ class Call:
     facts: dict[str, Any] = field(default_factory=dict)
 
 
-class Graph:
+class ObservedGraph:
     """Components by name and the calls between them, in the order in which they are first seen."""
 
     def __init__(self) -> None:
         self.components: dict[str, ObservedComponent] = {}
-        self.calls: dict[tuple[str, str], Call] = {}
+        self.calls: dict[tuple[str, str], ObservedCall] = {}
 
     def add(self, name: str, origin: Origin, section: Section = "services", technology: str | None = None) -> str:
         """Add or update a component, and return its valid name, or "" if the name has no valid part."""
@@ -62,9 +62,9 @@ class Graph:
             observed.technology = observed.technology or technology
         return name
 
-    def call(self, source: str, target: str, origin: Origin, protocol: str | None = None) -> Call:
+    def call(self, source: str, target: str, origin: Origin, protocol: str | None = None) -> ObservedCall:
         """Count and return the call between two added components. Calls to itself are kept, but not drafted."""
-        call = self.calls.setdefault((source, target), Call(origin))
+        call = self.calls.setdefault((source, target), ObservedCall(origin))
         call.count += 1
         if protocol:
             call.protocols[protocol] = None

@@ -8,15 +8,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from archlint.importers.drafting.data import Finished, fields_of
+from archlint.importers.drafting.data import FinishedDraft, fields_of
 from archlint.manifest.field_paths import format_route
-from archlint.manifest.origins import ORIGINS, FigureOrigin
+from archlint.manifest.origins import ORIGINS, ValueOrigin
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.production.parts import Origin
 
 
-def with_origins(finished: Finished) -> Finished:
+def with_origins(finished: FinishedDraft) -> FinishedDraft:
     """Add the `origins` mappings to the manifest data, in place, and return it."""
     for holder, origins in origins_by_holder(finished.origins, finished.data).items():
         value_at(finished.data, holder)[ORIGINS] = origins
@@ -37,7 +37,7 @@ def _derived_fields(origins: Mapping[Path, Origin], data: dict[str, Any]) -> Ite
         value = value_at(data, path) if origin.basis else ABSENT
         depth = 1 if path[0] == "system" else 2
         is_name = path[-1] in ("to", "from", "on") and isinstance(value, str)
-        is_name = is_name and not FigureOrigin(path, origin.basis).is_guess
+        is_name = is_name and not ValueOrigin(path, origin.basis).is_guess
         is_container = isinstance(value, dict) or (isinstance(value, list) and path[-1] not in ("on", "zones"))
         if value is ABSENT or is_container or len(path) <= depth or is_name:
             continue

@@ -12,7 +12,7 @@ from archlint.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)
-class Kind:
+class ResourceKind:
     """What a resource type is in a manifest.
 
     `word` is added to a name that two kinds of resources share. `are_alike`: its instances can replace each other.
@@ -24,12 +24,12 @@ class Kind:
     are_alike: bool = False
 
 
-def _kinds_in_section(section: Section, words: dict[str, str], are_alike: bool = False) -> dict[str, Kind]:
-    """Return a `Kind` in this section for each resource type in `words`."""
-    return {type: Kind(section, RESOURCES.get(type), word, are_alike) for type, word in words.items()}
+def _kinds_in_section(section: Section, words: dict[str, str], are_alike: bool = False) -> dict[str, ResourceKind]:
+    """Return a `ResourceKind` in this section for each resource type in `words`."""
+    return {type: ResourceKind(section, RESOURCES.get(type), word, are_alike) for type, word in words.items()}
 
 
-KINDS: Mapping[str, Kind] = MappingProxyType(
+KINDS: Mapping[str, ResourceKind] = MappingProxyType(
     {
         **_kinds_in_section(
             "services",
@@ -191,10 +191,10 @@ KINDS: Mapping[str, Kind] = MappingProxyType(
         ),
         **_kinds_in_section("jobs", {"google_cloud_run_v2_job": "job"}),
         # For a remote module whose name doesn't identify a cloud.
-        "some_service": Kind("services", None, "service"),
-        "some_postgresql": Kind("datastores", "postgresql", "database"),
-        "some_mysql": Kind("datastores", "mysql", "database"),
-        "some_redis": Kind("caches", "redis", "cache"),
+        "some_service": ResourceKind("services", None, "service"),
+        "some_postgresql": ResourceKind("datastores", "postgresql", "database"),
+        "some_mysql": ResourceKind("datastores", "mysql", "database"),
+        "some_redis": ResourceKind("caches", "redis", "cache"),
         **_kinds_in_section(
             "externals",
             {

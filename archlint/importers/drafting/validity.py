@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.origins import origins_by_holder, with_origins
 from archlint.importers.drafting.writing import body
@@ -17,7 +17,7 @@ _ROUNDS = 3
 _INVALID_VALUE = "MAN002"
 
 
-def made_valid(finished: Finished, draft: Draft) -> Loaded:
+def made_valid(finished: FinishedDraft, draft: Draft) -> Loaded:
     """Load the draft as a manifest with its `origins`. Drop each field that the schema rejects, with a note."""
     loaded = load(body(with_origins(finished)).encode(), "draft")
     for _ in range(_ROUNDS):
@@ -33,7 +33,7 @@ def made_valid(finished: Finished, draft: Draft) -> Loaded:
     return loaded
 
 
-def _drop_field(path: Path, reason: str, finished: Finished, draft: Draft) -> None:
+def _drop_field(path: Path, reason: str, finished: FinishedDraft, draft: Draft) -> None:
     """Remove a component's field from the data and add a note. Ignore other paths, and fields that are gone."""
     holder: object = finished.data
     for step in path[:-1]:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from functools import cached_property
 from typing import Any
 
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.manifest.origins import ORIGINS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.writing import Literal, flow, scalar
@@ -37,7 +37,7 @@ def commented(heading: list[str]) -> str:
     return "".join(f"# {line}".rstrip() + "\n" for line in heading)
 
 
-def body(finished: Finished) -> str:
+def body(finished: FinishedDraft) -> str:
     """Return the text of the manifest, without a heading."""
     origins = _Origins(finished.origins)
     lines: list[str] = []
@@ -48,7 +48,7 @@ def body(finished: Finished) -> str:
     return "\n".join(lines) + "\n"
 
 
-def render(name: str, value: Any, path: Path, finished: Finished, step: str = INDENT_STEP) -> list[str]:
+def render(name: str, value: Any, path: Path, finished: FinishedDraft, step: str = INDENT_STEP) -> list[str]:
     """Return the YAML lines of one field, without indentation. Each nested level is indented by `step`."""
     return list(_field_lines(name, value, path, _Origins(finished.origins), "", step))
 

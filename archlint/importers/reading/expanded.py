@@ -30,7 +30,7 @@ class ExpandedFile(SourceFile):
         return self._documents
 
 
-class Applied(ExpandedFile):
+class AppliedObjects(ExpandedFile):
     """The Kubernetes objects that one root applies to one cluster."""
 
     def __init__(self, source: SourceFile, documents: Iterable[Part], target: Target) -> None:
@@ -38,7 +38,7 @@ class Applied(ExpandedFile):
         self.target = target
 
 
-class Deployed(ExpandedFile):
+class DeployedTemplate(ExpandedFile):
     """A template with the parameters of one environment. Each parameter points to where the environment sets it."""
 
     def __init__(self, template: SourceFile, parameters: Mapping[str, Part]) -> None:

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import posixpath
 
-from archlint.importers.selection.candidates import Candidates, Found
-from archlint.importers.selection.environments import Label, read_path
+from archlint.importers.selection.candidates import Candidates, RuleMatches
+from archlint.importers.selection.environments import EnvironmentLabel, read_path
 from archlint.importers.selection.evidence import Alternative, Deployer
 from archlint.importers.selection.layout import Layout
 
 
-def not_chosen(candidates: Candidates[Alternative]) -> Found[Alternative]:
+def not_chosen(candidates: Candidates[Alternative]) -> RuleMatches[Alternative]:
     """Choose one alternative, and yield each of the others with its environment's name.
 
     The candidates must be sorted with the likeliest first. If a choice is required and none is for the wanted
@@ -47,7 +47,7 @@ def stage_of_targets(layout: Layout, deployer: Deployer) -> str | None:
     return stages[0] if stages and all(stages) else None
 
 
-def other_deployers(candidates: Candidates[Deployer]) -> Found[Deployer]:
+def other_deployers(candidates: Candidates[Deployer]) -> RuleMatches[Deployer]:
     """Yield the deployers of other environments, each with the environment's name.
 
     One file or generator may deploy several environments. A deployer's name only counts if it has a twin: another
@@ -57,7 +57,7 @@ def other_deployers(candidates: Candidates[Deployer]) -> Found[Deployer]:
     layout = candidates.layout
     wanted = candidates.layout.wanted
     folder_label = read_path(layout.folder).label
-    twins: dict[object, dict[Deployer, Label | None]] = {}
+    twins: dict[object, dict[Deployer, EnvironmentLabel | None]] = {}
     for deployer in candidates.left:
         if not any(map(layout.is_stated, (deployer.path, *deployer.folders))):
             parsed = read_path(deployer.name)
@@ -77,6 +77,6 @@ def other_deployers(candidates: Candidates[Deployer]) -> Found[Deployer]:
                 candidates.environments[deployer] = best
 
 
-def _label_from_hints(deployer: Deployer) -> Label | None:
+def _label_from_hints(deployer: Deployer) -> EnvironmentLabel | None:
     """Return the first certain environment label among a deployer's hints, or None."""
     return next((label for hint in deployer.hints if (label := read_path(hint).label) and label.is_certain), None)

@@ -49,13 +49,13 @@ class Candidates(Generic[C]):
         """How each candidate spells the environment that is read, if its name includes it."""
 
 
-Found = Iterable[tuple[C, str]]
+RuleMatches = Iterable[tuple[C, str]]
 """The candidates that a rule applies to, each with a detail for its reason, such as its environment."""
-Condition = dict[type, Callable[[Candidates[Any]], Found[Any]]]
+Condition = dict[type, Callable[[Candidates[Any]], RuleMatches[Any]]]
 """The function that finds a rule's matches, by the type of candidate."""
 
 
-def among(kind: type[C], finds: Callable[[Candidates[C]], Found[C]]) -> Condition:
+def among(kind: type[C], finds: Callable[[Candidates[C]], RuleMatches[C]]) -> Condition:
     """Return a condition for a rule that compares all candidates of a type with each other."""
     return {kind: finds}
 
@@ -63,7 +63,7 @@ def among(kind: type[C], finds: Callable[[Candidates[C]], Found[C]]) -> Conditio
 def each(kind: type[C], holds: Callable[[Layout, C], str | bool | None]) -> Condition:
     """Return a condition for a rule that tests one candidate at a time. A text from `holds` is the detail."""
 
-    def find_matches(candidates: Candidates[C]) -> Found[C]:
+    def find_matches(candidates: Candidates[C]) -> RuleMatches[C]:
         for candidate in candidates.left:
             result = holds(candidates.layout, candidate)
             if result:

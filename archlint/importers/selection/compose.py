@@ -9,7 +9,7 @@ import posixpath
 import re
 from collections.abc import Iterator
 
-from archlint.importers.selection.candidates import Candidates, Found
+from archlint.importers.selection.candidates import Candidates, RuleMatches
 from archlint.importers.selection.environments import distance, kind_of, read_path, words_of
 from archlint.importers.selection.evidence import (
     ComposeFile,
@@ -106,7 +106,7 @@ def sign_of_development(layout: Layout, project_or_layer: Layer | Project) -> st
     return None
 
 
-def other_projects(candidates: Candidates[Project]) -> Found[Project]:
+def other_projects(candidates: Candidates[Project]) -> RuleMatches[Project]:
     """Yield the Compose projects to skip.
 
     archlint reads the best project that covers the whole system, or else one project for each part of it.

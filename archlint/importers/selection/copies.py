@@ -5,16 +5,16 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Iterable, Sequence
 
-from archlint.importers.selection.candidates import Candidates, Found
+from archlint.importers.selection.candidates import Candidates, RuleMatches
 from archlint.importers.selection.environments import is_shared, read_path
-from archlint.importers.selection.evidence import Application, Built, PlainFile, ReleaseValues, RootModule, Workload
+from archlint.importers.selection.evidence import Application, BuiltRoot, PlainFile, ReleaseValues, RootModule, Workload
 from archlint.importers.selection.layout import Layout
 
 ONE_OFF_KIND = "Job"
 """Unrelated folders often have a Job named `migrate` or `seed`, so such a name alone shows no copy."""
 
 
-def copied_roots(candidates: Candidates[str]) -> Found[str]:
+def copied_roots(candidates: Candidates[str]) -> RuleMatches[str]:
     """Yield each root module next to the wanted one that deploys the same, with its name, such as `training`."""
     wanted_roots = [
         folder
@@ -45,7 +45,7 @@ def _certainly_names_environment(layout: Layout, folder: str) -> bool:
     return layout.is_stated(folder) or (label is not None and label.is_certain and layout.is_wanted(folder))
 
 
-def same_applications(candidates: Candidates[str]) -> Found[str]:
+def same_applications(candidates: Candidates[str]) -> RuleMatches[str]:
     """Yield the files whose application a likelier file deploys.
 
     Next to `fly.production.toml`, `fly.toml` is for another environment, whatever it calls its application.
@@ -62,13 +62,13 @@ def same_applications(candidates: Candidates[str]) -> Found[str]:
             deployed.add(applications[path])
 
 
-def second_files(candidates: Candidates[Application]) -> Found[Application]:
+def second_files(candidates: Candidates[Application]) -> RuleMatches[Application]:
     """Yield all but the first file of each application. The likeliest file must come first."""
     first: dict[object, Application] = {}
     return ((file, "") for file in candidates.left if first.setdefault(file.name, file) is not file)
 
 
-def second_releases(candidates: Candidates[ReleaseValues]) -> Found[ReleaseValues]:
+def second_releases(candidates: Candidates[ReleaseValues]) -> RuleMatches[ReleaseValues]:
     """Yield all but the first values file of each release, with the file's stem as the name of its production.
 
     The first file's stem names its production too, unless it is as generic as `values-prod.yaml`.
@@ -83,7 +83,7 @@ def second_releases(candidates: Candidates[ReleaseValues]) -> Found[ReleaseValue
         yield file, file.stem
 
 
-def planned_roots(candidates: Candidates[RootModule]) -> Found[RootModule]:
+def planned_roots(candidates: Candidates[RootModule]) -> RuleMatches[RootModule]:
     """Yield the root modules whose plan or state is in the repository.
 
     A plan belongs to the root module in its folder, or else to one whose addresses it mostly has.
@@ -127,7 +127,7 @@ class _DeployedWorkloads:
         return namespace in namespaces or "" in namespaces
 
 
-def copied_folders(candidates: Candidates[PlainFile]) -> Found[PlainFile]:
+def copied_folders(candidates: Candidates[PlainFile]) -> RuleMatches[PlainFile]:
     """Yield the files of each folder that mostly repeats the workloads of its siblings, with the folder's name.
 
     Such folders are clusters, whatever they are called.
@@ -146,14 +146,14 @@ def copied_folders(candidates: Candidates[PlainFile]) -> Found[PlainFile]:
             deployed.add(workloads)
 
 
-def built_already(candidates: Candidates[PlainFile]) -> Found[PlainFile]:
+def built_already(candidates: Candidates[PlainFile]) -> RuleMatches[PlainFile]:
     """Yield the plain files whose workloads are all deployed by overlays, applications or releases."""
     deployed = _DeployedWorkloads()
     deployed.add(workload for root in candidates.left[0].built for workload in root.workloads)
     return ((file, "") for file in candidates.left if deployed.share_of(file.workloads) == 1)
 
 
-def repeated_roots(candidates: Candidates[Built]) -> Found[Built]:
+def repeated_roots(candidates: Candidates[BuiltRoot]) -> RuleMatches[BuiltRoot]:
     """Yield the roots that mostly repeat the workloads of earlier roots. Each is another cluster."""
     layout = candidates.layout
     deployed = _DeployedWorkloads()

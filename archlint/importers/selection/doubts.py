@@ -5,7 +5,7 @@ from __future__ import annotations
 import posixpath
 import re
 
-from archlint.importers.selection.candidates import Candidates, Found
+from archlint.importers.selection.candidates import Candidates, RuleMatches
 from archlint.importers.selection.environments import PRODUCTION, read_path, stage_in, stage_of_file
 from archlint.importers.selection.evidence import BareChart, LoneChart, PlainFile
 from archlint.importers.selection.layout import Layout
@@ -29,7 +29,7 @@ def is_ytt_template(layout: Layout, path: str) -> bool:
     return has_marks or "_ytt_lib/" in path
 
 
-def stage_folders(candidates: Candidates[str]) -> Found[str]:
+def stage_folders(candidates: Candidates[str]) -> RuleMatches[str]:
     """Yield the paths that are named for a stage before production, with that name.
 
     If all components have such a name, it is the name of the product, and nothing is yielded.
@@ -54,7 +54,7 @@ def _stage_of(layout: Layout, path: str) -> str | None:
     return next(filter(stage_in, steps), None)
 
 
-def stage_namespaces(candidates: Candidates[PlainFile]) -> Found[PlainFile]:
+def stage_namespaces(candidates: Candidates[PlainFile]) -> RuleMatches[PlainFile]:
     """Yield the files whose namespaces are all stages such as `dev`, if something else is deployed too."""
     wanted = candidates.layout.wanted
     files = (*candidates.left, *candidates.set_aside)

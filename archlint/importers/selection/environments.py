@@ -122,11 +122,11 @@ def distance(kind: str) -> int:
 
 def is_for_developers(name: str) -> bool:
     """Return whether an environment is too far from production to say anything about it."""
-    return distance(Wanted(name).kind) >= distance("preview")
+    return distance(WantedEnvironment(name).kind) >= distance("preview")
 
 
 @dataclass(frozen=True, slots=True)
-class Label:
+class EnvironmentLabel:
     """The environment of a path. `name` is how the path spells it, with its region or cluster: `prod-eu`."""
 
     kind: str
@@ -141,17 +141,17 @@ class Label:
 
 
 @dataclass(frozen=True, slots=True)
-class Reading:
+class LabelledPath:
     """A path split into its environment `label` and the `rest` of its words. Paths with the same rest are twins."""
 
-    label: Label | None
+    label: EnvironmentLabel | None
     rest: tuple[tuple[str, ...], ...]
 
 
 @cache
-def read_path(path: str) -> Reading:
+def read_path(path: str) -> LabelledPath:
     """Split a path or name into its environment label and its other words."""
-    labels: list[Label] = []
+    labels: list[EnvironmentLabel] = []
     rest: list[tuple[str, ...]] = []
     segments = path.split("/")
     for index, segment in enumerate(segments):
@@ -164,15 +164,15 @@ def read_path(path: str) -> Reading:
         elif labels and not is_file and words and all(map(_PLACE.fullmatch, words)):
             # A folder named after a region extends the label above it, as in `prod/eu-west-1`.
             last = labels.pop()
-            labels.append(Label(last.kind, f"{last.name}/{segment}", last.is_certain))
+            labels.append(EnvironmentLabel(last.kind, f"{last.name}/{segment}", last.is_certain))
             words = ()
         elif is_in_holder and not is_shared(segment):
             # Inside a folder such as `clusters`, any name may be an environment.
-            labels.append(Label(segment.lower(), segment, is_certain=False))
+            labels.append(EnvironmentLabel(segment.lower(), segment, is_certain=False))
             words = ()
         if words:
             rest.append(words)
-    return Reading(_deciding_label(labels), tuple(rest))
+    return LabelledPath(_deciding_label(labels), tuple(rest))
 
 
 def cluster_in(path: str) -> str:
@@ -207,7 +207,7 @@ def _names_production(path: str, name: str) -> bool:
     """Return whether a path is for the production of this name."""
     if any(map(kind_of, words_of(name))):
         label = read_path(path).label
-        return Wanted(name).is_named_by(path) or (label is not None and label.name == name)
+        return WantedEnvironment(name).is_named_by(path) or (label is not None and label.name == name)
     # A team's own name may be any word, such as `main`. So it counts only as a folder or a variable file.
     return name in path.split("/") or posixpath.basename(path).startswith((f"{name}.tfvars", f"{name}.json"))
 
@@ -222,7 +222,7 @@ def is_shared(folder: str) -> bool:
     return not _SHARED.isdisjoint(words_of(folder))
 
 
-def _label_of_words(words: Sequence[str]) -> Label | None:
+def _label_of_words(words: Sequence[str]) -> EnvironmentLabel | None:
     """Return the environment label that the words of one path segment show, or None."""
     environment_words = [word for word in words if kind_of(word)]
     if not environment_words:
@@ -239,17 +239,17 @@ def _label_of_words(words: Sequence[str]) -> Label | None:
     is_cdk_stack = without_stack[-2:] == [word, "template"] and word in _GLUED  # `ShopDevStack.template.json`
     is_unambiguous_word = word in _CERTAIN and (word != "qa" or word == words[-1])
     is_certain = is_alone or is_cdk_stack or is_unambiguous_word
-    return Label(kind_of(word) or word, "-".join(label_words), is_certain)
+    return EnvironmentLabel(kind_of(word) or word, "-".join(label_words), is_certain)
 
 
-def _deciding_label(labels: Sequence[Label]) -> Label | None:
+def _deciding_label(labels: Sequence[EnvironmentLabel]) -> EnvironmentLabel | None:
     """Return the innermost certain label, or else the innermost usual or any label: `live/staging` is staging."""
     certain = [label for label in labels if label.is_certain]
     usual = [label for label in labels if label.is_usual]
     return next(reversed(certain or usual or labels), None)
 
 
-class Wanted:
+class WantedEnvironment:
     """The environment to read: production, or the one that the user names."""
 
     def __init__(self, name: str | None = None, is_stated: Callable[[str], bool] | None = None) -> None:

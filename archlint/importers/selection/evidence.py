@@ -1,6 +1,6 @@
 """Defines the facts that readers report about things that may deploy. Each rule is about some of these types.
 
-A file or folder that deploys on its own needs no record: `Repository.select` takes its path.
+A file or folder that deploys on its own needs no record: `Repository.rejected_among` takes its path.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ class Candidate:
 
 
 @dataclass(frozen=True, eq=False)
-class Named(Candidate):
+class ReferencedPath(Candidate):
     """A path, and what refers to it: an overlay that is read, or only something that is not read."""
 
     by: Literal["overlay", "unused overlay", "other overlays", "other environments", "templates of charts"]
@@ -94,7 +94,7 @@ class Template(Candidate):
 
 
 @dataclass(frozen=True, eq=False)
-class Restricted(Candidate):
+class RestrictedToEnvironments(Candidate):
     """A stack or a file of values that can only be deployed to these environments. Empty means to any."""
 
     environments: Sequence[str]
@@ -132,7 +132,7 @@ class Root(Candidate):
 
 
 @dataclass(frozen=True, eq=False)
-class Reach:
+class AppliedFolders:
     """What the roots with applications apply."""
 
     targets: Set[str]
@@ -151,7 +151,7 @@ class Reach:
 class Unreached(Candidate):
     """A root that no application applies, and that holds none."""
 
-    reach: Reach
+    reach: AppliedFolders
     tops: Collection[str]
     """The overlays that nothing includes."""
 
@@ -160,7 +160,7 @@ class Unreached(Candidate):
 class UnreachedLeader(Candidate):
     """A root that no application applies, but that holds applications."""
 
-    reach: Reach
+    reach: AppliedFolders
 
 
 @dataclass(frozen=True, eq=False)
@@ -170,12 +170,12 @@ class PlainFile(Candidate):
     workloads: Sequence[Workload]
     whole: Sequence[Workload]
     namespaces: Set[str]
-    built: Sequence[Built]
+    built: Sequence[BuiltRoot]
     """What overlays, applications and releases deploy."""
 
 
 @dataclass(frozen=True, eq=False)
-class Built(Candidate):
+class BuiltRoot(Candidate):
     """A root with all that it deploys. `is_plain` for one file without applications."""
 
     workloads: Sequence[Workload]

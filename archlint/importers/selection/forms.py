@@ -17,7 +17,7 @@ _UNIT_TEST = re.compile(r"(?:^|/)test[/_]|[._](?:test|spec|d|config)\.\w+$")
 
 
 @dataclass(frozen=True, slots=True)
-class Form:
+class DeploymentForm:
     """A way to deploy. Its files have one of the `names`, the pattern `holds` in their text and `within` in their path.
 
     `output` is the folder next to such a file into which its tool writes files that archlint reads. A `weak` form also
@@ -73,11 +73,11 @@ class Form:
 
 
 @cache
-def unread_forms() -> dict[str, Form]:
-    return {row[0]: Form(*row) for row in rows_of("unread_forms.tsv")}
+def unread_forms() -> dict[str, DeploymentForm]:
+    return {row[0]: DeploymentForm(*row) for row in rows_of("unread_forms.tsv")}
 
 
-def forms_by_name(path: str) -> list[Form]:
+def forms_by_name(path: str) -> list[DeploymentForm]:
     """Return the forms, with or without a reader, to which a file with this path from the root may belong."""
     if not word_set("folder of programs").isdisjoint(path.split("/")):
         return []
@@ -86,11 +86,11 @@ def forms_by_name(path: str) -> list[Form]:
 
 
 @cache
-def _read_forms() -> list[Form]:
-    return [Form(*row) for row in rows_of("read_forms.tsv")]
+def _read_forms() -> list[DeploymentForm]:
+    return [DeploymentForm(*row) for row in rows_of("read_forms.tsv")]
 
 
-def _may_be_program(form: Form, path: str) -> bool:
+def _may_be_program(form: DeploymentForm, path: str) -> bool:
     """Return whether the form is a program, and the file is source code in a usual place for one."""
     is_code = bool(form.imports) and path.endswith(word_list("ending of source code")) and not _UNIT_TEST.search(path)
     return is_code and _is_beside_stacks(path, "")

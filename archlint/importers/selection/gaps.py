@@ -29,7 +29,7 @@ class Gap:
     form: str
     reason: str
     advice: str = ""
-    is_refused: bool = False
+    is_rejected: bool = False
     subject: str = ""
     is_other_version: bool = False
     fed_by: Extent | None = None
@@ -74,7 +74,7 @@ class Gap:
             self.form,
             reason=self.reason,
             advice=self.advice,
-            is_refused=self.is_refused,
+            is_rejected=self.is_rejected,
             is_other_version=self.is_other_version,
             subject=self.subject,
             is_secret=self.is_secret,

@@ -8,7 +8,13 @@ from collections.abc import Iterator, Sequence
 from functools import cached_property, partial
 
 from archlint.files.gitignore import Rules
-from archlint.importers.selection.environments import PRODUCTION, Wanted, production_of, read_path, stage_beside
+from archlint.importers.selection.environments import (
+    PRODUCTION,
+    WantedEnvironment,
+    production_of,
+    read_path,
+    stage_beside,
+)
 from archlint.importers.selection.files import Files
 from archlint.importers.selection.folder import Folder
 from archlint.importers.selection.forms import forms_by_name
@@ -20,7 +26,7 @@ from archlint.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)
-class Statement:
+class RoleMatch:
     """A role from the configuration. `place` is the path itself, or the configured folder above it."""
 
     role: Role
@@ -44,10 +50,10 @@ class Layout(Folder):
         """For each folder of clusters, the one that is read. All formats must agree on it."""
         self._roles = list(filter(self._role_applies, inventory.choice.roles))
         self._readmes: dict[str, list[str]] = {}
-        self._statements: dict[str, Statement | None] = {}
-        self.wanted = Wanted(inventory.choice.environment, self._is_stated_name if self._roles else None)
+        self._statements: dict[str, RoleMatch | None] = {}
+        self.wanted = WantedEnvironment(inventory.choice.environment, self._is_stated_name if self._roles else None)
 
-    def statement(self, path: str) -> Statement | None:
+    def statement(self, path: str) -> RoleMatch | None:
         """Return the role from the last pattern of `roles` that matches a path or a folder above it, or None."""
         if self._roles and path not in self._statements:
             is_folder = self.is_folder(path)
@@ -61,7 +67,7 @@ class Layout(Folder):
 
     def is_stated(self, path: str) -> bool:
         """Return whether the configuration says that exactly this path deploys."""
-        return self.statement(path) == Statement("deploys", path)
+        return self.statement(path) == RoleMatch("deploys", path)
 
     def lies_in_stated(self, path: str) -> bool:
         """Return whether the configuration says that this path, or a folder above it, deploys."""
@@ -155,13 +161,13 @@ class Layout(Folder):
         """Return whether a configured role applies. A folder that the user names is read despite its role."""
         return configured.role == "deploys" or not any(self._matches(configured, self.folder, True))
 
-    def _is_for_environment(self, statement: Statement) -> bool:
+    def _is_for_environment(self, statement: RoleMatch) -> bool:
         """Return whether a configured role still applies under `--env`.
 
         `--env qa` reads `qa/` although its role is another environment, and skips `blue-prod/` although it deploys.
         """
         choice = self.inventory.choice
-        wanted = Wanted(self.inventory.choice.environment)
+        wanted = WantedEnvironment(self.inventory.choice.environment)
         if choice.environment == choice.configured_environment:
             return True
         is_named = wanted.is_named_by(statement.place) or (
@@ -171,11 +177,11 @@ class Layout(Folder):
             return is_named or read_path(statement.place).label is None
         return not (is_named and statement.role == "other-environment")
 
-    def _matches(self, configured: StatedRole, path: str, is_folder: bool) -> Iterator[Statement]:
+    def _matches(self, configured: StatedRole, path: str, is_folder: bool) -> Iterator[RoleMatch]:
         """Yield a statement for the path, and for each folder above it, that a configured pattern matches."""
         while path:
             if configured.rules.verdict(os.path.join(self.root, *path.split("/")), is_folder):
-                yield Statement(configured.role, path)
+                yield RoleMatch(configured.role, path)
             path = posixpath.dirname(path)
             is_folder = True
 

@@ -9,8 +9,8 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from archlint.importers.selection.candidates import Candidates
 from archlint.importers.selection.environments import (
     PRODUCTION,
-    Label,
-    Wanted,
+    EnvironmentLabel,
+    WantedEnvironment,
     is_holder,
     names_environment,
     read_path,
@@ -27,8 +27,8 @@ def beside_production(candidates: Candidates[Member]) -> Iterator[tuple[Member, 
     This only applies if a running member belongs to production or to the wanted environment.
     """
     wanted = candidates.layout.wanted
-    labels = dict[Member, Label]()
-    running: dict[str, Label] = {}
+    labels = dict[Member, EnvironmentLabel]()
+    running: dict[str, EnvironmentLabel] = {}
     for siblings in _siblings(candidates.left):
         module_label = next((labels[member] for member in siblings[0].line[1:] if member in labels), None)
         is_in_other_environment = module_label is not None and module_label.kind != wanted.kind
@@ -88,7 +88,9 @@ def _siblings(members: Iterable[Member]) -> Iterable[list[Member]]:
     return groups.values()
 
 
-def _label_by_two_signs(member: Member, siblings: Sequence[Member], wanted: Wanted) -> Label | None:
+def _label_by_two_signs(
+    member: Member, siblings: Sequence[Member], wanted: WantedEnvironment
+) -> EnvironmentLabel | None:
     """Return the environment that at least two signs show for a member, or None.
 
     One sign must be its name or its file, because tags and inputs may come from the default of a variable.
@@ -113,7 +115,7 @@ def _label_by_two_signs(member: Member, siblings: Sequence[Member], wanted: Want
     return next((label for label in fitting if signs[label.kind] > 1), None)
 
 
-def _labels(members: Sequence[Member], wanted: Wanted) -> list[Label | None]:
+def _labels(members: Sequence[Member], wanted: WantedEnvironment) -> list[EnvironmentLabel | None]:
     """Return each member's environment by its strongest sign: its inputs, key, name, or file.
 
     Tags alone are no sign, because they are often copied from an example.
@@ -132,13 +134,13 @@ def _labels(members: Sequence[Member], wanted: Wanted) -> list[Label | None]:
     return [next(filter(None, labels), None) for labels in zip(*signs, strict=True)]
 
 
-def _label_from_inputs(member: Member, wanted: Wanted) -> Label | None:
+def _label_from_inputs(member: Member, wanted: WantedEnvironment) -> EnvironmentLabel | None:
     """Return the environment that an input such as `environment = "dev"` gives a member, or None."""
     for name, text in member.inputs:
         reading = read_path(text)
         label = reading.label
         if label is None and wanted.matches(text):
-            label = Label(wanted.kind, wanted.name, is_certain=True)
+            label = EnvironmentLabel(wanted.kind, wanted.name, is_certain=True)
         elif label is None or not label.is_usual or (reading.rest and not label.is_certain):
             continue
         name_label = read_path(f"{member.name}-{member.key}").label
@@ -149,15 +151,18 @@ def _label_from_inputs(member: Member, wanted: Wanted) -> Label | None:
 
 
 def _labels_from_twins(
-    members: Sequence[Member], name_of: Callable[[Member], str], sort_of: Callable[[Member], Hashable], wanted: Wanted
-) -> list[Label | None]:
+    members: Sequence[Member],
+    name_of: Callable[[Member], str],
+    sort_of: Callable[[Member], Hashable],
+    wanted: WantedEnvironment,
+) -> list[EnvironmentLabel | None]:
     """Return each member's environment if it has a twin, as `staging_files` next to `prod_files` of the same sort."""
     readings = [read_path(name_of(member)) for member in members]
     labelled = {index: (reading.label, reading.rest) for index, reading in enumerate(readings) if reading.label}
     kinds: dict[Hashable, set[str]] = {}
     for index, (label, rest) in labelled.items():
         kinds.setdefault((sort_of(members[index]), rest), set()).add(label.kind)
-    labels: list[Label | None] = [None] * len(members)
+    labels: list[EnvironmentLabel | None] = [None] * len(members)
     for index, (label, rest) in labelled.items():
         twins = kinds[sort_of(members[index]), rest]
         if len(twins) > 1 and not twins.isdisjoint((PRODUCTION, wanted.kind)):
@@ -165,7 +170,7 @@ def _labels_from_twins(
     return labels
 
 
-def _label_from_file_name(name: str) -> Label | None:
+def _label_from_file_name(name: str) -> EnvironmentLabel | None:
     """Return the environment of a file such as `environment-dev.tf`, or None. `ci.tf` and `local.tf` need a twin."""
     reading = read_path(name)
     other_words = [word for words in reading.rest for word in words]

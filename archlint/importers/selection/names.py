@@ -5,9 +5,9 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Collection, Sequence
 
-from archlint.importers.selection.candidates import Candidates, Condition, Found, each
+from archlint.importers.selection.candidates import Candidates, Condition, RuleMatches, each
 from archlint.importers.selection.environments import PRODUCTION, is_holder, kind_of, read_path
-from archlint.importers.selection.evidence import Named, ReleaseValues, Root, Template
+from archlint.importers.selection.evidence import ReferencedPath, ReleaseValues, Root, Template
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.purposes import purpose_of
 from archlint.importers.selection.record import Role
@@ -21,7 +21,7 @@ def named_for(role: Role) -> Condition:
     return each(str, lambda layout, path: role if layout.purpose_of(path) == role else None)
 
 
-def is_generated(layout: Layout, file: Named) -> bool:
+def is_generated(layout: Layout, file: ReferencedPath) -> bool:
     """Return whether a file that an overlay includes is named as generated. No other name counts for such files."""
     return file.by == "overlay" and purpose_of(posixpath.basename(file.path)) == "generated"
 
@@ -35,7 +35,7 @@ def runs_nothing(words: Collection[str]) -> bool:
     return not _AUXILIARY.isdisjoint(words) and (_AUXILIARY | word_set("neutral in a module")).issuperset(words)
 
 
-def unnamed_production(candidates: Candidates[Root]) -> Found[Root]:
+def unnamed_production(candidates: Candidates[Root]) -> RuleMatches[Root]:
     """Yield roots such as `api.yaml` next to the wanted `api-staging.yaml`: they are production's."""
     wanted = candidates.layout.wanted
     wanted_stems = {
@@ -53,7 +53,7 @@ def other_production(layout: Layout, *paths: str) -> str | None:
     return next(filter(None, map(layout.production_of, paths)), None)
 
 
-def releases_of_other_productions(candidates: Candidates[ReleaseValues]) -> Found[ReleaseValues]:
+def releases_of_other_productions(candidates: Candidates[ReleaseValues]) -> RuleMatches[ReleaseValues]:
     """Return a chart's releases that belong to other productions, unless that would leave it with none.
 
     Reading only the chart's defaults would be a worse guess. A release for plain `prod` may run in every production.
@@ -111,7 +111,7 @@ def among_environments(layout: Layout, path: str) -> str | None:
     return None
 
 
-def other_environments(candidates: Candidates[str]) -> Found[str]:
+def other_environments(candidates: Candidates[str]) -> RuleMatches[str]:
     """Yield the paths of other environments, each with its environment's name.
 
     Paths that differ only in environment and region are compared as twins, such as `prod-eu/db` and `staging/db`.
@@ -122,7 +122,7 @@ def other_environments(candidates: Candidates[str]) -> Found[str]:
     return (other_twin for paths in twins.values() for other_twin in _other_twins(paths, candidates))
 
 
-def _other_twins(paths: Sequence[str], candidates: Candidates[str]) -> Found[str]:
+def _other_twins(paths: Sequence[str], candidates: Candidates[str]) -> RuleMatches[str]:
     """Yield those of a group of twins that are for other environments, and record the environment of the rest."""
     layout = candidates.layout
     wanted = candidates.layout.wanted
@@ -142,7 +142,7 @@ def _other_twins(paths: Sequence[str], candidates: Candidates[str]) -> Found[str
             yield path, label.name
 
 
-def rest_of_clusters(candidates: Candidates[str]) -> Found[str]:
+def rest_of_clusters(candidates: Candidates[str]) -> RuleMatches[str]:
     """Yield the remaining paths of a second cluster, if at least half its paths were already set aside as twins.
 
     Otherwise the workloads that only run there would be drafted as part of the first cluster.

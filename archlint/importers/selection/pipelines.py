@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 from functools import cached_property
 from itertools import chain
 
-from archlint.importers.selection.environments import Wanted, read_path
+from archlint.importers.selection.environments import WantedEnvironment, read_path
 from archlint.importers.selection.folder import Folder, shell_globs_to_regex
 from archlint.importers.selection.purposes import purpose_of
 from archlint.importers.selection.scripts import ExtensionlessScripts
@@ -82,7 +82,7 @@ class Pipelines:
         lines = filter(word.search, self._script_lines(name))
         return any(end in line or _CHART_WORDS.search(line) for line in lines)
 
-    def values_set(self, name: str, files: Sequence[str], wanted: Wanted) -> dict[str, set[str]]:
+    def values_set(self, name: str, files: Sequence[str], wanted: WantedEnvironment) -> dict[str, set[str]]:
         """Return the `--set` values by key, from commands for this chart and no other environment.
 
         A command counts if it names the chart or one of its values `files`.

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from archlint.files.inventory import Contents, Entry, Productions, Variant
 from archlint.importers.selection.environments import (
     PRODUCTION,
-    Wanted,
+    WantedEnvironment,
     is_place,
     is_shared,
     kind_of,
@@ -40,7 +40,7 @@ def add_productions(contents: Contents, inventory: Inventory, twins: Iterable[Tw
         return replace(contents, productions=(Productions(requested, choice.further_environments),), is_chosen=True)
     productions = _find_productions(contents, inventory, twins)
     # Next to `prod-eu` and `prod-us`, a plain `production` chooses neither.
-    is_undecided = requested is None or (requested in Wanted().spellings and requested != productions.first)
+    is_undecided = requested is None or (requested in WantedEnvironment().spellings and requested != productions.first)
     if requested and productions.has_further(requested) and not is_undecided:
         return replace(contents, productions=(productions,))
     if not is_undecided or given_files_choose_production(inventory):
@@ -91,7 +91,7 @@ def _variants(folders: Iterable[str], other_productions: Collection[str], invent
     for folder in sorted(folders):
         if _has_environment_word(folder):
             continue
-        wanted_folder = Wanted(folder)
+        wanted_folder = WantedEnvironment(folder)
         environments = {name for path, name in unread if wanted_folder.is_named_by(path)}
         for environment in sorted(environments):
             yield Variant(folder, environment)
@@ -133,7 +133,9 @@ def _named_for_production(contents: Contents, inventory: Inventory, deployed: Se
     """Yield the names of the unread environments and clusters that are named for production."""
     for name in inventory.passed_over:
         # A plain `prod` that is also read was only passed over for another file of the same production.
-        is_other_production = _is_production(name) and not (name in Wanted().spellings and name in inventory.taken)
+        is_other_production = _is_production(name) and not (
+            name in WantedEnvironment().spellings and name in inventory.taken
+        )
         if is_other_production:
             yield name
     read_names = {label.name for path in deployed if (label := read_path(path).label)}
@@ -225,7 +227,7 @@ def _twin_files(first: str, copy: str) -> tuple[str, str] | None:
 
 
 def _is_production(name: str) -> bool:
-    return Wanted(name).kind == PRODUCTION and not is_stage(name)
+    return WantedEnvironment(name).kind == PRODUCTION and not is_stage(name)
 
 
 def is_stage(name: str) -> bool:

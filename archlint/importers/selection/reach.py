@@ -7,8 +7,8 @@ from collections import Counter
 from collections.abc import Iterator
 from functools import lru_cache
 
-from archlint.importers.selection.environments import Wanted
-from archlint.importers.selection.evidence import Reach, UncalledModule, Unreached, UnreachedLeader
+from archlint.importers.selection.environments import WantedEnvironment
+from archlint.importers.selection.evidence import AppliedFolders, UncalledModule, Unreached, UnreachedLeader
 from archlint.importers.selection.layout import Layout
 from archlint.knowledge.words import word_set
 
@@ -55,14 +55,14 @@ def is_among_targets(layout: Layout, root: Unreached) -> bool:
 
 
 @lru_cache(maxsize=1)
-def _flux_folders(reach: Reach, wanted: Wanted) -> tuple[set[str], set[str]]:
+def _flux_folders(reach: AppliedFolders, wanted: WantedEnvironment) -> tuple[set[str], set[str]]:
     """Return the top folders of Flux's targets, and the wanted environment's folders around its roots."""
     tops = {path.partition("/")[0] for paths in reach.managed.values() for path in paths}
     return tops, {parent for root in reach.managed for parent in _parents(root) if wanted.matches(parent)}
 
 
 @lru_cache(maxsize=1)
-def _folders_with_several_targets(reach: Reach) -> set[str]:
+def _folders_with_several_targets(reach: AppliedFolders) -> set[str]:
     return {folder for folder, count in Counter(map(posixpath.dirname, reach.targets)).items() if folder and count > 1}
 
 

@@ -143,9 +143,9 @@ class Repository(Layout):
         path = gap.path
         location = self.location(path)
         if fault := self._no_text.get(path):
-            gap = replace(gap, reason=fault, is_refused=False)  # a pipeline may decrypt it
+            gap = replace(gap, reason=fault, is_rejected=False)  # a pipeline may decrypt it
         if path in self.unfollowed:
-            gap = replace(gap, reason=self.unfollowed[path], advice=LINK_ADVICE, is_refused=False)
+            gap = replace(gap, reason=self.unfollowed[path], advice=LINK_ADVICE, is_rejected=False)
             location = self._absolute(path)  # of the link itself
         gap = replace(gap, path=self.shown(path))
         if gap.form:
@@ -190,7 +190,7 @@ class Repository(Layout):
         """Return whether no rule sets a candidate aside. If one does, record that."""
         return bool(self.keep([candidate]))
 
-    def judge(self, candidates: Iterable[K]) -> dict[K, Entry]:
+    def rejected_among(self, candidates: Iterable[K]) -> dict[K, Entry]:
         """Return the candidates that a rule sets aside, with their verdicts, but do not record them as left out.
 
         Use it for candidates that are not files, or that production may still use. Doubts are noted, as by `keep`.
@@ -203,7 +203,7 @@ class Repository(Layout):
         With `or_any`, fall back to a name that shows no other environment.
         """
         options = self._ranked_alternatives(names, or_any)
-        rejected = self.judge(options)
+        rejected = self.rejected_among(options)
         for option in options:
             if not self.is_file(option.path):
                 continue

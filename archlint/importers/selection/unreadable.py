@@ -11,7 +11,7 @@ from archlint.importers.selection.compose import names_a_part
 from archlint.importers.selection.environments import read_path, words_of
 from archlint.importers.selection.evidence import UnreadDeployment
 from archlint.importers.selection.folder import shell_globs_to_regex, with_name
-from archlint.importers.selection.forms import Form, unread_forms
+from archlint.importers.selection.forms import DeploymentForm, unread_forms
 from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.words import word_set
@@ -94,11 +94,11 @@ def record_unreadable(repository: Repository) -> None:
             is_nested = any(not outer or folder.startswith(f"{outer}/") for outer in folders)
             if form.output or not is_nested:
                 folders.append(folder)
-        for folder in repository.select(folders, form.name):
+        for folder in repository.rejected_among(folders, form.name):
             _record_form(repository, form, folder)
 
 
-def _record_form(repository: Repository, form: Form, folder: str) -> None:
+def _record_form(repository: Repository, form: DeploymentForm, folder: str) -> None:
     """Record a folder of an unreadable form. If its generated output is there, record it only as an unread input."""
     written = repository.below(posixpath.join(folder, form.output)) if form.output else ()
     advice = form.advice or _BY_HAND
@@ -130,7 +130,7 @@ def _record_submodules(repository: Repository) -> None:
             is_searched = folder and f"{folder}/".startswith(f"{repository.folder}/".lstrip("/"))
             if folder and is_searched and not _DEPLOYMENT_WORDS.isdisjoint(words) and not any(repository.below(folder)):
                 folders.append(folder)
-    for folder in repository.select(folders, "git submodule"):
+    for folder in repository.rejected_among(folders, "git submodule"):
         repository.skip(Gap(folder, "git submodule", "it is not checked out", "run `git submodule update --init`"))
 
 
@@ -143,7 +143,7 @@ def _record_links(repository: Repository) -> None:
         may_deploy = not _DEPLOYMENT_WORDS.isdisjoint(words_of(name)) or (label is not None and label.is_certain)
         if may_deploy and not repository.is_claimed(path):
             links.append(path)
-    for path in repository.select(links, "linked folder"):
+    for path in repository.rejected_among(links, "linked folder"):
         repository.skip(Gap(path, "linked folder", repository.unfollowed[path]))
 
 
@@ -166,7 +166,7 @@ def _record_letter_case(repository: Repository) -> None:
             continue
         if file and re.search(content_pattern, file.text):
             correct_names[path] = correct_name
-    for path in repository.select(correct_names, "misspelt file"):
+    for path in repository.rejected_among(correct_names, "misspelt file"):
         repository.skip(
             Gap(path, "misspelt file", "its name has the wrong capitalisation", f"rename it to {correct_names[path]}")
         )
@@ -191,11 +191,11 @@ def _record_encrypted(repository: Repository) -> None:
             is_encrypted = any(entry.path == repository.shown(path) for entry in repository.inventory.of("encrypted"))
             if is_encrypted:
                 paths.append(path)
-    for path in repository.select(paths, "encrypted manifest"):
+    for path in repository.rejected_among(paths, "encrypted manifest"):
         repository.skip(Gap(path, "encrypted manifest", "it is encrypted", "decrypt it, then check again"))
 
 
-def _is_file_of_form(form: Form, path: str, repository: Repository) -> bool:
+def _is_file_of_form(form: DeploymentForm, path: str, repository: Repository) -> bool:
     """Return whether an unclaimed file has the path and the content of a form."""
     if repository.is_claimed(path) or not re.search(form.within, path):
         return False

@@ -6,24 +6,24 @@ import posixpath
 from collections import Counter
 from collections.abc import Mapping
 
-from archlint.importers.selection.candidates import Candidates, Found
+from archlint.importers.selection.candidates import Candidates, RuleMatches
 from archlint.importers.selection.environments import (
     PRODUCTION,
-    Wanted,
+    WantedEnvironment,
     distance,
     is_shared,
     kind_of,
     names_environment,
     read_path,
 )
-from archlint.importers.selection.evidence import Restricted
+from archlint.importers.selection.evidence import RestrictedToEnvironments
 from archlint.knowledge.words import word_set
 
 Values = Mapping[str, str]
 """The value of one variable, by the path of each root that sets it."""
 
 
-def other_environments(candidates: Candidates[str]) -> Found[str]:
+def other_environments(candidates: Candidates[str]) -> RuleMatches[str]:
     """Yield each root whose variable names another environment than the wanted one, with that name.
 
     The variable is one that its neighbours set to production and to another usual environment.
@@ -43,7 +43,7 @@ def other_environments(candidates: Candidates[str]) -> Found[str]:
                 yield path, value
 
 
-def without_production(candidates: Candidates[Restricted]) -> Found[Restricted]:
+def without_production(candidates: Candidates[RestrictedToEnvironments]) -> RuleMatches[RestrictedToEnvironments]:
     """Yield what allows only other environments than production, with the nearest of them.
 
     An unusual name may be that of production, unless another stack allows it next to production.
@@ -59,7 +59,7 @@ def without_production(candidates: Candidates[Restricted]) -> Found[Restricted]:
             continue
         usual = list(filter(_is_usual_environment, stack.environments))
         if usual and stages.union(usual).issuperset(stack.environments):
-            yield stack, min(usual, key=lambda name: distance(Wanted(name).kind))
+            yield stack, min(usual, key=lambda name: distance(WantedEnvironment(name).kind))
 
 
 def _is_usual_environment(name: str) -> bool:
@@ -87,4 +87,4 @@ def _root_of_production(values: Values) -> str | None:
     """Return the root whose value is production, if another root has another usual environment; else None."""
     if all(kind_of(value.lower()) in (None, PRODUCTION) for value in values.values()):
         return None
-    return next((path for path, value in values.items() if Wanted(value).kind == PRODUCTION), None)
+    return next((path for path, value in values.items() if WantedEnvironment(value).kind == PRODUCTION), None)

@@ -8,8 +8,8 @@ from functools import partial
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.expanders.serverless.files import COMPOSE_NAMES, NAMES, is_a_service
-from archlint.importers.reading.expanded import Deployed
-from archlint.importers.selection.environments import Wanted
+from archlint.importers.reading.expanded import DeployedTemplate
+from archlint.importers.selection.environments import WantedEnvironment
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources import cloudformation
 from archlint.production.parts import SourceFile
@@ -18,7 +18,7 @@ from archlint.records import replace
 
 def recognises(file: SourceFile) -> bool:
     """Return whether a file is a Serverless service, or a template that was made from one."""
-    return isinstance(file, Deployed) or is_a_service(file)
+    return isinstance(file, DeployedTemplate) or is_a_service(file)
 
 
 def expand(repository: Repository) -> Iterator[SourceFile]:
@@ -40,7 +40,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     templates = []
     for file in sources.files:
         if is_a_service(file):
-            wanted = Wanted(sources.inventory.choice.environment)
+            wanted = WantedEnvironment(sources.inventory.choice.environment)
             service = Service(file, partial(sources.beside, file=file))
             template, gaps = template_of(service, choose_stage(wanted, [stage_signs(service, wanted)]))
             templates.append(template)

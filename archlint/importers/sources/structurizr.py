@@ -12,7 +12,7 @@ from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.names import slug
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.drafting.technologies import of_words
-from archlint.importers.selection.environments import Wanted, read_path
+from archlint.importers.selection.environments import WantedEnvironment, read_path
 from archlint.production.parts import Part, SourceFile
 
 _EXPORTED_BY = {".dsl": "export it first with `structurizr export -workspace FILE -format json`"}
@@ -35,7 +35,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     for file in sources.files:
         for workspace in file.documents:
             if workspace["model"].is_mapping and _validate(workspace, draft):
-                _Workspace(workspace, draft, Wanted(sources.inventory.choice.environment)).draft()
+                _Workspace(workspace, draft, WantedEnvironment(sources.inventory.choice.environment)).draft()
 
 
 def _validate(workspace: Part, draft: Draft) -> bool:
@@ -84,7 +84,7 @@ def _all_relations(part: Part) -> Iterator[Part]:
 
 
 class _Workspace:
-    def __init__(self, workspace: Part, draft: Draft, wanted: Wanted) -> None:
+    def __init__(self, workspace: Part, draft: Draft, wanted: WantedEnvironment) -> None:
         self._wanted = wanted
         self._workspace = workspace
         self._model = workspace["model"]

@@ -16,7 +16,7 @@ _KINDS = ("service", "network", "pooler", "datastore", "cache", "topic", "only-t
 
 
 @dataclass(frozen=True, slots=True)
-class FigureRule:
+class FieldMetricRule:
     of: str
     runs: tuple[str, ...]
     field: str
@@ -54,17 +54,17 @@ class Exporter:
 
 
 @dataclass(frozen=True, slots=True)
-class FigureRules:
-    figures: tuple[FigureRule, ...]
+class FieldMetricRules:
+    figures: tuple[FieldMetricRule, ...]
     pools: tuple[PoolMetrics, ...]
     exporters: tuple[Exporter, ...]
 
 
 @cache
-def figure_rules() -> FigureRules:
+def field_metric_rules() -> FieldMetricRules:
     """Return the rules of `figures.yaml`: which query measures which field, and the pools and exporters."""
     root = CatalogueFile(Path(__file__).with_name("figures.yaml")).root()
-    return FigureRules(
+    return FieldMetricRules(
         tuple(map(_build_metric_rule, root.records("figures"))),
         tuple(PoolMetrics(*map(pool.text, ("size", "hold", "label"))) for pool in root.records("pools")),
         tuple(map(_build_exporter, root.records("exporters"))),
@@ -85,8 +85,8 @@ def _build_exporter(record: Record) -> Exporter:
     return exporter
 
 
-def _build_metric_rule(record: Record) -> FigureRule:
-    rule = FigureRule(
+def _build_metric_rule(record: Record) -> FieldMetricRule:
+    rule = FieldMetricRule(
         record.choice("of", _KINDS),
         record.texts("runs"),
         record.text("field"),

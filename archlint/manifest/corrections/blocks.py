@@ -4,7 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.manifest.corrections.meanings import Entry, Meaning, meaning_of_key, meaning_of_value, named_meaning
+from archlint.manifest.corrections.meanings import (
+    FieldMeaning,
+    KeyInContext,
+    meaning_of_key,
+    meaning_of_value,
+    named_meaning,
+)
 from archlint.manifest.corrections.values import guess
 from archlint.manifest.text.problems import Path
 from archlint.records import dataclass, replace
@@ -22,17 +28,17 @@ _FIELDS_OF_ONE_BLOCK = (
 
 
 @dataclass(frozen=True, slots=True)
-class Block:
+class TranslatedBlock:
     """The fields that the keys of a block state, the keys for which no field is known, and advice on those."""
 
-    meanings: tuple[Meaning, ...]
+    meanings: tuple[FieldMeaning, ...]
     left_out: tuple[str, ...]
     notes: tuple[str, ...]
 
 
-def read_block(entry: Entry) -> Block | None:
+def read_block(entry: KeyInContext) -> TranslatedBlock | None:
     """Map the keys of another tool's nested block to fields of its parent. Return None if no key has a field."""
-    meanings: dict[Path, Meaning] = {}
+    meanings: dict[Path, FieldMeaning] = {}
     left_out = []
     notes = []
     for keys, value in sorted(_leaves(entry.value), key=lambda leaf: _rank(leaf[0][-1])):
@@ -44,7 +50,7 @@ def read_block(entry: Entry) -> Block | None:
                 notes.append(advice.note)
         else:
             meanings[meaning.route] = meaning
-    return Block(tuple(meanings.values()), tuple(left_out), tuple(notes)) if meanings else None
+    return TranslatedBlock(tuple(meanings.values()), tuple(left_out), tuple(notes)) if meanings else None
 
 
 def _rank(key: str) -> tuple[bool, bool, bool]:
@@ -61,7 +67,7 @@ def _leaves(value: object, keys: tuple[str, ...] = ()) -> Iterator[tuple[tuple[s
         yield keys, value
 
 
-def _meaning_of_leaf(block: Entry, key: str, value: object) -> Meaning | None:
+def _meaning_of_leaf(block: KeyInContext, key: str, value: object) -> FieldMeaning | None:
     """Return the field and valid value for one key of the block, or None if the field or the unit is unclear."""
     for meaning in _candidates(block, key, value):
         if not meaning or not meaning.route:
@@ -72,7 +78,7 @@ def _meaning_of_leaf(block: Entry, key: str, value: object) -> Meaning | None:
     return None
 
 
-def _candidates(block: Entry, key: str, value: object) -> Iterator[Meaning | None]:
+def _candidates(block: KeyInContext, key: str, value: object) -> Iterator[FieldMeaning | None]:
     """Yield possible meanings of a key: joined to the block's name, as the block's main value, and on its own."""
     leaf = replace(block, value=value)
     yield named_meaning(replace(leaf, key=f"{block.key}_{key}"))

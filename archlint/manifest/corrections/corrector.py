@@ -7,14 +7,14 @@ from typing import Any
 
 from archlint.manifest import wording
 from archlint.manifest.corrections import messages
-from archlint.manifest.corrections.blocks import Block, read_block
+from archlint.manifest.corrections.blocks import TranslatedBlock, read_block
 from archlint.manifest.corrections.examples import example, needed_keys
-from archlint.manifest.corrections.lines import Move, Split
+from archlint.manifest.corrections.lines import MovedValue, SplitBlock
 from archlint.manifest.corrections.meanings import (
-    Entry,
-    Meaning,
-    can_look_into,
+    FieldMeaning,
+    KeyInContext,
     element,
+    is_traversable,
     local_meaning,
     meaning_of_key,
     meaning_of_value,
@@ -22,9 +22,9 @@ from archlint.manifest.corrections.meanings import (
     note_on_several,
     section_of,
 )
-from archlint.manifest.corrections.slots import ANY_NAME, MANIFEST, Slot
+from archlint.manifest.corrections.slots import ANY_NAME, MANIFEST, SchemaNode
 from archlint.manifest.corrections.tree import CorrectedTree
-from archlint.manifest.corrections.values import Guess, as_name, guess
+from archlint.manifest.corrections.values import ValueGuess, as_name, guess
 from archlint.manifest.defaults import merge_defaults
 from archlint.manifest.text.problems import Correction, Path, Problem
 from archlint.manifest.text.reader import Document
@@ -37,10 +37,10 @@ MAX_SUGGESTIONS = 200
 
 
 @dataclass(frozen=True, slots=True)
-class Site:
+class LocatedValue:
     """A value in the document, with its schema node, its path as `written`, and its corrected path (`meant`)."""
 
-    slot: Slot
+    slot: SchemaNode
     value: Any
     written: Path
     meant: Path
@@ -50,7 +50,7 @@ class Site:
 class _InvalidEntry:
     """A mapping entry with an unknown key or an invalid value."""
 
-    holder: Site
+    holder: LocatedValue
     key: str
 
     @property
@@ -68,15 +68,15 @@ class Corrector:
     def __init__(self, document: Document) -> None:
         self.tree = CorrectedTree(document)
         self.problems: list[Problem] = []
-        self.moves: list[Move] = []
-        self.splits: list[Split] = []
+        self.moves: list[MovedValue] = []
+        self.splits: list[SplitBlock] = []
         self._invalid_entries: deque[_InvalidEntry] = deque()
-        self._mappings: dict[Path, Slot] = {}
+        self._mappings: dict[Path, SchemaNode] = {}
         self._with_two_targets: list[Path] = []
 
     def correct(self) -> None:
         """Walk the document, build the corrected tree, and collect the problems and moves."""
-        self._visit(Site(MANIFEST, self.tree.document.data or {}, (), ()))
+        self._visit(LocatedValue(MANIFEST, self.tree.document.data or {}, (), ()))
         # One correction may depend on another, such as the technology, so do the self-contained entries first.
         waiting: deque[_InvalidEntry] = deque()
         while self._invalid_entries or waiting:
@@ -100,14 +100,14 @@ class Corrector:
 
     # -- looking into collections
 
-    def _visit(self, site: Site) -> None:
+    def _visit(self, site: LocatedValue) -> None:
         """Copy a valid value into the corrected tree. Correct an invalid value, or visit its parts."""
         slot = site.slot
         value = site.value
         self.tree.connect(site.meant, site.written)
         if self.tree.at(site.meant) is ABSENT and slot.accepts(value):
             self.tree.put(site.meant, value)
-        elif not can_look_into(slot, value):
+        elif not is_traversable(slot, value):
             self._correct_value(site)
         elif isinstance(value, list):
             self._visit_list(site)
@@ -118,19 +118,19 @@ class Corrector:
         else:
             self._visit_mapping_as_list(site)
 
-    def _visit_fields(self, site: Site) -> None:
+    def _visit_fields(self, site: LocatedValue) -> None:
         """Visit each field of a mapping, and queue its invalid entries."""
         if site.meant:
             self.tree.add(site.slot, site.meant, {})
         self._mappings[site.meant] = site.slot
         for key, value in site.value.items():
             field = site.slot.fields.get(key)
-            if field and (field.accepts(value) or can_look_into(field, value)):
-                self._visit(Site(field, value, (*site.written, key), (*site.meant, key)))
+            if field and (field.accepts(value) or is_traversable(field, value)):
+                self._visit(LocatedValue(field, value, (*site.written, key), (*site.meant, key)))
             else:
                 self._invalid_entries.append(_InvalidEntry(site, key))
 
-    def _visit_names(self, site: Site) -> None:
+    def _visit_names(self, site: LocatedValue) -> None:
         """Visit each item of a mapping of names, and report fields that are written without an item's name."""
         item = site.slot.named_item
         assert item is not None
@@ -139,12 +139,14 @@ class Corrector:
             name = "main" if site.written[-1] == site.meant[-1] else str(site.written[-1])
             hint = f"Nest the fields under a name, such as `{name}:`."
             self._report_key(site.written, f"`{site.meant[-1]}` needs named entries, not fields", hint)
-            self._visit(Site(item, site.value, site.written, (*site.meant, name)))
+            self._visit(LocatedValue(item, site.value, site.written, (*site.meant, name)))
             return
         for name, value in site.value.items():
-            self._visit_item(Site(item, value, (*site.written, name), (*site.meant, self._valid_name(site, name))))
+            self._visit_item(
+                LocatedValue(item, value, (*site.written, name), (*site.meant, self._valid_name(site, name)))
+            )
 
-    def _visit_item(self, site: Site) -> None:
+    def _visit_item(self, site: LocatedValue) -> None:
         """Visit a named item. Move a service that is really another kind of component to its section."""
         is_invalid_service = site.meant[:-1] == ("services",) and not site.slot.accepts(site.value)
         section = section_of(site.value) if is_invalid_service and not self.is_exhausted else None
@@ -152,11 +154,11 @@ class Corrector:
             self._visit(site)
             return
         name = site.meant[-1]
-        message = f"'{name}' is {messages.thing((section, name))}, not a service"
+        message = f"'{name}' is {messages.describe_path((section, name))}, not a service"
         self._report_key(site.written, message, f"Move it to the `{section}` section.")
-        self._visit(Site(element(section), site.value, site.written, (section, name)))
+        self._visit(LocatedValue(element(section), site.value, site.written, (section, name)))
 
-    def _valid_name(self, site: Site, name: str) -> str:
+    def _valid_name(self, site: LocatedValue, name: str) -> str:
         """Return the name if it is valid. Otherwise report it, and return a valid spelling."""
         if site.slot.name.accepts(name):
             return name
@@ -165,25 +167,27 @@ class Corrector:
         self._report_key(correction.path, wording.not_a_name(name), f"Rename it to `{valid}`.", correction)
         return valid
 
-    def _visit_list(self, site: Site) -> None:
+    def _visit_list(self, site: LocatedValue) -> None:
         """Visit the items of a list, and report the list if the place takes a mapping."""
         if site.slot.list_item:
             for index, value in enumerate(site.value):
-                self._visit(Site(site.slot.list_item, value, (*site.written, index), self.tree.next_item(site.meant)))
+                self._visit(
+                    LocatedValue(site.slot.list_item, value, (*site.written, index), self.tree.next_item(site.meant))
+                )
             if not site.value:
                 self.tree.add(site.slot, site.meant, [])
         elif site.slot.named_item:
             self._visit_list_as_names(site, site.slot.named_item)
         elif note := note_on_several(site.slot, site.value):
             self._report_wrong_value(site, note)
-            self._visit_fields(Site(site.slot, site.value[0], (*site.written, 0), site.meant))
+            self._visit_fields(LocatedValue(site.slot, site.value[0], (*site.written, 0), site.meant))
         else:
             self._report_wrong_value(site, "Remove the dashes and put the fields directly under the key.")
             for index, value in enumerate(site.value):
                 if isinstance(value, dict):
-                    self._visit_fields(Site(site.slot, value, (*site.written, index), site.meant))
+                    self._visit_fields(LocatedValue(site.slot, value, (*site.written, index), site.meant))
 
-    def _visit_list_as_names(self, site: Site, item: Slot) -> None:
+    def _visit_list_as_names(self, site: LocatedValue, item: SchemaNode) -> None:
         """Read `[{name: web, replicas: 2}]` and `[{web: {replicas: 2}}]` as `{web: {replicas: 2}}`."""
         items = [_named_item(site, item, index) for index in range(len(site.value))]
         first_mapping = next(index for index, value in enumerate(site.value) if isinstance(value, dict))
@@ -194,7 +198,7 @@ class Corrector:
         for item_site in items:
             self._visit_item(item_site)
 
-    def _visit_mapping_as_list(self, site: Site) -> None:
+    def _visit_mapping_as_list(self, site: LocatedValue) -> None:
         """Read `calls: {to: db}` and `calls: {db: {timeout: 1s}}` as lists."""
         item = site.slot.list_item
         assert item is not None
@@ -206,20 +210,22 @@ class Corrector:
             self._report_wrong_value(
                 site, "Make it a list by adding `- ` before the first field, or `[ ]` around the braces."
             )
-            self._visit(Site(item, site.value, site.written, self.tree.next_item(site.meant)))
+            self._visit(LocatedValue(item, site.value, site.written, self.tree.next_item(site.meant)))
             return
         name = next(iter(site.value))
         self._report_wrong_value(site, f"Write each entry as a list item: `- {name_key}: {name}` instead of `{name}:`.")
         for name, fields in site.value.items():
-            self._visit(Site(item, {name_key: name, **fields}, (*site.written, name), self.tree.next_item(site.meant)))
+            self._visit(
+                LocatedValue(item, {name_key: name, **fields}, (*site.written, name), self.tree.next_item(site.meant))
+            )
 
     # -- correcting entries
 
-    def _entry_with_context(self, invalid: _InvalidEntry) -> Entry:
+    def _entry_with_context(self, invalid: _InvalidEntry) -> KeyInContext:
         """Return the invalid entry with the context needed to interpret it: sibling keys, technology and zones."""
         technology = self.tree.at((*invalid.holder.meant[:2], "technology"))
         consumes = self.tree.at((*invalid.holder.meant[:2], "consumes")) is not ABSENT
-        return Entry(
+        return KeyInContext(
             invalid.holder.slot,
             invalid.key,
             invalid.value,
@@ -252,7 +258,7 @@ class Corrector:
 
     def _correct_field(self, invalid: _InvalidEntry) -> None:
         """Correct the invalid value of a known field, or move it to the field that it means."""
-        site = Site(
+        site = LocatedValue(
             invalid.holder.slot.fields[invalid.key],
             invalid.value,
             invalid.written,
@@ -292,20 +298,20 @@ class Corrector:
             hint = messages.no_such_field(entry.holder, invalid.key)
             self.problems.append(replace(problem, hint=hint, advises_removal=True))
 
-    def _correct_value(self, site: Site) -> None:
+    def _correct_value(self, site: LocatedValue) -> None:
         """Report an invalid value, and put a corrected value or an example into the tree."""
         problem = messages.wrong_value(site.slot, site.value, site.written, site.meant)
         if self.is_exhausted:
             self.problems.append(problem)
             self.tree.put(site.meant, example(site.slot))
         elif site.meant == ("archlint",) and guess(site.slot, site.value) is None:
-            self._place_value(replace(site, value=messages.VERSION), Move(problem, site.meant))
+            self._place_value(replace(site, value=messages.VERSION), MovedValue(problem, site.meant))
         elif word := meant_item(site.slot, site.value):
-            self._place_value(replace(site, value=word), Move(problem, site.meant))
+            self._place_value(replace(site, value=word), MovedValue(problem, site.meant))
         else:
-            self._place_value(site, Move(problem, site.meant, is_certain=True))
+            self._place_value(site, MovedValue(problem, site.meant, is_certain=True))
 
-    def _split_block(self, block: Block, invalid: _InvalidEntry, problem: Problem) -> None:
+    def _split_block(self, block: TranslatedBlock, invalid: _InvalidEntry, problem: Problem) -> None:
         """Put each key of a block at the field that it means."""
         targets = []
         elsewhere = []
@@ -321,24 +327,26 @@ class Corrector:
                     notes.append(messages.stated_twice(target))
                 targets.append(target)
         note = " ".join(dict.fromkeys(filter(None, notes)))
-        self.splits.append(Split(problem, tuple(targets), tuple(elsewhere), note))
+        self.splits.append(SplitBlock(problem, tuple(targets), tuple(elsewhere), note))
 
-    def _move_to_meant_field(self, meaning: Meaning, invalid: _InvalidEntry, problem: Problem) -> None:
+    def _move_to_meant_field(self, meaning: FieldMeaning, invalid: _InvalidEntry, problem: Problem) -> None:
         """Put the entry at the field that it means. If there is no such single field, report it with advice."""
         target = self._target_path(meaning, invalid.holder) if meaning.route else None
         if target is None:
             hint = messages.advice(meaning)
             self.problems.append(replace(problem, hint=hint, advises_removal=not meaning.note_has_replacement))
             return
-        site = Site(meaning.slot, meaning.value, invalid.written, target)
+        site = LocatedValue(meaning.slot, meaning.value, invalid.written, target)
         is_unchanged_value = meaning.value is invalid.value
         dropped = list(invalid.value) if isinstance(invalid.value, dict) and not is_unchanged_value else []
         note = f"{meaning.note} {messages.left_out(dropped)}".strip()
-        move = Move(problem, target, note, meaning.is_certain and not dropped, condition=messages.condition(meaning))
+        move = MovedValue(
+            problem, target, note, meaning.is_certain and not dropped, condition=messages.condition(meaning)
+        )
         joins_list = isinstance(self.tree.written_value(target), list) and isinstance(self.tree.at(target), list)
         if joins_list and not isinstance(site.value, dict | list):
             self._join_list(site, move)
-        elif is_unchanged_value and can_look_into(site.slot, site.value):
+        elif is_unchanged_value and is_traversable(site.slot, site.value):
             self._move_collection(site, move, is_in_place=target[:-1] == invalid.holder.meant)
         elif meaning.overwrites and site.slot.accepts(site.value):
             self.tree.put(target, site.value)
@@ -346,7 +354,7 @@ class Corrector:
         else:
             self._place_value(site, move)
 
-    def _target_path(self, meaning: Meaning, holder: Site) -> Path | None:
+    def _target_path(self, meaning: FieldMeaning, holder: LocatedValue) -> Path | None:
         """Return the path of the meant field in the corrected tree; None if it belongs to other elements."""
         route = meaning.start.route
         shared_length = 0
@@ -368,7 +376,7 @@ class Corrector:
             path = (*path, item)
         return path
 
-    def _item_key(self, path: Path, holder: Site, first_will_do: bool) -> str | int | None:
+    def _item_key(self, path: Path, holder: LocatedValue, first_will_do: bool) -> str | int | None:
         """Return the key or index of a collection's only item, or a name for a first topic or broker.
 
         Of several items, return the first if `first_will_do`. None means that no item can be chosen.
@@ -381,7 +389,7 @@ class Corrector:
             return None
         return next(iter(items)) if isinstance(items, dict) else 0
 
-    def _move_collection(self, site: Site, move: Move, is_in_place: bool) -> None:
+    def _move_collection(self, site: LocatedValue, move: MovedValue, is_in_place: bool) -> None:
         """Suggest renaming, moving or merging a misplaced mapping or list, and visit it at its new place."""
         key = str(site.meant[-1])
         if self.tree.at(site.meant) is not ABSENT and isinstance(self.tree.written_value(site.meant), dict | list):
@@ -394,19 +402,19 @@ class Corrector:
             self.moves.append(replace(move, is_certain=False))
         self._visit(site)
 
-    def _join_list(self, site: Site, move: Move) -> None:
+    def _join_list(self, site: LocatedValue, move: MovedValue) -> None:
         """Add a misplaced value to the list that it belongs in, and report it."""
-        items = guess(site.slot, site.value) or Guess(example(site.slot))
+        items = guess(site.slot, site.value) or ValueGuess(example(site.slot))
         self.tree.connect((*site.meant, len(self.tree.at(site.meant))), site.written)
         self.tree.add(site.slot, site.meant, items.value)
         self.tree.doubts.add(site.meant)
         hint = f"Remove it and add `{flow(items.value).strip('[]')}` to the `{site.meant[-1]}` list."
         self.problems.append(replace(move.problem, hint=hint, advises_removal=True))
 
-    def _place_value(self, site: Site, move: Move) -> None:
+    def _place_value(self, site: LocatedValue, move: MovedValue) -> None:
         """Put the corrected value into the tree, or an example if it cannot be corrected, and record the move."""
         corrected = guess(site.slot, site.value)
-        value = corrected or Guess(example(site.slot))
+        value = corrected or ValueGuess(example(site.slot))
         if corrected is None:
             self.tree.examples.add(site.meant)
         self.tree.connect(site.meant, site.written)
@@ -447,7 +455,7 @@ class Corrector:
                 if key not in mapping and "any_of" not in mapping:
                     self._add_missing_key(slot.fields[key], (*path, key), nulls)
 
-    def _add_missing_key(self, field: Slot, path: Path, nulls: frozenset[Path]) -> None:
+    def _add_missing_key(self, field: SchemaNode, path: Path, nulls: frozenset[Path]) -> None:
         """Put an example value for a required key into the tree, and report that the key is missing."""
         services = self.tree.at(("services",))
         is_entry = path[-1] == "entry" and isinstance(services, dict) and services
@@ -455,19 +463,19 @@ class Corrector:
         self.tree.examples.add(path)
         # Don't report it twice: the reader reports nulls, and a suggested mapping already includes the key.
         if self.tree.written_path(path) not in nulls and self.tree.is_written_mapping(path[:-1]):
-            message = f"missing field `{path[-1]}` in {messages.thing(path[:-1])}"
+            message = f"missing field `{path[-1]}` in {messages.describe_path(path[:-1])}"
             problem = Problem("MAN002", message, self.tree.written_path(path[:-1]), "key")
-            self.moves.append(Move(problem, path, is_example=path != ("archlint",)))
+            self.moves.append(MovedValue(problem, path, is_example=path != ("archlint",)))
 
     def _report_key(self, written: Path, message: str, hint: str, correction: Correction | None = None) -> None:
         """Record a MAN002 problem at the key of this path."""
         self.problems.append(Problem("MAN002", message, written, "key", hint=hint, correction=correction))
 
-    def _report_wrong_value(self, site: Site, hint: str) -> None:
+    def _report_wrong_value(self, site: LocatedValue, hint: str) -> None:
         self.problems.append(replace(messages.wrong_value(site.slot, site.value, site.written, site.meant), hint=hint))
 
 
-def _note_on_guess(site: Site, corrected: Guess | None) -> str:
+def _note_on_guess(site: LocatedValue, corrected: ValueGuess | None) -> str:
     """Return a note that helps the user assess a suggested value: what it drops, or what its field means."""
     if corrected is None:
         return messages.meaning_of_field(site.slot)
@@ -479,7 +487,7 @@ def _note_on_guess(site: Site, corrected: Guess | None) -> str:
     return ""
 
 
-def _is_unnamed_item(item: Slot, mapping: dict[str, object]) -> bool:
+def _is_unnamed_item(item: SchemaNode, mapping: dict[str, object]) -> bool:
     """Return whether a mapping of names holds the fields of one item, as `database: {technology: mysql}` does."""
     if not item.fields or len(item.route) > 2:
         return False
@@ -487,7 +495,7 @@ def _is_unnamed_item(item: Slot, mapping: dict[str, object]) -> bool:
     return any(key in item.fields or key in ("type", "engine") for key in scalar_keys)
 
 
-def _named_item(site: Site, item: Slot, index: int) -> Site:
+def _named_item(site: LocatedValue, item: SchemaNode, index: int) -> LocatedValue:
     """Return a list item as if it were written under its name in a mapping."""
     value = site.value[index]
     written = (*site.written, index)
@@ -501,4 +509,4 @@ def _named_item(site: Site, item: Slot, index: int) -> Site:
     elif isinstance(value, dict) and len(value) == 1 and not value.keys() & item.fields.keys():
         ((name, value),) = value.items()
         written = (*written, name)
-    return Site(item, value, written, (*site.meant, as_name(name) or "main"))
+    return LocatedValue(item, value, written, (*site.meant, as_name(name) or "main"))

@@ -7,7 +7,7 @@ from typing import Any
 
 from archlint.knowledge.questions import field_questions
 from archlint.manifest import units
-from archlint.manifest.corrections.slots import ANY_NAME, MANIFEST, Slot
+from archlint.manifest.corrections.slots import ANY_NAME, MANIFEST, SchemaNode
 from archlint.manifest.fields import Text
 from archlint.manifest.text.reader import read
 
@@ -15,7 +15,7 @@ _FALLBACK_EXAMPLES = (True, 1, "2026-11-15")
 
 
 @cache
-def example(slot: Slot) -> object:
+def example(slot: SchemaNode) -> object:
     """Return a valid example for a field: the hand-written one from its question, or a generic one for its type."""
     written = _written_examples().get(_field_identity(slot), "failed" if slot.kind == "dead_letter" else None)
     return next(value for value in (written, *_examples_of_type(slot), *_FALLBACK_EXAMPLES) if slot.accepts(value))
@@ -26,14 +26,14 @@ def parse_value(text: str) -> Any:
     return (read(f"value: {text}".encode(), "example").data or {})["value"]
 
 
-def needed_keys(slot: Slot) -> list[str]:
+def needed_keys(slot: SchemaNode) -> list[str]:
     """Return the keys without which the mapping is not valid."""
     if "any_of" in slot.fields and "to" in slot.fields:
         return ["to"]
     return [key for key, field in slot.fields.items() if field.is_needed]
 
 
-def _examples_of_type(slot: Slot) -> list[object]:
+def _examples_of_type(slot: SchemaNode) -> list[object]:
     if slot.dimensions:
         return [parse_value(units.example(slot.dimensions[0]))]
     if text := slot.note(Text):
@@ -48,7 +48,7 @@ def _examples_of_type(slot: Slot) -> list[object]:
     return sorted(slot.choices, key=lambda word: word == "none")
 
 
-def _usual_keys(slot: Slot) -> list[str]:
+def _usual_keys(slot: SchemaNode) -> list[str]:
     """Return the keys to show in a mapping's example: its main field, or its first non-inherited field."""
     assert slot.model is not None
     if slot.model.SHORT:
@@ -59,7 +59,7 @@ def _usual_keys(slot: Slot) -> list[str]:
     return [key for key in slot.fields if key in slot.model.__annotations__][:1]
 
 
-def _field_identity(slot: Slot) -> tuple[object, str]:
+def _field_identity(slot: SchemaNode) -> tuple[object, str]:
     """Return a key that is equal for the same field in several places, such as calls of services and of jobs."""
     return slot.parent and (slot.parent.model or slot.parent.route), slot.route[-1]
 
@@ -80,8 +80,8 @@ def _written_examples() -> dict[tuple[object, str], object]:
     return examples
 
 
-def _slot_at(route: str) -> Slot | None:
-    slot: Slot | None = MANIFEST
+def _slot_at(route: str) -> SchemaNode | None:
+    slot: SchemaNode | None = MANIFEST
     for step in route.split("."):
         if slot is None:
             return None

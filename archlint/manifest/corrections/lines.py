@@ -18,7 +18,7 @@ _JSON = re.compile(r'\s*\{\s*"')
 
 
 @dataclass(frozen=True, slots=True)
-class Move:
+class MovedValue:
     """A problem whose value has moved to `target` in the corrected tree. `other` is a second reading of it.
 
     `condition` is the start of the Fix of a guess, such as "You may mean ... If so".
@@ -34,7 +34,7 @@ class Move:
 
 
 @dataclass(frozen=True, slots=True)
-class Split:
+class SplitBlock:
     """An invalid block whose keys have moved to several `targets`. `elsewhere` are lines for other elements."""
 
     problem: Problem
@@ -43,10 +43,10 @@ class Split:
     note: str
 
 
-def with_fix_of_split(split: Split, tree: CorrectedTree) -> Problem:
+def with_fix_of_split(split: SplitBlock, tree: CorrectedTree) -> Problem:
     """Return the block's problem, with a hint that lists the lines which replace the block."""
     block = split.problem.path
-    lines = dict.fromkeys(_line_of(Move(split.problem, target), tree) for target in split.targets)
+    lines = dict.fromkeys(_line_of(MovedValue(split.problem, target), tree) for target in split.targets)
     replaced = [block]
     replacements = []
     for line in lines:
@@ -61,9 +61,9 @@ def with_fix_of_split(split: Split, tree: CorrectedTree) -> Problem:
     return replace(split.problem, hint=" ".join(filter(None, sentences)), advises_removal=not replacements)
 
 
-def with_fixes(moves: Iterable[Move], tree: CorrectedTree) -> Iterator[Problem]:
+def with_fixes(moves: Iterable[MovedValue], tree: CorrectedTree) -> Iterator[Problem]:
     """Yield the problem of each move, with a hint and a correction that show the line to write."""
-    by_line: dict[Path, list[Move]] = {}
+    by_line: dict[Path, list[MovedValue]] = {}
     for move in moves:
         by_line.setdefault(_line_of(move, tree), []).append(move)
     for line, group in by_line.items():
@@ -77,7 +77,7 @@ def with_fixes(moves: Iterable[Move], tree: CorrectedTree) -> Iterator[Problem]:
             yield replace(move.problem, message=message, hint=hint, correction=correction, advises_removal=removes)
 
 
-def _message(move: Move, tree: CorrectedTree) -> str:
+def _message(move: MovedValue, tree: CorrectedTree) -> str:
     """Return the problem's message, shortened if its advice on units contradicts the suggested value."""
     advice = move.problem.unit_advice
     if advice is not None and str(tree.at(move.target)) not in advice.values:
@@ -85,7 +85,7 @@ def _message(move: Move, tree: CorrectedTree) -> str:
     return move.problem.message
 
 
-def _line_of(move: Move, tree: CorrectedTree) -> Path:
+def _line_of(move: MovedValue, tree: CorrectedTree) -> Path:
     """Return the path of the line to rewrite: the target's entry in the innermost collection that the user wrote."""
     target = move.target
     if isinstance(target[-1], int) and tree.written_path(target) == move.problem.path:
@@ -94,7 +94,7 @@ def _line_of(move: Move, tree: CorrectedTree) -> Path:
     return target[:length]
 
 
-def _correction(line: Path, group: list[Move], tree: CorrectedTree) -> Correction:
+def _correction(line: Path, group: list[MovedValue], tree: CorrectedTree) -> Correction:
     """Return the edit of the text that writes the corrected line and removes the entries that moved into it."""
     is_certain = all(move.is_certain for move in group) and not tree.is_in_doubt(line)
     holder = tree.written_path(line[:-1])
@@ -137,7 +137,7 @@ def _collapse_emptied_mappings(paths: list[Path], holder: Path, tree: CorrectedT
     return list(dict.fromkeys(collapsed))
 
 
-def _instruction(move: Move, line: Path, correction: Correction, tree: CorrectedTree) -> str:
+def _instruction(move: MovedValue, line: Path, correction: Correction, tree: CorrectedTree) -> str:
     """Return the sentence that tells the user what to write, add, move or remove."""
     is_item = isinstance(line[-1], int)
     text = correction.text

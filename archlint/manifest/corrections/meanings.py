@@ -11,7 +11,7 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.plans import Plans
 from archlint.knowledge.synonyms import Synonym, synonyms
 from archlint.manifest.corrections.examples import needed_keys, parse_value
-from archlint.manifest.corrections.slots import MANIFEST, Slot
+from archlint.manifest.corrections.slots import MANIFEST, SchemaNode
 from archlint.manifest.corrections.values import guess
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.spelling import is_plural_pair, letters, only_spelling
@@ -92,13 +92,13 @@ _SECTIONS_BY_KIND = {
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class KeyInContext:
     """A key with its value in a mapping of fields. `technology` is that of the component, where it is known.
 
     `stated` are the fields that the mapping already has, and `zones` the zones that the topology declares.
     """
 
-    holder: Slot
+    holder: SchemaNode
     key: str
     value: object
     technology: str | None = None
@@ -108,13 +108,13 @@ class Entry:
 
 
 @dataclass(frozen=True, slots=True)
-class Meaning:
+class FieldMeaning:
     """The field at `route` below `start`, with the value that it gets. Without a route, only the note is known.
 
     `is_slip` marks a typo. `is_guess` marks a match on a similar word alone, whose fix is offered conditionally.
     """
 
-    start: Slot
+    start: SchemaNode
     route: Path
     value: object
     note: str = ""
@@ -125,7 +125,7 @@ class Meaning:
     note_has_replacement: bool = False
 
     @property
-    def slot(self) -> Slot:
+    def slot(self) -> SchemaNode:
         """Return the place of the meant field in the language."""
         slot = self.start.below(self.route)
         assert slot is not None
@@ -139,18 +139,18 @@ class Meaning:
         item = self.slot.list_item
         if isinstance(self.value, dict) and item and needed_keys(item):
             return _names_its_target(item, self.value)
-        return can_look_into(self.slot, self.value) or guess(self.slot, self.value) is not None
+        return is_traversable(self.slot, self.value) or guess(self.slot, self.value) is not None
 
 
-def _names_its_target(item: Slot, mapping: dict[str, object]) -> bool:
+def _names_its_target(item: SchemaNode, mapping: dict[str, object]) -> bool:
     """Return whether a mapping has the required key of a list item such as a call, or holds such items by name."""
     if all(isinstance(value, dict) for value in mapping.values()):
         return True
-    meanings = (local_meaning(Entry(item, key, value)) for key, value in mapping.items())
+    meanings = (local_meaning(KeyInContext(item, key, value)) for key, value in mapping.items())
     return any(meaning and list(meaning.route) == needed_keys(item) for meaning in meanings)
 
 
-def can_look_into(slot: Slot, value: object) -> bool:
+def is_traversable(slot: SchemaNode, value: object) -> bool:
     """Return whether the value is a mapping or list whose items can be corrected one by one for this field."""
     if isinstance(value, dict):
         takes_list_of_mappings = slot.list_item and slot.list_item.fields
@@ -164,7 +164,7 @@ def can_look_into(slot: Slot, value: object) -> bool:
     return takes_mapping and any(isinstance(item, dict) for item in value)
 
 
-def meaning_of_key(entry: Entry) -> Meaning | None:
+def meaning_of_key(entry: KeyInContext) -> FieldMeaning | None:
     """Return the field that an unknown key most likely means, or None.
 
     Fields that accept the value are preferred, starting with those that aren't set yet. If none accepts it, the result
@@ -183,26 +183,26 @@ def meaning_of_key(entry: Entry) -> Meaning | None:
     return next(fitting, local[0] if local else None)
 
 
-def _is_taken(meaning: Meaning, entry: Entry) -> bool:
+def _is_taken(meaning: FieldMeaning, entry: KeyInContext) -> bool:
     """Return whether the intended field is a reference that the mapping already sets."""
     is_stated = meaning.start is entry.holder and len(meaning.route) == 1 and meaning.route[0] in entry.stated
     return is_stated and meaning.slot.is_reference
 
 
-def local_meaning(entry: Entry) -> Meaning | None:
+def local_meaning(entry: KeyInContext) -> FieldMeaning | None:
     """Return the field in or below the same mapping that matches the key and accepts its value, or None."""
     meanings = _local_meanings(entry) if len(entry.key) <= _LONGEST_KEY else ()
     return next((meaning for meaning in meanings if meaning.fits), None)
 
 
-def named_meaning(entry: Entry) -> Meaning | None:
+def named_meaning(entry: KeyInContext) -> FieldMeaning | None:
     """Return the key's local meaning, or None if it only matches as a misspelling."""
     meaning = local_meaning(entry)
     is_misspelt = meaning is not None and meaning.is_slip and letters(str(meaning.route[0])) != letters(entry.key)
     return None if is_misspelt else meaning
 
 
-def similar_fields(holder: Slot, key: str) -> list[str]:
+def similar_fields(holder: SchemaNode, key: str) -> list[str]:
     """Return the fields whose name begins like a word of the key."""
     words = [
         word
@@ -213,18 +213,18 @@ def similar_fields(holder: Slot, key: str) -> list[str]:
     return [field for field in holder.fields if field[:_STEM] in stems]
 
 
-def meaning_of_value(entry: Entry) -> Meaning | None:
+def meaning_of_value(entry: KeyInContext) -> FieldMeaning | None:
     """Look up an invalid value, such as `failover: automatic`, in the synonym table."""
     meaning = next((meaning for meaning in _synonym_meanings(entry) if meaning.fits), None)
     is_unchanged = meaning is not None and meaning.route == (entry.key,) and meaning.value is entry.value
     return None if is_unchanged else meaning
 
 
-def note_on_several(slot: Slot, value: object) -> str:
+def note_on_several(slot: SchemaNode, value: object) -> str:
     """Return advice for a list where only one mapping is allowed, such as two failovers, or ""."""
     if slot.holder is None or not _are_several_mappings(value):
         return ""
-    meaning = meaning_of_value(Entry(slot.holder, slot.kind, value))
+    meaning = meaning_of_value(KeyInContext(slot.holder, slot.kind, value))
     return meaning.note if meaning is not None and not meaning.route else ""
 
 
@@ -232,11 +232,11 @@ def _are_several_mappings(value: object) -> bool:
     return isinstance(value, list) and len(value) > 1 and all(isinstance(item, dict) for item in value)
 
 
-def meant_item(slot: Slot, value: object) -> object:
+def meant_item(slot: SchemaNode, value: object) -> object:
     """Return the valid choice that a list item is a synonym of, such as `conflict` for `aborted`, or None."""
     if not slot.is_item or not slot.choices or slot.holder is None:
         return None
-    meaning = meaning_of_value(Entry(slot.holder, slot.kind, value))
+    meaning = meaning_of_value(KeyInContext(slot.holder, slot.kind, value))
     return meaning.value[0] if meaning and isinstance(meaning.value, list) else None
 
 
@@ -257,7 +257,7 @@ def section_of(service: object) -> str | None:
     return None
 
 
-def _local_meanings(entry: Entry) -> Iterator[Meaning]:
+def _local_meanings(entry: KeyInContext) -> Iterator[FieldMeaning]:
     """Yield the fields that the key may mean, in the same mapping or in a mapping inside it."""
     yield from _named_fields(entry)
     words = words_of_name(entry.key, digits="attach")
@@ -269,18 +269,18 @@ def _local_meanings(entry: Entry) -> Iterator[Meaning]:
             yield from (replace(meaning, is_slip=False) for meaning in _local_meanings(without_unit))
     yield from _compound_key_meanings(entry, words)
     if field := _misspelt_field(entry):
-        yield Meaning(entry.holder, (field,), entry.value, is_certain=True, is_slip=True)
+        yield FieldMeaning(entry.holder, (field,), entry.value, is_certain=True, is_slip=True)
 
 
-def _named_fields(entry: Entry) -> Iterator[Meaning]:
+def _named_fields(entry: KeyInContext) -> Iterator[FieldMeaning]:
     """Yield the fields that the key names as a synonym, or with the same letters."""
     yield from _synonym_meanings(entry)
     for field in entry.holder.fields:
         if letters(field) == letters(entry.key):
-            yield Meaning(entry.holder, (field,), entry.value, is_certain=True, is_slip=True)
+            yield FieldMeaning(entry.holder, (field,), entry.value, is_certain=True, is_slip=True)
 
 
-def _misspelt_field(entry: Entry) -> str | None:
+def _misspelt_field(entry: KeyInContext) -> str | None:
     """Return the field of the same mapping that the key misspells, or None."""
     field = only_spelling(entry.key, entry.holder.fields)
     # A key that is valid elsewhere is misplaced, not misspelt: `rpo` isn't a typo for `rto`.
@@ -288,7 +288,7 @@ def _misspelt_field(entry: Entry) -> str | None:
     return field if field and (not is_other_word or is_plural_pair(entry.key, field)) else None
 
 
-def _compound_key_meanings(entry: Entry, words: list[str]) -> Iterator[Meaning]:
+def _compound_key_meanings(entry: KeyInContext, words: list[str]) -> Iterator[FieldMeaning]:
     """Yield `pool.size` for `pool_size`, and `replicas.max` for `max_replicas`."""
     for split in range(1, len(words)):
         first = "_".join(words[:split])
@@ -304,7 +304,7 @@ def _compound_key_meanings(entry: Entry, words: list[str]) -> Iterator[Meaning]:
         yield from _named_fields(replace(entry, key="_".join(rest)))
 
 
-def _join_meanings(outer: Meaning, inner: Meaning) -> Meaning:
+def _join_meanings(outer: FieldMeaning, inner: FieldMeaning) -> FieldMeaning:
     """Return the inner meaning with a route that starts where the outer meaning starts."""
     if inner.start is not outer.slot:
         return inner
@@ -313,20 +313,20 @@ def _join_meanings(outer: Meaning, inner: Meaning) -> Meaning:
     return replace(inner, start=outer.start, route=route, is_certain=is_certain, is_slip=False)
 
 
-def _meanings_elsewhere(entry: Entry) -> Iterator[Meaning]:
+def _meanings_elsewhere(entry: KeyInContext) -> Iterator[FieldMeaning]:
     """Yield the fields of a mapping below or above, of a related element, and the settings of the technology."""
     holder = entry.holder
     if entry.key not in _VAGUE_KEYS:
         for key, field in holder.fields.items():
             if entry.key in field.fields and not needed_keys(field) and key != "defaults":
-                yield _with_description(Meaning(holder, (key, entry.key), entry.value))
+                yield _with_description(FieldMeaning(holder, (key, entry.key), entry.value))
         if holder.holder and holder.holder is not MANIFEST and not holder.is_item:
             yield from _guesses_at(holder.holder, entry)
     # A word that the table has for this kind of element is about the element itself, whatever its value.
     is_own_word = any(holder.kind in row.kinds for row in synonyms().get(letters(entry.key), ()))
     is_section = entry.key in MANIFEST.fields and isinstance(entry.value, dict) and not is_own_word
     if is_section and holder.is_item and len(holder.route) == 2:
-        yield Meaning(MANIFEST, (entry.key,), entry.value)
+        yield FieldMeaning(MANIFEST, (entry.key,), entry.value)
     related_routes = () if is_own_word else _RELATED_ELEMENTS.get(holder.kind, ())
     for route in related_routes:
         if holder.kind == "services" and route == "services.consumes" and not entry.is_of_consumer:
@@ -334,10 +334,12 @@ def _meanings_elsewhere(entry: Entry) -> Iterator[Meaning]:
         meanings = _guesses_at(element(route), entry)
         yield from (meaning for meaning in meanings if meaning.route[0] not in _EDGE_ONLY_FIELDS)
     if "settings" in holder.fields and _is_setting(entry):
-        yield Meaning(holder, ("settings", entry.key), entry.value, f"This setting is specific to {entry.technology}.")
+        yield FieldMeaning(
+            holder, ("settings", entry.key), entry.value, f"This setting is specific to {entry.technology}."
+        )
 
 
-def _guesses_at(holder: Slot, entry: Entry) -> Iterator[Meaning]:
+def _guesses_at(holder: SchemaNode, entry: KeyInContext) -> Iterator[FieldMeaning]:
     """Yield the fields that the key would mean in another mapping, if they are valid without further keys."""
     for meaning in _local_meanings(replace(entry, holder=holder)):
         outer = meaning.start.below(meaning.route[:-1]) if len(meaning.route) > 1 else None
@@ -345,14 +347,14 @@ def _guesses_at(holder: Slot, entry: Entry) -> Iterator[Meaning]:
             yield _as_guess(meaning)
 
 
-def _meanings_by_known_word(entry: Entry) -> Iterator[Meaning]:
+def _meanings_by_known_word(entry: KeyInContext) -> Iterator[FieldMeaning]:
     """Yield fields guessed from a value that is a known choice or technology, such as `via` for `mode: cdc`."""
     # In `cdc: true`, the key is the word to look up.
     word = entry.key if entry.value is True else entry.value
     if not isinstance(word, str):
         return
     matches = [
-        Meaning(entry.holder, (key,), choice)
+        FieldMeaning(entry.holder, (key,), choice)
         for key, field in entry.holder.fields.items()
         for choice in (field.main_field or field).choices
         if letters(choice) == letters(word) and choice not in _VAGUE_CHOICES
@@ -361,20 +363,20 @@ def _meanings_by_known_word(entry: Entry) -> Iterator[Meaning]:
         yield _as_guess(matches[0])
     technology = _catalogue().technology(word.lower()) if "technology" in entry.holder.fields else None
     if technology and entry.technology is None and entry.holder.kind.removesuffix("s") in technology.kinds:
-        yield _as_guess(Meaning(entry.holder, ("technology",), word.lower()))
+        yield _as_guess(FieldMeaning(entry.holder, ("technology",), word.lower()))
 
 
-def _as_guess(meaning: Meaning) -> Meaning:
+def _as_guess(meaning: FieldMeaning) -> FieldMeaning:
     note = "" if meaning.note == meaning.slot.summary else meaning.note
     return replace(meaning, note=note, is_certain=False, is_slip=False, is_guess=True)
 
 
-def _with_description(meaning: Meaning) -> Meaning:
+def _with_description(meaning: FieldMeaning) -> FieldMeaning:
     """Return the meaning with its field's description as the note, so that the user can assess the guess."""
     return replace(meaning, note=meaning.note or meaning.slot.summary)
 
 
-def element(route: str) -> Slot:
+def element(route: str) -> SchemaNode:
     """Return the place of an item by the keys that lead to it, such as `services.calls`."""
     slot = MANIFEST
     for key in route.split("."):
@@ -383,13 +385,13 @@ def element(route: str) -> Slot:
     return slot
 
 
-def _is_setting(entry: Entry) -> bool:
+def _is_setting(entry: KeyInContext) -> bool:
     """Return whether the key is a known setting of the component's technology."""
     technology = _catalogue().technology(entry.technology) if entry.technology else None
     return technology is not None and technology.key_named(entry.key) is not None
 
 
-def _synonym_meanings(entry: Entry) -> Iterator[Meaning]:
+def _synonym_meanings(entry: KeyInContext) -> Iterator[FieldMeaning]:
     """Yield the meanings that the synonym table gives for the entry's key."""
     if _names_a_plan(entry):
         yield _as_plan(entry)
@@ -399,13 +401,13 @@ def _synonym_meanings(entry: Entry) -> Iterator[Meaning]:
             yield from [_as_plan(entry)] if is_plan else meanings_of_row(row, entry)
 
 
-def _plans_of(entry: Entry) -> Plans:
+def _plans_of(entry: KeyInContext) -> Plans:
     """Return the vendor plans of the component's technology, if the entry is directly on the component."""
     technology = _catalogue().technology(entry.technology) if entry.technology else None
     return technology.plans if technology and "technology" in entry.holder.fields else Plans()
 
 
-def _names_a_plan(entry: Entry) -> bool:
+def _names_a_plan(entry: KeyInContext) -> bool:
     """Return whether the entry is a `plan` or `tier` that the component's technology has."""
     if entry.key not in ("plan", "tier") or not isinstance(entry.value, str | int | float):
         return False
@@ -415,7 +417,7 @@ def _names_a_plan(entry: Entry) -> bool:
     return not is_importance and plans.named(str(entry.value)[:_LONGEST_KEY]) is not None
 
 
-def _as_plan(entry: Entry) -> Meaning:
+def _as_plan(entry: KeyInContext) -> FieldMeaning:
     """Map the entry to its technology's setting for the vendor plan, and list the plans if the value isn't one."""
     plans = _plans_of(entry)
     notes = [f"`settings.{plans.key}` sets the {entry.technology} plan."]
@@ -423,10 +425,10 @@ def _as_plan(entry: Entry) -> Meaning:
         notes.append("`tier` is how critical the component is.")
     if plans.named(str(entry.value)[:_LONGEST_KEY]) is None:
         notes.append(f"Plans include {', '.join(plans.names[:_MOST_PLANS])}.")
-    return Meaning(entry.holder, ("settings", plans.key), entry.value, " ".join(notes))
+    return FieldMeaning(entry.holder, ("settings", plans.key), entry.value, " ".join(notes))
 
 
-def _row_applies(row: Synonym, entry: Entry) -> bool:
+def _row_applies(row: Synonym, entry: KeyInContext) -> bool:
     """Return whether the entry meets the condition of a row of the synonym table."""
     if "$technology" in row.value and entry.technology is None:
         return False
@@ -447,24 +449,24 @@ def _row_applies(row: Synonym, entry: Entry) -> bool:
     return is_plain and bool(re.fullmatch(row.when, " ".join(map(str, words))[:_LONGEST_KEY], re.IGNORECASE))
 
 
-def meanings_of_row(row: Synonym, entry: Entry) -> Iterator[Meaning]:
+def meanings_of_row(row: Synonym, entry: KeyInContext) -> Iterator[FieldMeaning]:
     """Yield the meaning that a row of the synonym table gives the entry, if the mapping has the row's field."""
     if not row.route:
-        yield Meaning(entry.holder, (), entry.value, row.note, note_has_replacement=row.note_has_replacement)
+        yield FieldMeaning(entry.holder, (), entry.value, row.note, note_has_replacement=row.note_has_replacement)
         return
-    start: Slot | None = entry.holder
+    start: SchemaNode | None = entry.holder
     if row.start == "..":
         start = entry.holder.holder
     elif row.start:
         start = element(row.start)
     value = _fill_template(row.value, entry)
     if start is not None and start.below(row.route) is not None and value is not None:
-        meaning = Meaning(start, row.route, value, row.note, row.is_certain, overwrites="$technology" in row.value)
+        meaning = FieldMeaning(start, row.route, value, row.note, row.is_certain, overwrites="$technology" in row.value)
         is_plain = row.is_certain or row.route[-1] in (entry.key, "technology") or not start.route
         yield meaning if is_plain else _with_description(meaning)
 
 
-def _fill_template(template: str, entry: Entry) -> object:
+def _fill_template(template: str, entry: KeyInContext) -> object:
     """Return a row's template filled with the entry's value; None if it takes another kind of value."""
     value = entry.value
     if template == "$":

@@ -7,8 +7,8 @@ from functools import cache
 
 from archlint.manifest import units, wording
 from archlint.manifest.corrections.examples import example
-from archlint.manifest.corrections.meanings import Entry, Meaning, meaning_of_key, similar_fields
-from archlint.manifest.corrections.slots import ANY_NAME, MANIFEST, Slot
+from archlint.manifest.corrections.meanings import FieldMeaning, KeyInContext, meaning_of_key, similar_fields
+from archlint.manifest.corrections.slots import ANY_NAME, MANIFEST, SchemaNode
 from archlint.manifest.corrections.values import guess
 from archlint.manifest.fast_path.specs import Deviation, reader
 from archlint.manifest.field_paths import ELEMENT_NAME
@@ -54,7 +54,7 @@ _MAX_LISTED_FIELDS = 10
 _MAX_SIMILAR_FIELDS = 2
 
 
-def thing(path: Path) -> str:
+def describe_path(path: Path) -> str:
     """Return what is at `path` in words: "a service", "a call", or its key, "`retries`"."""
     if not path:
         return "the manifest"
@@ -67,19 +67,19 @@ def thing(path: Path) -> str:
 
 def unknown_key(holder: Path, key: str) -> str:
     """Return the message that a key is not a field of its mapping."""
-    return f"unknown field `{key}` in {thing(holder)}" if holder else f"unknown section `{key}`"
+    return f"unknown field `{key}` in {describe_path(holder)}" if holder else f"unknown section `{key}`"
 
 
 def unknown_step(holder: Path, key: str) -> str:
     """Return the message about an unknown key in a route, with the field that it probably means."""
     slot = MANIFEST.below(holder)
-    meaning = meaning_of_key(Entry(slot, key, 1)) if slot else None
+    meaning = meaning_of_key(KeyInContext(slot, key, 1)) if slot else None
     if meaning is None or not meaning.route or meaning.start is not slot:
         return unknown_key(holder, key)
     return f"{unknown_key(holder, key)}; did you mean `{'.'.join(map(str, meaning.route))}`?"
 
 
-def no_such_field(holder: Slot, key: str) -> str:
+def no_such_field(holder: SchemaNode, key: str) -> str:
     """Return the Fix of a key for which no field is known. The language may still have one by another name."""
     name = key if ELEMENT_NAME.fullmatch(key) and not holds_credentials(key) else "NAME"
     fields = [holder.fields[field] for field in similar_fields(holder, key)]
@@ -91,7 +91,7 @@ def no_such_field(holder: Slot, key: str) -> str:
 
 
 @cache
-def _where_fields_are(holder: Slot) -> str:
+def _where_fields_are(holder: SchemaNode) -> str:
     """Return a sentence with the fields of a mapping, or with the command that lists them."""
     if holder is MANIFEST:
         return "Run `archlint explain manifest` to list the valid sections."
@@ -101,7 +101,7 @@ def _where_fields_are(holder: Slot) -> str:
     return f"Run `archlint explain {route}` to list the valid fields."
 
 
-def _listed_fields(holder: Slot) -> list[Slot]:
+def _listed_fields(holder: SchemaNode) -> list[SchemaNode]:
     """Return the fields of a small mapping that fit in a message; an empty list for a large mapping."""
     fields = [field for name, field in holder.fields.items() if name not in Control.model_fields]
     if len(fields) > _MAX_LISTED_FIELDS:
@@ -109,13 +109,13 @@ def _listed_fields(holder: Slot) -> list[Slot]:
     return [field for field in fields if not field.named_item and not _has_unnamed_mappings(field)]
 
 
-def _has_unnamed_mappings(field: Slot) -> bool:
+def _has_unnamed_mappings(field: SchemaNode) -> bool:
     """Return whether the field is a list of mappings that have no `name` field."""
     item = field.list_item
     return item is not None and bool(item.fields) and "name" not in item.fields
 
 
-def _valid_lines(field: Slot) -> str:
+def _valid_lines(field: SchemaNode) -> str:
     """Return `key: example` for a field, or all of its valid choices.
 
     A field name alone would leave the user to guess a value.
@@ -135,7 +135,7 @@ def _valid_lines(field: Slot) -> str:
     )
 
 
-def condition(meaning: Meaning) -> str:
+def condition(meaning: FieldMeaning) -> str:
     """Return the opening of a guessed fix, "You may mean ... If so", or "" if the meaning isn't a guess."""
     if not meaning.is_guess:
         return ""
@@ -144,14 +144,14 @@ def condition(meaning: Meaning) -> str:
     return f"{suggestion} If so"
 
 
-def nearest_field(meaning: Meaning) -> str:
+def nearest_field(meaning: FieldMeaning) -> str:
     """Return the Fix of a key whose nearest field cannot take its value."""
     line = f"`{_line(meaning.route, example(meaning.slot))}`" if meaning.route[1:] else _valid_lines(meaning.slot)
     field = f"You may mean `{'.'.join(map(str, meaning.route))}`. {meaning.slot.summary}".strip()
     return f"{field} If so, write your own value, such as {line}. Otherwise remove it."
 
 
-def choice_of_words(slot: Slot) -> str | None:
+def choice_of_words(slot: SchemaNode) -> str | None:
     """Return the fix that lists a field's valid choices, or None if the field isn't limited to choices."""
     field = slot.main_field or slot
     if len(field.choices) < 2 or field.takes_single_value:
@@ -161,7 +161,7 @@ def choice_of_words(slot: Slot) -> str | None:
     return " ".join(filter(None, (f"Choose {lines}.", field.summary, "If none applies, remove it.")))
 
 
-def meaning_of_field(slot: Slot) -> str:
+def meaning_of_field(slot: SchemaNode) -> str:
     """Return what a field is for, to follow an example: the user may have meant something else."""
     fields = _where_fields_are(slot) if slot.fields else ""
     return " ".join(filter(None, (slot.summary, fields)))
@@ -174,7 +174,7 @@ def _line(route: Path, value: object) -> str:
     return flow(value)[1:-1]
 
 
-def advice(meaning: Meaning) -> str:
+def advice(meaning: FieldMeaning) -> str:
     """Return the Fix of an entry that belongs to other elements, or for which the table has only a note."""
     if not meaning.route:
         return meaning.note
@@ -188,7 +188,7 @@ def advice(meaning: Meaning) -> str:
     return f"Remove it here and set {line}. {meaning.note}".strip()
 
 
-def line_elsewhere(meaning: Meaning) -> str:
+def line_elsewhere(meaning: FieldMeaning) -> str:
     """Return a suggested line that belongs on other elements, followed by where to put it."""
     kind = meaning.start.kind
     place = _PLACE_BY_KIND.get(kind, f"on each `{kind}` entry it applies to")
@@ -204,9 +204,9 @@ def left_out(keys: Sequence[str]) -> str:
     return f"This drops {listed([f'`{key}`' for key in keys], 'and')}." if keys else ""
 
 
-def wrong_value(slot: Slot, value: object, written: Path, meant: Path) -> Problem:
+def wrong_value(slot: SchemaNode, value: object, written: Path, meant: Path) -> Problem:
     """Return the problem that says what a field takes and what is written instead."""
-    label = thing(meant) if slot.is_item and slot.fields else wording.label(meant)
+    label = describe_path(meant) if slot.is_item and slot.fields else wording.label(meant)
     error = _parse_error(slot, value)
     if meant == ("archlint",):
         message = f"unsupported manifest format version; `archlint` must be {VERSION}, got {plain(value)}"
@@ -224,7 +224,7 @@ def wrong_value(slot: Slot, value: object, written: Path, meant: Path) -> Proble
     return Problem("MAN002", message, written)
 
 
-def _parse_error(slot: Slot, value: object) -> ValueError | None:
+def _parse_error(slot: SchemaNode, value: object) -> ValueError | None:
     """Return the error from parsing a quantity or date, or None if the value isn't meant as one."""
     starts_with_digit = str(value).lstrip("-")[:1].isdigit()
     if isinstance(value, bool | dict | list) or ((slot.choices or slot.main_field) and not starts_with_digit):
@@ -238,14 +238,14 @@ def _parse_error(slot: Slot, value: object) -> ValueError | None:
     return None
 
 
-def _invalid_value_in_words(slot: Slot, value: object) -> str:
+def _invalid_value_in_words(slot: SchemaNode, value: object) -> str:
     is_word = len((slot.main_field or slot).choices) > 1 and isinstance(value, str) and value.strip()
     if isinstance(value, list) and slot.list_item:
         return f"a list of {len(value)}"
     return f"`{wording.shortened(value)}`" if is_word else plain(value)
 
 
-def _alternatives(slot: Slot) -> list[str]:
+def _alternatives(slot: SchemaNode) -> list[str]:
     """Return the kinds of values that a place takes, in words."""
     kinds = _alternatives(slot.main_field) if slot.main_field else []
     if slot.model and slot.model.SHORT and slot.model.SHORT.added:

@@ -23,11 +23,11 @@ _KINDS_OF_DEFAULTS = {"call": "calls", "service": "services", "store": "datastor
 _Note = TypeVar("_Note")
 
 
-class Slot:
+class SchemaNode:
     """One node of the manifest schema, such as `services.*.calls.*.pool`. `*` is any name or any item of a list."""
 
     def __init__(
-        self, annotation: object, parent: Slot | None, step: str, description: str = "", is_needed: bool = False
+        self, annotation: object, parent: SchemaNode | None, step: str, description: str = "", is_needed: bool = False
     ) -> None:
         self.annotation = annotation
         self.parent = parent
@@ -47,7 +47,7 @@ class Slot:
         return _KINDS_OF_DEFAULTS.get(key, key) if self.route[:-1] == ("defaults",) else key
 
     @cached_property
-    def holder(self) -> Slot | None:
+    def holder(self) -> SchemaNode | None:
         """Return the nearest mapping of fields above this node."""
         if self.parent is None or self.parent.fields:
             return self.parent
@@ -64,32 +64,34 @@ class Slot:
         return next((arm.model for arm in self.arms if arm.model and issubclass(arm.model, Spec)), None)
 
     @cached_property
-    def fields(self) -> Mapping[str, Slot]:
+    def fields(self) -> Mapping[str, SchemaNode]:
         """Return the node of each field below this node, by key."""
         if self.parent is None:
-            return {key: Slot(load(key), self, key, kind.description, kind.required) for key, kind in SECTIONS.items()}
+            return {
+                key: SchemaNode(load(key), self, key, kind.description, kind.required) for key, kind in SECTIONS.items()
+            }
         infos = shapes.fields(self.model) if self.model else {}
         return {key: self._slot_of_field(key, info) for key, info in infos.items()}
 
-    def _slot_of_field(self, key: str, info: FieldInfo) -> Slot:
+    def _slot_of_field(self, key: str, info: FieldInfo) -> SchemaNode:
         annotation = Annotated[info.annotation, *info.metadata] if info.metadata else info.annotation
-        return Slot(annotation, self, key, info.description or "", info.is_required())
+        return SchemaNode(annotation, self, key, info.description or "", info.is_required())
 
     @cached_property
-    def list_item(self) -> Slot | None:
+    def list_item(self) -> SchemaNode | None:
         """Return the node of an item if this node takes a list, else None."""
-        return next((Slot(arm.items, self, ANY_NAME) for arm in self.arms if get_origin(arm.type) is list), None)
+        return next((SchemaNode(arm.items, self, ANY_NAME) for arm in self.arms if get_origin(arm.type) is list), None)
 
     @cached_property
-    def named_item(self) -> Slot | None:
+    def named_item(self) -> SchemaNode | None:
         """Return the node of an item if this node takes a mapping of names, else None."""
-        return next((Slot(arm.items, self, ANY_NAME) for arm in self.arms if get_origin(arm.type) is dict), None)
+        return next((SchemaNode(arm.items, self, ANY_NAME) for arm in self.arms if get_origin(arm.type) is dict), None)
 
     @cached_property
-    def name(self) -> Slot:
+    def name(self) -> SchemaNode:
         """Return the node of a key in a mapping of names."""
         key_type = next(get_args(arm.type)[0] for arm in self.arms if get_origin(arm.type) is dict)
-        return Slot(key_type, self, ANY_NAME)
+        return SchemaNode(key_type, self, ANY_NAME)
 
     @cached_property
     def choices(self) -> tuple[str, ...]:
@@ -102,7 +104,7 @@ class Slot:
         return any(not (arm.model or arm.items or arm.choices) for arm in self.arms)
 
     @cached_property
-    def main_field(self) -> Slot | None:
+    def main_field(self) -> SchemaNode | None:
         """Return the field whose value may be written alone, as the short form of this mapping."""
         if self.model is None or self.model.SHORT is None or self.takes_single_value:
             return None
@@ -140,7 +142,7 @@ class Slot:
     def accepts(self, value: object) -> bool:
         return self.parent is not None and can_read(self.plan, long_form(self.plan, value))
 
-    def below(self, path: Path) -> Slot | None:
+    def below(self, path: Path) -> SchemaNode | None:
         """Return the node at a path below this node; None if the language has no such node."""
         if not path:
             return self
@@ -149,4 +151,4 @@ class Slot:
         return inner.below(path[1:]) if inner else None
 
 
-MANIFEST = Slot(None, None, "")
+MANIFEST = SchemaNode(None, None, "")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from archlint.manifest.corrections.slots import MANIFEST, Slot
+from archlint.manifest.corrections.slots import MANIFEST, SchemaNode
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.short_forms import long_form
@@ -69,7 +69,7 @@ class CorrectedTree:
                 self._tree.put(path[:length], mapping or {})
         return is_kept
 
-    def add(self, slot: Slot, path: Path, value: object) -> bool:
+    def add(self, slot: SchemaNode, path: Path, value: object) -> bool:
         """Merge a value into the value at `path`, and return whether it agrees with what was there."""
         is_kept = self._expand_short_forms(path)
         joined, agrees = _merge_values(slot, self.at(path), value)
@@ -97,7 +97,7 @@ def _translate_path(path: Path, counterparts: dict[Path, Path]) -> Path:
     return counterparts.get(path[:length], ()) + path[length:]
 
 
-def _merge_values(slot: Slot, old: object, new: object) -> tuple[object, bool]:
+def _merge_values(slot: SchemaNode, old: object, new: object) -> tuple[object, bool]:
     """Return both values merged, and whether they agree. Where they conflict, the old value stays."""
     if old is ABSENT or old == new:
         return new, True
@@ -120,7 +120,7 @@ def _as_list(value: object) -> list[object]:
     return value if isinstance(value, list) else [value]
 
 
-def _as_mapping(slot: Slot, value: object) -> dict[str, object] | None:
+def _as_mapping(slot: SchemaNode, value: object) -> dict[str, object] | None:
     """Return a single value as the equivalent mapping, or None: `replicas: 3` is `replicas: {min: 3}`."""
     expanded = long_form(slot.plan, value)
     if isinstance(expanded, dict):

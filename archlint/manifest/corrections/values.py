@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from archlint.manifest.corrections import quantities
 from archlint.manifest.corrections.examples import needed_keys
-from archlint.manifest.corrections.slots import Slot
+from archlint.manifest.corrections.slots import SchemaNode
 from archlint.manifest.fields import Text
 from archlint.manifest.grammar import Dimension, decimal
 from archlint.manifest.spelling import letters, only_spelling, respelt_quantity
@@ -32,7 +32,7 @@ _SHORTEST_PREFIX = 3
 
 
 @dataclass(frozen=True, slots=True)
-class Guess:
+class ValueGuess:
     """A valid value. It is certain if nothing else can be meant; `other` is a second reading, such as `30ms`."""
 
     value: object
@@ -40,10 +40,10 @@ class Guess:
     other: object = None
 
 
-def guess(slot: Slot, value: object) -> Guess | None:
+def guess(slot: SchemaNode, value: object) -> ValueGuess | None:
     """Return the valid value that `value` most likely means at this place; None if there is no guess."""
     if slot.accepts(value):
-        return Guess(value, is_certain=True)
+        return ValueGuess(value, is_certain=True)
     return next((candidate for candidate in _candidates(slot, value) if slot.accepts(candidate.value)), None)
 
 
@@ -53,7 +53,7 @@ def as_name(text: str) -> str:
     return "" if holds_credentials(text) else re.sub(r"[^A-Za-z0-9._-]+", "-", text).strip("-._")
 
 
-def _candidates(slot: Slot, value: object) -> Iterator[Guess]:
+def _candidates(slot: SchemaNode, value: object) -> Iterator[ValueGuess]:
     """Yield guesses of what an invalid value means, the most likely first. Not all of them are valid."""
     if isinstance(value, dict):
         yield from _guesses_from_mapping(slot, value)
@@ -63,17 +63,17 @@ def _candidates(slot: Slot, value: object) -> Iterator[Guess]:
         yield from _guesses_from_scalar(slot, value)
 
 
-def _guesses_from_mapping(slot: Slot, mapping: dict[str, object]) -> Iterator[Guess]:
+def _guesses_from_mapping(slot: SchemaNode, mapping: dict[str, object]) -> Iterator[ValueGuess]:
     if slot.list_item and not mapping:
-        yield Guess([])
+        yield ValueGuess([])
     if mapping.keys() <= slot.fields.keys():
         guesses = {key: inner for key, value in mapping.items() if (inner := guess(slot.fields[key], value))}
         if len(guesses) == len(mapping):
             is_certain = all(inner.is_certain for inner in guesses.values())
-            yield Guess({key: inner.value for key, inner in guesses.items()}, is_certain)
+            yield ValueGuess({key: inner.value for key, inner in guesses.items()}, is_certain)
 
 
-def _guesses_from_list(slot: Slot, items: list[object]) -> Iterator[Guess]:
+def _guesses_from_list(slot: SchemaNode, items: list[object]) -> Iterator[ValueGuess]:
     """Yield valid values that a list may mean: a corrected list, a mapping of names, `none` or its first item."""
     if slot.list_item:
         guesses = []
@@ -82,28 +82,28 @@ def _guesses_from_list(slot: Slot, items: list[object]) -> Iterator[Guess]:
             if corrected is None:
                 return
             guesses.append(corrected)
-        yield Guess([inner.value for inner in guesses], is_certain=all(inner.is_certain for inner in guesses))
+        yield ValueGuess([inner.value for inner in guesses], is_certain=all(inner.is_certain for inner in guesses))
     elif slot.named_item:
         by_name: dict[str, object] = {as_name(item): {} for item in items if isinstance(item, str)}
-        yield Guess(by_name or items, is_certain=not items)
+        yield ValueGuess(by_name or items, is_certain=not items)
     elif not items:
-        yield Guess("none")
-        yield Guess({})
+        yield ValueGuess("none")
+        yield ValueGuess({})
     elif len(items) == 1 or slot.is_reference:
         first = guess(slot, items[0])
         if first:
-            yield Guess(first.value)
+            yield ValueGuess(first.value)
 
 
-def _guesses_from_scalar(slot: Slot, value: object) -> Iterator[Guess]:
+def _guesses_from_scalar(slot: SchemaNode, value: object) -> Iterator[ValueGuess]:
     word = str(value).strip().lower()
     if slot.is_flag and word in (*_YES, *_NO, "none"):
-        yield Guess(word in _YES, is_certain=word != "none")
+        yield ValueGuess(word in _YES, is_certain=word != "none")
     if word in _UNLIMITED:
         # In some tools, -1 means the default.
-        yield from (Guess(choice, is_certain=word != "-1") for choice in ("unlimited", "unbounded"))
+        yield from (ValueGuess(choice, is_certain=word != "-1") for choice in ("unlimited", "unbounded"))
     if word in _NOTHING:
-        yield Guess("none", is_certain=word in (*_NO, "none") and "none" in slot.choices)
+        yield ValueGuess("none", is_certain=word in (*_NO, "none") and "none" in slot.choices)
         return
     if word in _YES:
         return
@@ -112,7 +112,7 @@ def _guesses_from_scalar(slot: Slot, value: object) -> Iterator[Guess]:
     yield from _guess_text(slot, value)
     if slot.main_field and (main := guess(slot.main_field, value)):
         yield main
-        yield Guess({slot.main_field.route[-1]: main.value})
+        yield ValueGuess({slot.main_field.route[-1]: main.value})
     yield from _guess_field(slot, value)
     if not isinstance(value, str):
         return
@@ -126,38 +126,38 @@ def _guesses_from_scalar(slot: Slot, value: object) -> Iterator[Guess]:
         yield from _guesses_from_list(slot, [*value.split(",")])
 
 
-def _guess_choice(slot: Slot, text: str) -> Iterator[Guess]:
+def _guess_choice(slot: SchemaNode, text: str) -> Iterator[ValueGuess]:
     """Yield the field's valid choices that the text misspells, abbreviates or extends."""
     if choice := only_spelling(text, slot.choices):
-        yield Guess(choice, is_certain=True)
+        yield ValueGuess(choice, is_certain=True)
     if re.fullmatch(r"5[0-9][0-9]", text):
-        yield Guess("5xx")
+        yield ValueGuess("5xx")
     # `exp` for `exponential`, `synchronous` for `sync`.
     word = letters(text)
     shortened = [choice for choice in slot.choices if letters(choice).startswith(word)]
     longer = [choice for choice in slot.choices if word.startswith(letters(choice)) and choice != "none"]
     if len(word) >= _SHORTEST_PREFIX and len(shortened + longer) == 1:
-        yield Guess((shortened + longer)[0])
+        yield ValueGuess((shortened + longer)[0])
 
 
-def _guess_quantity(slot: Slot, value: object) -> Iterator[Guess]:
+def _guess_quantity(slot: SchemaNode, value: object) -> Iterator[ValueGuess]:
     """Yield the valid quantities that the value may mean, with a unit added or respelt."""
     if isinstance(value, str) and (respelt := respelt_quantity(value, slot.dimensions)):
-        yield Guess(respelt, is_certain=True)
+        yield ValueGuess(respelt, is_certain=True)
     if slot.kind == "cpu" and (thousandths := _THOUSANDTHS.fullmatch(str(value))):
-        yield Guess(int(thousandths[1]) / 1000, is_certain=True)
+        yield ValueGuess(int(thousandths[1]) / 1000, is_certain=True)
     if slot.kind == "availability" and _NINES.fullmatch(str(value)):
-        yield Guess(f"{value}%", is_certain=True)
+        yield ValueGuess(f"{value}%", is_certain=True)
     if "duration" in slot.dimensions and isinstance(value, str) and (exact := quantities.exact_duration(value)):
-        yield Guess(exact, is_certain=True)
+        yield ValueGuess(exact, is_certain=True)
     for dimension in slot.dimensions:
         if _NUMBER.fullmatch(str(value)):
             yield from _guess_unit(slot, float(str(value)), dimension)
         elif isinstance(value, str):
-            yield from (Guess(reading) for reading in quantities.readings(value, dimension) if reading is not None)
+            yield from (ValueGuess(reading) for reading in quantities.readings(value, dimension) if reading is not None)
 
 
-def _guess_unit(slot: Slot, number: float, dimension: Dimension) -> Iterator[Guess]:
+def _guess_unit(slot: SchemaNode, number: float, dimension: Dimension) -> Iterator[ValueGuess]:
     """Yield a bare number with its most likely unit, and with the runner-up as the alternative."""
     if dimension == "duration":
         readings = [decimal(number) + unit for unit in _duration_units(slot, number)]
@@ -165,12 +165,12 @@ def _guess_unit(slot: Slot, number: float, dimension: Dimension) -> Iterator[Gue
         readings = quantities.with_units(number, dimension)
     valid = list(filter(slot.accepts, readings))
     if valid:
-        yield Guess(valid[0], other=valid[1] if len(valid) > 1 else None)
+        yield ValueGuess(valid[0], other=valid[1] if len(valid) > 1 else None)
     elif dimension in ("count", "amount"):
-        yield Guess(math.ceil(number))
+        yield ValueGuess(math.ceil(number))
 
 
-def _duration_units(slot: Slot, number: float) -> tuple[str, str]:
+def _duration_units(slot: SchemaNode, number: float) -> tuple[str, str]:
     """Return the two most likely units for a duration written as a bare number, best first."""
     if number < _MOST_DAYS_OR_MINUTES:
         if slot.kind == "retention":
@@ -185,18 +185,18 @@ def _duration_units(slot: Slot, number: float) -> tuple[str, str]:
     return ("ms", "s") if is_short or is_of_call or number % 1000 == 0 else ("s", "ms")
 
 
-def _guess_text(slot: Slot, value: object) -> Iterator[Guess]:
+def _guess_text(slot: SchemaNode, value: object) -> Iterator[ValueGuess]:
     """Yield the value as a text, a technology or a name, if the place takes text."""
     if slot.note(Text) is None:
         return
     if not isinstance(value, str):
         if not slot.is_reference and slot.kind != "technology":
-            yield Guess(str(value))
+            yield ValueGuess(str(value))
     elif slot.kind == "technology":
         technology = _as_technology(value)
-        yield Guess(technology, is_certain=technology == value.lower())
+        yield ValueGuess(technology, is_certain=technology == value.lower())
     elif "://" not in value:
-        yield Guess("/".join(as_name(part) for part in value.strip("/").split("/")))
+        yield ValueGuess("/".join(as_name(part) for part in value.strip("/").split("/")))
 
 
 def _as_technology(text: str) -> str:
@@ -206,12 +206,12 @@ def _as_technology(text: str) -> str:
     return f"{slug}@{version}" if version else slug
 
 
-def _guess_field(slot: Slot, value: object) -> Iterator[Guess]:
+def _guess_field(slot: SchemaNode, value: object) -> Iterator[ValueGuess]:
     """Yield the value as a field of the place's mapping: `db: postgresql` is `db: {technology: postgresql}`."""
     if slot.model is None:
         return
     if {"min", "max"} <= slot.fields.keys() and (bounds := _BOUNDS.fullmatch(str(value))):
-        yield Guess({"min": int(bounds[1]), "max": int(bounds[2])}, is_certain=True)
+        yield ValueGuess({"min": int(bounds[1]), "max": int(bounds[2])}, is_certain=True)
     declared_keys = [
         key for key in slot.fields if key in slot.model.__annotations__ and slot.fields[key].note(Text) is None
     ]
@@ -220,7 +220,7 @@ def _guess_field(slot: Slot, value: object) -> Iterator[Guess]:
     )
     for key in keys:
         if slot.fields[key].accepts(value):
-            yield Guess({key: value})
+            yield ValueGuess({key: value})
     for key in keys[:1]:
         if inner := guess(slot.fields[key], value):
             yield replace(inner, value={key: inner.value}, is_certain=False, other=None)

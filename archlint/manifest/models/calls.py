@@ -26,7 +26,7 @@ from archlint.manifest.fields import (
     Rate,
     Reference,
     WorkName,
-    refusal,
+    validation_error,
 )
 from archlint.manifest.models.base import Control, ShortForm, Spec, assumed, needed, stated
 from archlint.manifest.models.common import (
@@ -260,7 +260,7 @@ class CallSpec(CallFields):
     def _validate_targets(self) -> Self:
         """Require exactly one of `to` and `any_of`, and turn `to: {any_of: ...}` into `any_of`."""
         if (self.to is None) == (self.any_of is None):
-            raise refusal("a call needs exactly one of `to` and `any_of`")
+            raise validation_error("a call needs exactly one of `to` and `any_of`")
         if isinstance(self.to, AnyOfSpec):
             # `to: {any_of: [...]}` and `any_of: [...]` mean the same, so store both in one field.
             self.__dict__.update(to=None, any_of=self.to.any_of)

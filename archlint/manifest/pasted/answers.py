@@ -11,7 +11,7 @@ from archlint.manifest.field_paths import FieldPathError, format_route, parse_ro
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.overrides import REMOVE, OverrideError, parse_value, path_to_set
 from archlint.manifest.pasted.adding import ConflictError, with_answer
-from archlint.manifest.pasted.scanning import Pasted
+from archlint.manifest.pasted.scanning import PastedLine
 from archlint.manifest.pasted.wrapping import indented, valid_readings
 from archlint.manifest.text.literals import as_typed
 from archlint.manifest.text.problems import Path, Problem
@@ -43,7 +43,7 @@ class RejectionError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class PastedAnswer:
     """An answer that can be recorded at `path` in the manifest. `text` is its value as YAML, with any comments."""
 
     path: Path
@@ -62,11 +62,11 @@ class Answer:
         return as_typed(value, parsed, [(key,) for key in parsed.data or ()])
 
 
-Write = Callable[[Document, dict[str, Any], Sequence[Answer]], Document]
+Write = Callable[[Document, dict[str, Any], Sequence[PastedAnswer]], Document]
 """Returns the manifest with the text of the tree that has these answers. May raise RejectionError."""
 
 
-class Recorder:
+class AnswerRecorder:
     """Adds answers to a valid manifest: to its tree, and with `write` also to its text.
 
     Each answer is validated with only its own component. All steps that read the whole manifest run once for all
@@ -75,12 +75,12 @@ class Recorder:
 
     def __init__(self, manifest: Document, join: Join | None, write: Write | None = None) -> None:
         self.manifest = manifest
-        self.recorded: dict[Pasted, Answer] = {}
+        self.recorded: dict[PastedLine, PastedAnswer] = {}
         self._join = join
         self._write = write
         self._joined = join(manifest) if join else None
 
-    def record(self, parts: Sequence[Pasted]) -> dict[Pasted, RejectionError]:
+    def record(self, parts: Sequence[PastedLine]) -> dict[PastedLine, RejectionError]:
         """Record the answers, and return the rejections. An answer is retried, as it may need a later one."""
         waiting = [part for part in parts if part.route]
         while True:
@@ -89,7 +89,7 @@ class Recorder:
                 return rejections
             waiting = list(rejections)
 
-    def _record_batch(self, lines: Sequence[Pasted]) -> dict[Pasted, RejectionError]:
+    def _record_batch(self, lines: Sequence[PastedLine]) -> dict[PastedLine, RejectionError]:
         """Record the answers together, and return the rejections. If they fail as a batch, retry each half."""
         answers = {}
         rejections = {}
@@ -109,7 +109,7 @@ class Recorder:
             return self._record_batch(lines[:half]) | self._record_batch(lines[half:])
         return rejections
 
-    def _commit(self, answers: Mapping[Pasted, Answer], answered: Document) -> None:
+    def _commit(self, answers: Mapping[PastedLine, PastedAnswer], answered: Document) -> None:
         """Make `answered` the current manifest. Raises RejectionError, and then changes nothing."""
         _reject_invalid(answered)
         joined = self._join(answered) if self._join else None
@@ -122,7 +122,7 @@ class Recorder:
         self.recorded.update(answers)
 
 
-def _read_answer(line: Pasted, manifest: Document, joined: Document) -> tuple[Answer, Document]:
+def _read_answer(line: PastedLine, manifest: Document, joined: Document) -> tuple[PastedAnswer, Document]:
     """Return the line's answer, and the manifest with it in its tree. Raises RejectionError."""
     path = _path_of(line, joined.data or {})
     text = _unwrapped_value(line)
@@ -136,7 +136,7 @@ def _read_answer(line: Pasted, manifest: Document, joined: Document) -> tuple[An
         _reject_invalid(_excerpt(answered, written_path))
     if value_at(answered.data, written_path) != value_at(manifest.data, written_path):
         _reject_shared(written_path, manifest)
-    return Answer(written_path, value, text), answered
+    return PastedAnswer(written_path, value, text), answered
 
 
 def _added(path: Path, value: Any, manifest: Document, joined: Document) -> tuple[Document, Path]:
@@ -177,7 +177,7 @@ def _respelt(value: Any, path: Path, answered: Document) -> Any:
     return corrected if is_whole else value
 
 
-def problem_of(line: Pasted, document: Document, rejection: RejectionError | None) -> Problem:
+def problem_of(line: PastedLine, document: Document, rejection: RejectionError | None) -> Problem:
     """Return the one error of a pasted answer, or of a stray line."""
     if line.is_stray:
         place = document.spans.lines.place(line.start, line.end)
@@ -192,7 +192,7 @@ def problem_of(line: Pasted, document: Document, rejection: RejectionError | Non
     return Problem("MAN002", message, rejection.path or (line.route,), "place", place, hint=rejection.hint)
 
 
-def _path_of(line: Pasted, data: dict[str, Any]) -> Path:
+def _path_of(line: PastedLine, data: dict[str, Any]) -> Path:
     try:
         steps = parse_route(line.route)
         if any(step.any for step in steps):
@@ -205,7 +205,7 @@ def _path_of(line: Pasted, data: dict[str, Any]) -> Path:
         raise RejectionError(error.message) from None
 
 
-def _unwrapped_value(line: Pasted) -> str:
+def _unwrapped_value(line: PastedLine) -> str:
     """Return the answer's value as valid YAML. Raises RejectionError if its lines can be joined in several ways."""
     text = indented(line.value)
     readings = valid_readings(line.route, line.value) if text != line.value else []
@@ -270,7 +270,7 @@ def _reject_shared(path: Path, manifest: Document) -> None:
             raise RejectionError(reason, hint)
 
 
-def _reject_overruled(lines: Sequence[Pasted], before: Document, after: Document) -> None:
+def _reject_overruled(lines: Sequence[PastedLine], before: Document, after: Document) -> None:
     """Reject answers that would have no effect once the manifest is merged with its deployment files."""
     assert before.layers is not None
     assert after.layers is not None

@@ -8,7 +8,7 @@ from itertools import dropwhile
 
 from archlint.manifest.field_paths import FieldPathError, parse_route
 from archlint.manifest.models import SECTIONS
-from archlint.manifest.pasted.scanning import Pasted, blanked, can_start_paste, scan
+from archlint.manifest.pasted.scanning import PastedLine, blanked, can_start_paste, scan
 from archlint.manifest.pasted.spaces import SPACES, SPECIAL_SPACES
 from archlint.manifest.text.expansion import is_extension
 from archlint.manifest.text.problems import Path
@@ -19,7 +19,7 @@ from archlint.notes import Note
 from archlint.records import replace
 
 
-def find_pasted(document: Document) -> list[Pasted]:
+def find_pasted(document: Document) -> list[PastedLine]:
     """Return the pasted answers of an invalid manifest, and any other lines among them. A valid one has none."""
     further_up, tail = scan(document.text)
     if not any(part.route for part in further_up + tail) or _is_valid(document) or _is_badly_encoded(document):
@@ -36,7 +36,7 @@ def find_pasted(document: Document) -> list[Pasted]:
     return parts
 
 
-def _pasted_further_up(candidates: list[Pasted], tail: list[Pasted], document: Document) -> list[Pasted]:
+def _pasted_further_up(candidates: list[PastedLine], tail: list[PastedLine], document: Document) -> list[PastedLine]:
     """Return the candidates that are pasted answers. They lie above the block at the end of the file (`tail`)."""
     if document.data is not None or not candidates:
         return [part for part in candidates if not _is_own_line(part, document)]
@@ -45,11 +45,11 @@ def _pasted_further_up(candidates: list[Pasted], tail: list[Pasted], document: D
     return [part for part in candidates if rest.data is not None or _leads_to_field(part, rest)]
 
 
-def _read_without(document: Document, parts: list[Pasted]) -> Document:
+def _read_without(document: Document, parts: list[PastedLine]) -> Document:
     return read(blanked(document.text, parts).encode(), document.name) if parts else document
 
 
-def without_pasted(document: Document, parts: list[Pasted]) -> Document:
+def without_pasted(document: Document, parts: list[PastedLine]) -> Document:
     """Return the document as if these parts were blank. It keeps its text, so that errors can quote them."""
     return replace(_read_without(document, parts), text=document.text, is_other=document.is_other)
 
@@ -75,7 +75,7 @@ def _is_badly_encoded(document: Document) -> bool:
     return document.data is None and "\ufffd" in document.text
 
 
-def _is_own_line(part: Pasted, document: Document) -> bool:
+def _is_own_line(part: PastedLine, document: Document) -> bool:
     """Return whether a line that looks pasted is really part of the manifest."""
     # No-break and zero-width spaces in the indentation come from copied text.
     if any(space in SPECIAL_SPACES for space in document.text[part.start - part.column : part.start][:2]):
@@ -97,7 +97,7 @@ def _is_own_line(part: Pasted, document: Document) -> bool:
     return str(path[-1]).strip(SPACES) != part.route or _is_own_key(part, path, document)
 
 
-def _continues_top_level_value(part: Pasted, document: Document) -> bool:
+def _continues_top_level_value(part: PastedLine, document: Document) -> bool:
     """Return whether YAML reads the line as more of a value such as `from: auto`, which never takes two lines."""
     for key, value in (document.data or {}).items():
         node = document.spans.node((key,))
@@ -108,7 +108,7 @@ def _continues_top_level_value(part: Pasted, document: Document) -> bool:
     return False
 
 
-def _is_own_entry(part: Pasted, path: Path, document: Document) -> bool:
+def _is_own_entry(part: PastedLine, path: Path, document: Document) -> bool:
     """Return whether a non-answer line, which YAML reads as the entry at `path`, belongs to the manifest."""
     from archlint.manifest import shapes
 
@@ -122,7 +122,7 @@ def _is_own_entry(part: Pasted, path: Path, document: Document) -> bool:
     return not re.search(r"[?`, ]" if len(path) == 2 else r"[?`,]", str(path[-1]))
 
 
-def _is_own_key(part: Pasted, path: Path, document: Document) -> bool:
+def _is_own_key(part: PastedLine, path: Path, document: Document) -> bool:
     """Return whether an apparent answer is really a manifest key with dots, such as the topic `jobs.created`."""
     from archlint.manifest import shapes
 
@@ -134,7 +134,7 @@ def _is_own_key(part: Pasted, path: Path, document: Document) -> bool:
     return not _leads_to_field(part, document) and not (is_invalid_item and "\n" not in part.value)
 
 
-def _leads_to_field(part: Pasted, document: Document) -> bool:
+def _leads_to_field(part: PastedLine, document: Document) -> bool:
     """Return whether the route leads into a declared component, or to a field that the language has."""
     try:
         names = tuple(step.name or "" for step in parse_route(part.route))

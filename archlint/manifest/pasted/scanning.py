@@ -42,7 +42,7 @@ _TEXT_INDENT = 2
 
 
 @dataclass(frozen=True, slots=True)
-class Pasted:
+class PastedLine:
     """An answer, or without a `route` another line among the answers. `start` is its index in the file.
 
     `value` is all that follows the colon, including comments and further lines. A line that is neither an answer nor
@@ -65,13 +65,13 @@ class Pasted:
         return not self.route and not self.is_report_text
 
 
-def scan(text: str) -> tuple[list[Pasted], list[Pasted]]:
+def scan(text: str) -> tuple[list[PastedLine], list[PastedLine]]:
     """Return the unindented answers in the middle of the file, and the block at its end that may be pasted.
 
     That block may start with lines that belong to the manifest.
     """
-    unindented: list[Pasted] = []
-    tail: list[Pasted] = []
+    unindented: list[PastedLine] = []
+    tail: list[PastedLine] = []
     paragraph = ""  # the first line after the last blank line or answer
     end = 0
     for line in _lines(text):
@@ -90,21 +90,21 @@ def scan(text: str) -> tuple[list[Pasted], list[Pasted]]:
     return unindented, tail
 
 
-def can_start_paste(part: Pasted) -> bool:
+def can_start_paste(part: PastedLine) -> bool:
     """Return whether the line looks pasted on its own, and not like a mistake in the manifest's last line."""
     if part.route or _DOTTED_KEY.match(part.text) or _is_prose(part):
         return True
     return not part.column and not _YAML.match(part.text)
 
 
-def gaps_around(text: str, parts: Sequence[Pasted]) -> list[str]:
+def gaps_around(text: str, parts: Sequence[PastedLine]) -> list[str]:
     """Return the text before, between and after the parts. Adjoining blank lines and comments get plain spaces."""
     starts = [0, *(part.end for part in parts)]
     ends = [*(part.start for part in parts), len(text)]
     return [_with_plain_ending(text[start:end]) for start, end in zip(starts, ends, strict=True)]
 
 
-def blanked(text: str, parts: Sequence[Pasted]) -> str:
+def blanked(text: str, parts: Sequence[PastedLine]) -> str:
     """Return the text with spaces in place of the parts, so that everything else keeps its position."""
     if not parts:
         return text
@@ -118,14 +118,14 @@ def _with_plain_ending(gap: str) -> str:
     return gap[:end] + re.sub(rf"(?<![^\r\n])[{SPACES}]+", lambda indent: " " * len(indent[0]), gap[end:])
 
 
-def _lines(text: str) -> Iterator[Pasted]:
+def _lines(text: str) -> Iterator[PastedLine]:
     """Yield each line that is neither blank nor a comment, without its indentation."""
     end = 0
     for match in _LINE.finditer(text):
         indent = _BREAK.split(text[end : match.start()])[-1]
         end = match.end()
         if not match[0].startswith("#"):
-            yield Pasted(match.start(), len(indent), match[0])
+            yield PastedLine(match.start(), len(indent), match[0])
 
 
 def _follows_blank_line(gap: str) -> bool:
@@ -133,7 +133,7 @@ def _follows_blank_line(gap: str) -> bool:
     return bool(lines_between) and "#" not in lines_between[-1]
 
 
-def _classified(line: Pasted, previous: Pasted | None, gap: str, paragraph: str) -> Pasted | None:
+def _classified(line: PastedLine, previous: PastedLine | None, gap: str, paragraph: str) -> PastedLine | None:
     """Return the line marked as an answer, report text or a stray line, or None if it belongs to the manifest.
 
     `gap` is the text between `previous` and this line, and `paragraph` is the first line of the current paragraph.
@@ -163,7 +163,7 @@ def _classified(line: Pasted, previous: Pasted | None, gap: str, paragraph: str)
     return line if _can_be_stray(line, previous) else None
 
 
-def _is_wrapped_text(line: Pasted, previous: Pasted) -> bool:
+def _is_wrapped_text(line: PastedLine, previous: PastedLine) -> bool:
     """Return whether a line that looks like YAML, such as "so:", is more of the text above it."""
     if "`" in line.text:
         return True
@@ -173,25 +173,25 @@ def _is_wrapped_text(line: Pasted, previous: Pasted) -> bool:
     return is_mid_sentence or not line.column
 
 
-def _is_prose(line: Pasted) -> bool:
+def _is_prose(line: PastedLine) -> bool:
     text = with_plain_spaces(line.text)
     if line.column > _TEXT_INDENT and _YAML.fullmatch(text):  # a setting, such as `Max Pool Size: 10`
         return False
     return bool(_PROSE.match(text) or _LOCATION.match(text) or (not line.column and _PROSE_AT_MARGIN.match(text)))
 
 
-def _starts_section(line: Pasted) -> bool:
+def _starts_section(line: PastedLine) -> bool:
     key, colon, _ = line.text.partition(":")
     return bool(colon) and not line.column and (key in SECTIONS or key.startswith("x-"))
 
 
-def _is_nested_in_stray(line: Pasted, previous: Pasted) -> bool:
+def _is_nested_in_stray(line: PastedLine, previous: PastedLine) -> bool:
     """Return whether the line is the content of a key or bracket, so that both are the manifest's own."""
     opens_block = previous.text.rstrip().endswith((":", "|", ">", "|-", ">-"))
     return previous.is_stray and opens_block and line.column > previous.column
 
 
-def _can_be_stray(line: Pasted, previous: Pasted | None) -> bool:
+def _can_be_stray(line: PastedLine, previous: PastedLine | None) -> bool:
     """Return whether a line of YAML may be a mistyped answer, rather than more of the manifest."""
     if _DOTTED_KEY.match(line.text):
         return True
@@ -202,7 +202,7 @@ def _can_be_stray(line: Pasted, previous: Pasted | None) -> bool:
     return line.column in (0, previous.column)
 
 
-def _as_answer(line: Pasted) -> Pasted | None:
+def _as_answer(line: PastedLine) -> PastedLine | None:
     """Return the line split into a route and a value if it has the form of an answer, or None."""
     span = _CODE_SPAN.fullmatch(line.text)
     text = with_plain_spaces(span[1] if span else line.text)
@@ -214,20 +214,20 @@ def _as_answer(line: Pasted) -> Pasted | None:
         if not is_typo:
             return None
     match = match or _WHOLE_SECTION.match(text)
-    return Pasted(line.start, line.column, line.text, match["route"], text[match.end() :]) if match else None
+    return PastedLine(line.start, line.column, line.text, match["route"], text[match.end() :]) if match else None
 
 
-def _appended_answer(line: Pasted) -> list[Pasted]:
+def _appended_answer(line: PastedLine) -> list[PastedLine]:
     """Return the answer, if any, that was pasted onto the end of a manifest line with no line break."""
     before = _BEFORE_APPENDED.match(line.text)
     if before is None:
         return []
     width = before.end()
-    answer = _as_answer(Pasted(line.start + width, line.column + width, line.text[width:]))
+    answer = _as_answer(PastedLine(line.start + width, line.column + width, line.text[width:]))
     return [answer] if answer else []
 
 
-def _continued(part: Pasted, gap: str, line: Pasted) -> Pasted | None:
+def _continued(part: PastedLine, gap: str, line: PastedLine) -> PastedLine | None:
     """Return `part` extended by the line if that continues its path or value, or None."""
     if _as_answer(line):
         return None
@@ -242,7 +242,7 @@ def _continued(part: Pasted, gap: str, line: Pasted) -> Pasted | None:
     return longer if _continues_value(part, gap, line, longer.value) else None
 
 
-def _continues_value(answer: Pasted, gap: str, line: Pasted, longer_value: str) -> bool:
+def _continues_value(answer: PastedLine, gap: str, line: PastedLine, longer_value: str) -> bool:
     """Return whether the line is more of the answer's value. `longer_value` is the value with the line added."""
     from archlint.manifest.pasted.wrapping import valid_readings
 

@@ -20,8 +20,8 @@ from yaml.events import (
 
 from archlint.manifest.text.expansion import (
     MAX_DEPTH,
+    AliasCopy,
     Anchor,
-    Copy,
     is_extension,
     is_extension_block,
     move_merged,
@@ -472,7 +472,9 @@ class ManifestTreeBuilder:
         if not is_in_extension and not anchor.raw:
             for extension_path, value in self.extensions[anchor.first_extension : anchor.last_extension]:
                 self.extensions.append((path + extension_path[len(anchor.path) :], value))
-        copy = Copy(anchor.value, path, room=MAX_DEPTH - len(self._stack), clean=anchor.raw and not is_in_extension)
+        copy = AliasCopy(
+            anchor.value, path, room=MAX_DEPTH - len(self._stack), clean=anchor.raw and not is_in_extension
+        )
         if copy.too_deep:
             self._stop_reading(f"aliases are nested more than {MAX_DEPTH} levels deep", path)
         self.extensions += copy.extensions

@@ -38,7 +38,7 @@ def is_extension_block(path: Path) -> bool:
     return is_extension(path[-1]) and without_merges(path)[-2:-1] != ("settings",)
 
 
-class Copy:
+class AliasCopy:
     """A copy of an anchored value for the place of an alias.
 
     With `clean`, `x-` blocks and nulls are moved out of the copy, into `extensions` and `nulls`. `room` is how many

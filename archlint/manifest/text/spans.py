@@ -69,7 +69,7 @@ class Nodes:
         return self.extents.get(node, node + 1)
 
 
-class Entry(NamedTuple):
+class ChildEntry(NamedTuple):
     """A child of a collection: its key (None for an item of a list), its value, and the alias of a `<<`."""
 
     key: int | None
@@ -77,10 +77,10 @@ class Entry(NamedTuple):
     via: int | None = None
 
 
-class Found(NamedTuple):
+class PathMatch(NamedTuple):
     """The entry that a path leads to, and the outermost alias that the path passes before the value itself."""
 
-    entry: Entry
+    entry: ChildEntry
     via: int | None
 
 
@@ -93,7 +93,7 @@ class SpanIndex:
         self.text = text
         self.nodes = nodes
         self._lines: Lines | None = None
-        self._entries: dict[int, dict[str | int, Entry]] = {}
+        self._entries: dict[int, dict[str | int, ChildEntry]] = {}
         self._last_children: dict[int, int] = {}
         self._orders: dict[int, list[tuple[int, str | int]]] = {}
 
@@ -250,7 +250,7 @@ class SpanIndex:
             self._last_children[node] = self.children(node)[-1]
         return self._last_children[node]
 
-    def _named_place(self, location: Found) -> Place:
+    def _named_place(self, location: PathMatch) -> Place:
         """Return the place that identifies an entry: its key or alias, or for a list item its name or first key."""
         node = location.entry.key if location.via is None else location.via
         if node is not None:
@@ -270,14 +270,14 @@ class SpanIndex:
         has_keys = 0 in self.nodes.mappings and self.nodes.extents.get(0, 0) > 1
         return self.node_place(1 if has_keys else 0)
 
-    def _find(self, path: Path) -> Found | None:
+    def _find(self, path: Path) -> PathMatch | None:
         """Return the entry that the whole path leads to; None if the path is not in the text."""
         length, location = self._follow(path)
         return location if length == len(path) and self.nodes.starts else None
 
-    def _follow(self, path: Path) -> tuple[int, Found]:
+    def _follow(self, path: Path) -> tuple[int, PathMatch]:
         """Return how many steps of the path are in the text, and the entry that these steps lead to."""
-        entry = Entry(None, 0)
+        entry = ChildEntry(None, 0)
         via = None
         length = 0
         for part in path:
@@ -290,7 +290,7 @@ class SpanIndex:
                 via = value if value in self.nodes.targets else child.via
             entry = child
             length = length + 1
-        return length, Found(entry, via)
+        return length, PathMatch(entry, via)
 
     def first_key(self, mapping: int, name: str) -> int | None:
         """Return the node of the first key of this name in the mapping, or None."""
@@ -311,7 +311,7 @@ class SpanIndex:
                 break
         return path
 
-    def _child_containing(self, node: int, collection: int) -> tuple[str | int, Entry | None]:
+    def _child_containing(self, node: int, collection: int) -> tuple[str | int, ChildEntry | None]:
         """Return the key or index and the entry of the collection's child that contains the node, else no entry."""
         children = self._entries_of(collection)
         order = self._orders.get(collection)
@@ -325,7 +325,7 @@ class SpanIndex:
         step = order[index][1]
         return step, children[step] if node < self.nodes.after(children[step].value) else None
 
-    def _entries_of(self, node: int) -> dict[str | int, Entry]:
+    def _entries_of(self, node: int) -> dict[str | int, ChildEntry]:
         """Return the entries of a collection by key or index, following an alias. The result is cached."""
         node = self._follow_alias(node)
         entries = self._entries.get(node)
@@ -341,19 +341,19 @@ class SpanIndex:
             node = self.nodes.targets[node]
         return node
 
-    def _list_entries(self, node: int) -> list[Entry]:
+    def _list_entries(self, node: int) -> list[ChildEntry]:
         items = []
         child = node + 1
         end = self.nodes.extents.get(node, 0)
         while child < end:
             if child not in self.nodes.skipped:
-                items.append(Entry(None, child))
+                items.append(ChildEntry(None, child))
             child = self.nodes.after(child)
         return items
 
-    def _mapping_entries(self, node: int) -> dict[str | int, Entry]:
+    def _mapping_entries(self, node: int) -> dict[str | int, ChildEntry]:
         """Return the entries of a mapping by key, including those that a `<<` brings in."""
-        fields: dict[str | int, Entry] = {}
+        fields: dict[str | int, ChildEntry] = {}
         merged: list[int] = []
         key = node + 1
         end = self.nodes.extents[node]
@@ -363,13 +363,13 @@ class SpanIndex:
             if name == "<<" and self.text[self._content_start(key)] == "<":  # a quoted "<<" is an ordinary key
                 merged.append(value)
             if name is not None:
-                fields.setdefault(name, Entry(key, value))
+                fields.setdefault(name, ChildEntry(key, value))
             key = self.nodes.after(value)
         for value in merged:
             self._add_merged_entries(fields, value)
         return fields
 
-    def _add_merged_entries(self, fields: dict[str | int, Entry], value: int) -> None:
+    def _add_merged_entries(self, fields: dict[str | int, ChildEntry], value: int) -> None:
         """Add the entries that a `<<` brings in. `value` is its mapping, an alias of one, or a list of both."""
         source = self._follow_alias(value)
         if source not in self.nodes.mappings:

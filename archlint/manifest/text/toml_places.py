@@ -27,7 +27,7 @@ _SCALAR = re.compile(
 
 
 @dataclass(frozen=True, slots=True)
-class Spot:
+class EntryPlaces:
     """The place of a key and of its value; those of the item for an item of a list.
 
     A table has the place of its name for both.
@@ -37,7 +37,7 @@ class Spot:
     value: Place
 
 
-def places_in(text: str) -> dict[Path, Spot]:
+def places_in(text: str) -> dict[Path, EntryPlaces]:
     """Return the place of each key and value, by path. `text` must be valid TOML."""
     scanner = _Scanner(text)
     scanner.document()
@@ -48,7 +48,7 @@ class _Scanner:
     def __init__(self, text: str) -> None:
         self.text = text
         self.at = 0
-        self.found: dict[Path, Spot] = {}
+        self.found: dict[Path, EntryPlaces] = {}
         self._starts = [0, *(match.end() for match in re.finditer("\n", text))]
         self._last_table_index: dict[Path, int] = {}
         """The index of the last table of each array of tables."""
@@ -79,7 +79,7 @@ class _Scanner:
         self._skip(_SPACE)
         self.at += 1  # the equals sign
         self._skip(_SPACE)
-        self.found[path] = Spot(self.found[path].key, self._read_value(path))
+        self.found[path] = EntryPlaces(self.found[path].key, self._read_value(path))
 
     def _read_dotted_key(self, path: Path) -> Path:
         """Read `a."b c".d` and return its path. Parents that no table has named yet get their place here."""
@@ -88,7 +88,7 @@ class _Scanner:
             token = self._take(_KEY)
             path = (*self._current_table_of(path), _unquote_key(self.text[token[0] : token[1]]))
             place = self._place(*token)
-            self.found.setdefault(path, Spot(place, place))
+            self.found.setdefault(path, EntryPlaces(place, place))
             dot = _DOT.match(self.text, self.at)
             if dot is None:
                 return path
@@ -114,7 +114,7 @@ class _Scanner:
         index = 0
         while self._skip(_BETWEEN) and self.text[self.at] != "]":
             place = self._read_value((*path, index))
-            self.found[*path, index] = Spot(place, place)
+            self.found[*path, index] = EntryPlaces(place, place)
             index += 1
         self.at += 1
 

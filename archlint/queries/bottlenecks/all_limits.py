@@ -18,7 +18,7 @@ from archlint.queries.bottlenecks.of_partitions import (
     repeated_hot_partitions,
 )
 from archlint.queries.bottlenecks.of_supplies import CODES, limits_of_supplies
-from archlint.queries.bottlenecks.probes import ABOVE, Key
+from archlint.queries.bottlenecks.probes import ABOVE, FindingKey
 from archlint.queries.bottlenecks.sweep import Sweep
 from archlint.system.elements import Topic, stated
 
@@ -32,7 +32,7 @@ def all_limits(
     """
     by_resource: dict[Resource, CapacityLimit] = {}
     # Findings whose limit an analysis has already found, so the sweep can skip them.
-    covered_findings: list[Key] = []
+    covered_findings: list[FindingKey] = []
     components = [part for system in sweep.today.systems.values() for part in system.components.values()]
     for component in components:
         place = place_of(component)

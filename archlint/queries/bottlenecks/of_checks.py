@@ -14,7 +14,7 @@ from archlint.engine.findings.places import route_of
 from archlint.engine.running.subsumption import Place, elements_concerned, place_of
 from archlint.plugin import Finding, show
 from archlint.queries.bottlenecks.capacity_limit import CapacityLimit, LimitBuilder, Resource, finite
-from archlint.queries.bottlenecks.probes import ABOVE, Key
+from archlint.queries.bottlenecks.probes import ABOVE, FindingKey
 from archlint.queries.bottlenecks.sweep import Crossing, Sweep
 from archlint.records import replace
 from archlint.system.elements import Component
@@ -47,7 +47,7 @@ RESOURCES: Mapping[str, str] = {
 """The name of the full resource, by the code of the check that reports it."""
 
 
-def limits_of_checks(sweep: Sweep, builder: LimitBuilder, known: Iterable[Key]) -> dict[Resource, CapacityLimit]:
+def limits_of_checks(sweep: Sweep, builder: LimitBuilder, known: Iterable[FindingKey]) -> dict[Resource, CapacityLimit]:
     """Return the capacity limit of each resource that a check reports, except for the `known` findings."""
     limits: dict[Resource, CapacityLimit] = {}
     for crossing in _root_causes(sorted(sweep.crossings(known), key=lambda crossing: crossing.multiple.at), sweep):

@@ -33,7 +33,7 @@ BELOW = 1 - 2 * WIDTH
 ABOVE = 1 + 2 * WIDTH
 """Factors for the loads just below and just above a limit, where the check must confirm it."""
 
-Key: TypeAlias = tuple[str, Place, str]
+FindingKey: TypeAlias = tuple[str, Place, str]
 """The identity of a finding: its code, its place and its own key."""
 
 
@@ -71,10 +71,10 @@ class Probe:
         self._options = options
         self._subject = subject
         self._visited: SubjectGroups | None = None
-        self._findings_by_multiple: dict[float, Mapping[Key, Raised]] = {}
+        self._findings_by_multiple: dict[float, Mapping[FindingKey, Raised]] = {}
         self.fault: Fault | None = None
 
-    def at(self, multiple: float) -> Mapping[Key, Raised]:
+    def at(self, multiple: float) -> Mapping[FindingKey, Raised]:
         """Return the findings of the check that report demand over a limit, at a multiple of the load."""
         if multiple not in self._findings_by_multiple:
             outcomes = Outcomes()
@@ -98,12 +98,12 @@ class Probe:
         if visit.failure:
             self.fault = Fault("check", self._check.code, visit.failure)
 
-    def use(self, key: Key, multiple: float) -> float:
+    def use(self, key: FindingKey, multiple: float) -> float:
         """Return the demand over limit of a finding at a multiple of the load, or 0 if it is not reported."""
         raised = self.at(multiple).get(key)
         return 0.0 if raised is None else exposure(raised)
 
-    def confirms(self, key: Key, start: Multiple) -> bool:
+    def confirms(self, key: FindingKey, start: Multiple) -> bool:
         """Return whether a finding appears just above the multiple and not just below.
 
         If the multiple does not depend on load, return whether the finding appears at the least load.
@@ -113,7 +113,7 @@ class Probe:
         return key in self.at(start.at * ABOVE) and key not in self.at(start.at * BELOW)
 
 
-def overloads(raised: Iterable[Raised]) -> dict[Key, Raised]:
+def overloads(raised: Iterable[Raised]) -> dict[FindingKey, Raised]:
     """Return the findings whose demand is over a limit, not only near it, by key. The worst of each key is kept."""
     by_exposure = sorted(filter(_is_overload, raised), key=exposure)
     return {

@@ -32,7 +32,7 @@ from archlint.queries.bottlenecks.probes import (
     ABOVE,
     BELOW,
     ONLY_OF_LOAD,
-    Key,
+    FindingKey,
     Multiple,
     Probe,
     exposure,
@@ -120,7 +120,7 @@ class Sweep:
         check = self._checks[code] = load_check(self._checks[code])
         return check
 
-    def crossings(self, known: Iterable[Key]) -> Iterator[Crossing]:
+    def crossings(self, known: Iterable[FindingKey]) -> Iterator[Crossing]:
         """Yield the multiple at which each finding up to the end of the sweep begins, except the `known` ones."""
         today = self._run(1.0)
         at_end = self._run(self.end)
@@ -151,7 +151,7 @@ class Sweep:
             elif code.startswith("LIM"):
                 self.other_limits.append(raised)
 
-    def _run(self, multiple: float) -> Mapping[Key, Raised]:
+    def _run(self, multiple: float) -> Mapping[FindingKey, Raised]:
         """Run the checks at a multiple of the load, note missing fields, and return the overloads by key."""
         raised: list[Raised] = []
         undecided: list[tuple[str, Element]] = []
@@ -192,7 +192,7 @@ class Sweep:
             load = None if demanded is None else demanded.load
             return hidden_load_of(raised.subject, load) if isinstance(load, DemandedLoad) else None
 
-    def _find_crossing(self, key: Key, raised: Raised, seen: float) -> Crossing | None:
+    def _find_crossing(self, key: FindingKey, raised: Raised, seen: float) -> Crossing | None:
         """Return the multiple at which a finding starts, or None. It is known to be reported at the multiple `seen`."""
         probe = self.probe(key[0], raised.subject)
         seen_use = exposure(raised)

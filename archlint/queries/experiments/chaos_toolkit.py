@@ -17,8 +17,8 @@ from archlint.analysis.technology import catalogue_of
 from archlint.knowledge.technology import Command
 from archlint.queries.commands import Commands, fails_over_elsewhere
 from archlint.queries.experiments import watching
-from archlint.queries.obligations.answer import Row
-from archlint.queries.obligations.limits import Limits
+from archlint.queries.obligations.answer import ObligationRow
+from archlint.queries.obligations.limits import PassCriteria
 from archlint.queries.obligations.model import Obligation
 from archlint.records import NamedTuple, replace
 from archlint.system.elements import Service, stated
@@ -37,7 +37,7 @@ _STORE = '"$space-$1"'
 """The identifier of a managed store. It starts with the environment, to match no production store by chance."""
 
 
-def experiment(rows: Sequence[Row]) -> dict[str, Any]:
+def experiment(rows: Sequence[ObligationRow]) -> dict[str, Any]:
     """Return one Chaos Toolkit experiment for all rows, with the manifest paths at which to record its result."""
     claim, limits = _merge_claims(rows)
     abort = "requests don't meet these criteria"
@@ -78,7 +78,7 @@ def experiment(rows: Sequence[Row]) -> dict[str, Any]:
     }
 
 
-def find_weakening(method: Sequence[Activity], rows: Sequence[Row]) -> str | None:
+def find_weakening(method: Sequence[Activity], rows: Sequence[ObligationRow]) -> str | None:
     """Return how an edited experiment tests less than the rows claim, or None. Names and commands may differ."""
     claim, limits = _merge_claims(rows)
     text = json.dumps(method).replace('\\"', '"')
@@ -91,11 +91,11 @@ def find_weakening(method: Sequence[Activity], rows: Sequence[Row]) -> str | Non
     return None
 
 
-def _merge_claims(rows: Sequence[Row]) -> tuple[Obligation, Limits]:
+def _merge_claims(rows: Sequence[ObligationRow]) -> tuple[Obligation, PassCriteria]:
     """Return the first obligation with the targets of all rows, and the strictest of their limits."""
     claims = [row.obligation for row in rows]
     hits = tuple(dict.fromkeys(name for claim in claims for name in claim.hits))
-    return replace(claims[0], hits=hits), Limits.strictest([claim.limits or Limits() for claim in claims])
+    return replace(claims[0], hits=hits), PassCriteria.strictest([claim.limits or PassCriteria() for claim in claims])
 
 
 def is_runnable(claim: Obligation) -> bool:
@@ -133,7 +133,7 @@ def _configuration(claim: Obligation) -> dict[str, Any]:
     return {name: {"type": "env", "key": name.upper(), "default": value} for name, value in defaults.items()}
 
 
-def _instance_loss_steps(claim: Obligation, limits: Limits, observe: str) -> Steps:
+def _instance_loss_steps(claim: Obligation, limits: PassCriteria, observe: str) -> Steps:
     """Return steps that kill one pod of each target and watch the requests, without rollback."""
     command = (
         'for name; do pod=$(k get pods -l "app=$name" -o name | head -n 1); '
@@ -150,7 +150,7 @@ def _provider_failover(claim: Obligation) -> Command | None:
     return Commands(store, catalogue_of(store)).unattended_failover(_STORE)
 
 
-def _failover_steps(claim: Obligation, limits: Limits, observe: str) -> Steps:
+def _failover_steps(claim: Obligation, limits: PassCriteria, observe: str) -> Steps:
     """Return steps that fail over a managed store or kill the primary's pod, and watch the requests."""
     # The primary is known only at run time, and killing a standby would prove nothing.
     pod = 'k delete pod --grace-period=0 --force "${PRIMARY_POD:?set this to the name of the primary pod}"'
@@ -159,7 +159,7 @@ def _failover_steps(claim: Obligation, limits: Limits, observe: str) -> Steps:
     return [_shell(f"kill the primary of {claim.target}", f"{observe}{command} || exit 1; observe", claim.target)], []
 
 
-def _zone_loss_steps(claim: Obligation, limits: Limits, observe: str) -> Steps:
+def _zone_loss_steps(claim: Obligation, limits: PassCriteria, observe: str) -> Steps:
     """Return steps that cordon a zone's nodes and kill their pods, and a rollback that uncordons them."""
     zone = claim.hits[0]
     label = f"topology.kubernetes.io/zone={zone}"
@@ -178,14 +178,14 @@ def _zone_loss_steps(claim: Obligation, limits: Limits, observe: str) -> Steps:
     return [_shell(f"stop {zone}", observe + stop, label)], [_shell(f"start {zone}", start, label)]
 
 
-def _latency_steps(claim: Obligation, limits: Limits, observe: str) -> Steps:
+def _latency_steps(claim: Obligation, limits: PassCriteria, observe: str) -> Steps:
     """Return steps that delay a dependency's answers with Toxiproxy, and their rollback."""
     delay = round(limits.delay * 1000)
     toxic = {"type": "latency", "attributes": {"latency": delay}}
     return _toxic_steps(claim, f"delay responses from {claim.target} by {delay} ms", toxic, observe)
 
 
-def _dependency_loss_steps(claim: Obligation, limits: Limits, observe: str) -> Steps:
+def _dependency_loss_steps(claim: Obligation, limits: PassCriteria, observe: str) -> Steps:
     """Return steps that reset the connections to a dependency with Toxiproxy, and their rollback."""
     # Do not switch the proxy off: a rollback could not tell whether someone else had done that.
     toxic = {"type": "reset_peer", "stream": "upstream", "attributes": {"timeout": 0}}
@@ -201,20 +201,20 @@ def _toxic_steps(claim: Obligation, name: str, toxic: dict[str, Any], observe: s
     )
 
 
-class Kind(NamedTuple):
+class ExperimentKind(NamedTuple):
     """`steps` gets the claim, its limits, and the shell function that watches for `seconds`."""
 
-    steps: Callable[[Obligation, Limits, str], Steps]
+    steps: Callable[[Obligation, PassCriteria, str], Steps]
     seconds: int
 
 
-_KINDS: Mapping[str, Kind] = {
-    "instance-loss": Kind(_instance_loss_steps, MINUTE),
-    "restart": Kind(_instance_loss_steps, MINUTE),
-    "failover": Kind(_failover_steps, 5 * MINUTE),
-    "zone-loss": Kind(_zone_loss_steps, 15 * MINUTE),
-    "dependency-latency": Kind(_latency_steps, 5 * MINUTE),
-    "dependency-loss": Kind(_dependency_loss_steps, 5 * MINUTE),
+_KINDS: Mapping[str, ExperimentKind] = {
+    "instance-loss": ExperimentKind(_instance_loss_steps, MINUTE),
+    "restart": ExperimentKind(_instance_loss_steps, MINUTE),
+    "failover": ExperimentKind(_failover_steps, 5 * MINUTE),
+    "zone-loss": ExperimentKind(_zone_loss_steps, 15 * MINUTE),
+    "dependency-latency": ExperimentKind(_latency_steps, 5 * MINUTE),
+    "dependency-loss": ExperimentKind(_dependency_loss_steps, 5 * MINUTE),
 }
 
 

@@ -10,12 +10,12 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.operations.survived_zones import survived_zones
 from archlint.queries.experiments.chaos_toolkit import experiment, is_runnable
 from archlint.queries.experiments.k6 import script
-from archlint.queries.obligations.answer import Row, group_by_experiment
+from archlint.queries.obligations.answer import ObligationRow, group_by_experiment
 from archlint.queries.obligations.model import Obligation, State
 from archlint.system.elements import Flow
 
 
-def files(rows: list[Row], analyses: Analyses) -> Mapping[str, str]:
+def files(rows: list[ObligationRow], analyses: Analyses) -> Mapping[str, str]:
     """Return the texts by file name: each experiment that a tool can run, and a README.md that lists all."""
     groups = group_by_experiment(rows)
     texts: dict[str, str] = {}
@@ -69,7 +69,7 @@ _HEAD = (
 )
 
 
-def _readme_entry(group: list[Row], run: str) -> Iterator[str]:
+def _readme_entry(group: list[ObligationRow], run: str) -> Iterator[str]:
     """Yield the README lines of an experiment: its claims, state, method, pass condition and command."""
     claim = group[0].obligation
     yield from ("", f"## {_escape_markdown(claim.claim)}", "")

@@ -11,8 +11,8 @@ import math
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
-from archlint.queries.obligations.answer import Row
-from archlint.queries.obligations.limits import LOAD_SECONDS, Limits
+from archlint.queries.obligations.answer import ObligationRow
+from archlint.queries.obligations.limits import LOAD_SECONDS, PassCriteria
 from archlint.system.elements import System, stated
 
 RAMP = 600
@@ -47,7 +47,7 @@ export function handleSummary(data) {
 """
 
 
-def script(system: System, rows: list[Row], name: str, analyses: Analyses) -> str:
+def script(system: System, rows: list[ObligationRow], name: str, analyses: Analyses) -> str:
     """Return a k6 script that sends all flows of a system at their peak, with the objectives as thresholds.
 
     Flows without an objective are sent too, because they use capacity. Names of flows enter the script only as JSON.
@@ -63,7 +63,7 @@ def script(system: System, rows: list[Row], name: str, analyses: Analyses) -> st
     total = sum(rates.values())
     options = {
         "scenarios": {
-            f"flow_{index}": _scenario(flow, rates[flow], limits.get(flow, Limits()))
+            f"flow_{index}": _scenario(flow, rates[flow], limits.get(flow, PassCriteria()))
             for index, flow in enumerate(rates)
         },
         "thresholds": {key: value for flow in sorted(limits) for key, value in _thresholds(flow, limits[flow]).items()}
@@ -81,7 +81,7 @@ def script(system: System, rows: list[Row], name: str, analyses: Analyses) -> st
     }
 
 
-def _scenario(flow: str, rate: float, limits: Limits) -> dict[str, Any]:
+def _scenario(flow: str, rate: float, limits: PassCriteria) -> dict[str, Any]:
     """Return the k6 scenario of a flow: ramp up to `rate` requests a second, hold, and ramp down in 5 minutes."""
     # k6 needs a whole number, so a low rate is given per minute.
     unit, count = ("1s", rate) if rate >= 10 else ("1m", rate * 60)
@@ -105,7 +105,7 @@ def _scenario(flow: str, rate: float, limits: Limits) -> dict[str, Any]:
     }
 
 
-def _thresholds(flow: str, limits: Limits) -> dict[str, list[dict[str, Any]]]:
+def _thresholds(flow: str, limits: PassCriteria) -> dict[str, list[dict[str, Any]]]:
     """Return the k6 thresholds for a flow's error rate and latencies."""
     tag = f"{{flow:{flow}}}"
     thresholds = {f"http_req_failed{tag}": [_abort(f"rate<{max(1e-9, 1 - limits.success):.9f}".rstrip("0"))]}

@@ -12,9 +12,9 @@ from typing import Any
 
 from archlint.plugin import show
 from archlint.queries.experiments.k6 import RAMP
-from archlint.queries.experiments.results import Result, Run, as_dict
-from archlint.queries.obligations.answer import Row
-from archlint.queries.obligations.limits import LOAD_SECONDS, Limits, latency_text
+from archlint.queries.experiments.results import ExperimentResult, ExperimentRun, as_dict
+from archlint.queries.obligations.answer import ObligationRow
+from archlint.queries.obligations.limits import LOAD_SECONDS, PassCriteria, latency_text
 from archlint.records import NamedTuple
 
 LOAD_TEST = "verification.load_test.proven"
@@ -27,7 +27,7 @@ _STATISTIC = r"rate|value|med|max|p\(\d+(?:\.\d+)?\)"
 _THRESHOLD = re.compile(rf"({_STATISTIC})<=?(\d+(?:\.\d+)?)")
 
 
-class Bound(NamedTuple):
+class MetricBound(NamedTuple):
     """A percentile of a metric is below `value`, or is not. A rate has the percentile 0."""
 
     percentile: float
@@ -35,7 +35,7 @@ class Bound(NamedTuple):
     is_below: bool
 
 
-class Verdict(NamedTuple):
+class LimitVerdict(NamedTuple):
     """Whether a limit `holds`, or None if unknown. If it doesn't, at least `misses` requests missed it."""
 
     limit: str
@@ -43,7 +43,9 @@ class Verdict(NamedTuple):
     misses: float
 
 
-def results_of_summary(run: Run, rows: Sequence[Row], today: datetime.date) -> list[Result]:
+def results_of_summary(
+    run: ExperimentRun, rows: Sequence[ObligationRow], today: datetime.date
+) -> list[ExperimentResult]:
     """Return what a k6 summary proves or disproves of the load claims in `rows`.
 
     Raises UsageError for a run that shows nothing. `today` is the date of a summary that has no end time.
@@ -63,17 +65,17 @@ def results_of_summary(run: Run, rows: Sequence[Row], today: datetime.date) -> l
     results = []
     for row in claims:
         if row.path == LOAD_TEST:
-            results.append(Result(row.path, date, works, row.obligation.fingerprint, rate))
+            results.append(ExperimentResult(row.path, date, works, row.obligation.fingerprint, rate))
         elif rate is None or rate >= total_claimed * 0.999:
             # Other fields don't record a rate, so a pass only counts there if the whole load was sent.
-            results.append(Result(row.path, date, works, row.obligation.fingerprint))
+            results.append(ExperimentResult(row.path, date, works, row.obligation.fingerprint))
     return results
 
 
-def _verdicts(run: Run, row: Row, requests: float) -> Iterator[Verdict]:
+def _verdicts(run: ExperimentRun, row: ObligationRow, requests: float) -> Iterator[LimitVerdict]:
     """Yield whether the run met a flow's success rate and each of its latency limits."""
     flow = row.obligation.at.name
-    limits = row.obligation.limits or Limits()
+    limits = row.obligation.limits or PassCriteria()
     failed = _metric_of(run, "http_req_failed", flow)
     duration = _metric_of(run, "http_req_duration", flow)
     values = _values(run, failed)
@@ -85,16 +87,16 @@ def _verdicts(run: Run, row: Row, requests: float) -> Iterator[Verdict]:
     holds = _holds(list(_bounds(run, failed)), 0, 1 - limits.success)
     # In `http_req_failed`, k6 counts the failed requests as `passes`.
     misses = _statistic(run, failed, "passes") or requests * (share or 1 - limits.success)
-    yield Verdict(f"{show(limits.success, 'fraction')} of '{flow}' requests succeed", holds, misses)
+    yield LimitVerdict(f"{show(limits.success, 'fraction')} of '{flow}' requests succeed", holds, misses)
     bounds = list(_bounds(run, duration))
     for percentile, seconds in limits.latencies:
         # If even the median is too slow, at least half of the requests missed the limit.
         lowest = 50 if _holds(bounds, 50, seconds * 1000) is False else percentile
         holds = _holds(bounds, percentile, seconds * 1000)
-        yield Verdict(f"{latency_text(percentile, seconds)} for '{flow}'", holds, requests * (1 - lowest / 100))
+        yield LimitVerdict(f"{latency_text(percentile, seconds)} for '{flow}'", holds, requests * (1 - lowest / 100))
 
 
-def _rate_held(run: Run, verdicts: Sequence[Verdict], requests: float) -> float:
+def _rate_held(run: ExperimentRun, verdicts: Sequence[LimitVerdict], requests: float) -> float:
     """Return the requests a second that the run held: the peak of archlint's script, or the mean of another.
 
     Raises UsageError unless the run proves the claims.
@@ -118,7 +120,7 @@ def _rate_held(run: Run, verdicts: Sequence[Verdict], requests: float) -> float:
     return peak if peak and requests >= peak * LOAD_SECONDS * MIN_SENT_SHARE else requests / seconds
 
 
-def _holds(bounds: Sequence[Bound], percentile: float, limit: float) -> bool | None:
+def _holds(bounds: Sequence[MetricBound], percentile: float, limit: float) -> bool | None:
     """Return whether the bounds show that a percentile is within `limit`, or None if they do not decide it."""
     tolerance = 1e-9
     for bound in bounds:
@@ -132,15 +134,15 @@ def _holds(bounds: Sequence[Bound], percentile: float, limit: float) -> bool | N
     return None
 
 
-def _bounds(run: Run, metric: str) -> Iterator[Bound]:
+def _bounds(run: ExperimentRun, metric: str) -> Iterator[MetricBound]:
     """Yield the bounds on a metric that follow from its thresholds and from the statistics in the summary."""
     for text, passed in _thresholds(run, metric):
         if match := _THRESHOLD.fullmatch(text.replace(" ", "")):
-            yield Bound(_percentile(match[1]), float(match[2]), passed)
+            yield MetricBound(_percentile(match[1]), float(match[2]), passed)
     for statistic, value in _values(run, metric).items():
         if re.fullmatch(_STATISTIC, statistic) and isinstance(value, float | int):
             # A measured value is both an upper and a lower bound.
-            yield from (Bound(_percentile(statistic), value, is_below) for is_below in (True, False))
+            yield from (MetricBound(_percentile(statistic), value, is_below) for is_below in (True, False))
 
 
 def _percentile(statistic: str) -> float:
@@ -148,27 +150,27 @@ def _percentile(statistic: str) -> float:
     return float(statistic[2:-1]) if statistic.startswith("p(") else {"med": 50, "max": 100}.get(statistic, 0)
 
 
-def _metric_of(run: Run, name: str, flow: str) -> str:
+def _metric_of(run: ExperimentRun, name: str, flow: str) -> str:
     """Return the name of a metric with the flow's tag. A script without tags is assumed to send all flows."""
     tagged = f"{name}{{flow:{flow}}}"
     has_tags = any(metric.startswith(f"{name}{{flow:") for metric in run.data["metrics"])
     return tagged if has_tags else name
 
 
-def _thresholds(run: Run, metric: str) -> Iterator[tuple[str, bool]]:
+def _thresholds(run: ExperimentRun, metric: str) -> Iterator[tuple[str, bool]]:
     """Yield each threshold of a metric, and whether it held."""
     # `--summary-export` stores whether it was crossed, so there False means that it held.
     for text, verdict in as_dict(as_dict(run.data["metrics"].get(metric)).get("thresholds")).items():
         yield text, verdict is False or as_dict(verdict).get("ok") is True
 
 
-def _values(run: Run, metric: str) -> dict[str, Any]:
+def _values(run: ExperimentRun, metric: str) -> dict[str, Any]:
     """Return the statistics of a metric by name, from either summary format."""
     entry = as_dict(run.data["metrics"].get(metric))
     return as_dict(entry.get("values", entry))
 
 
-def _statistic(run: Run, metric: str, statistic: str) -> float:
+def _statistic(run: ExperimentRun, metric: str, statistic: str) -> float:
     """Return one statistic of a metric, or 0 if it is missing."""
     return _number(_values(run, metric).get(statistic))
 

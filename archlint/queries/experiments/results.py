@@ -9,14 +9,14 @@ from typing import Any, NoReturn
 
 from archlint.files.errors import UsageError
 from archlint.queries.experiments.chaos_toolkit import find_weakening
-from archlint.queries.obligations.answer import Row
+from archlint.queries.obligations.answer import ObligationRow
 from archlint.records import dataclass
 
 RERUN_ADVICE = "regenerate the experiments in a new folder with --write DIR and rerun from there"
 
 
 @dataclass(frozen=True, slots=True)
-class Result:
+class ExperimentResult:
     """What an experiment has shown of one field, `services.web.calls[db].fallback.proven`, on a day.
 
     `fingerprint` is that of the claims that were tested, `rate` what a load test has held, per second.
@@ -29,7 +29,7 @@ class Result:
     rate: float | None = None
 
 
-class Run:
+class ExperimentRun:
     """A Chaos Toolkit journal or k6 summary. `metadata` is what archlint embedded in the experiment."""
 
     def __init__(self, text: str, name: str) -> None:
@@ -71,13 +71,15 @@ class Run:
         """Raise a UsageError that says why the run shows nothing."""
         raise UsageError(f"{self.name} is inconclusive: {why}")
 
-    def reject_other_claims(self, rows: Sequence[Row]) -> None:
+    def reject_other_claims(self, rows: Sequence[ObligationRow]) -> None:
         """Raise UsageError unless the experiment was written for the claims in `rows`."""
         if not rows or self.metadata.get("fingerprint") not in (None, rows[0].obligation.fingerprint):
             raise UsageError(f"{self.name} tested a claim that has since changed in the manifest; {RERUN_ADVICE}")
 
 
-def results_of_journal(run: Run, rows: Sequence[Row], today: datetime.date) -> list[Result]:
+def results_of_journal(
+    run: ExperimentRun, rows: Sequence[ObligationRow], today: datetime.date
+) -> list[ExperimentResult]:
     """Return what a Chaos Toolkit journal proves or disproves of the claims in `rows`.
 
     Raises UsageError for a run that shows nothing, or that tested other claims.
@@ -88,17 +90,17 @@ def results_of_journal(run: Run, rows: Sequence[Row], today: datetime.date) -> l
     if "fingerprint" not in run.metadata:
         if works:
             run.reject(f"the experiment came from an older archlint and was less strict than its claim; {RERUN_ADVICE}")
-        return [Result(path, date, works=False) for path in paths]
+        return [ExperimentResult(path, date, works=False) for path in paths]
     tested = [
         row for row in rows if row.obligation.experiment == run.metadata.get("experiment") and row.obligation.limits
     ]
     run.reject_other_claims(tested)
     if works and (weakening := find_weakening(as_dicts(run.data["experiment"].get("method")), tested)):
         run.reject(f"{weakening}; {RERUN_ADVICE}")
-    return [Result(row.path, date, works, row.obligation.fingerprint) for row in tested if row.path in paths]
+    return [ExperimentResult(row.path, date, works, row.obligation.fingerprint) for row in tested if row.path in paths]
 
 
-def _has_passed(run: Run) -> bool:
+def _has_passed(run: ExperimentRun) -> bool:
     """Return whether the experiment passed. Raises UsageError if the run shows nothing."""
     # `completed` is not enough: Chaos Toolkit reports it after a dry run too, and when no command worked.
     journal = run.data

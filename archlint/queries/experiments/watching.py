@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import math
 
-from archlint.queries.obligations.limits import Limits
+from archlint.queries.obligations.limits import PassCriteria
 
 ABORTED = 3
 """The exit status of a step that saw the limits missed."""
@@ -49,12 +49,12 @@ _RECOVER = (
 """Sums the seconds in which requests fail: a provider starts a failover when it likes."""
 
 
-def observe(limits: Limits, seconds: int) -> str:
+def observe(limits: PassCriteria, seconds: int) -> str:
     """Return shell functions that monitor `url` for `seconds`, after the grace period in `limits`."""
     return plan(limits, seconds) + (_ASK + _COUNT if limits.outage is None else _RECOVER)
 
 
-def plan(limits: Limits, seconds: int) -> str:
+def plan(limits: PassCriteria, seconds: int) -> str:
     """Return the shell code with all the numbers of the limits. A journal counts only if this code is unchanged."""
     common = f"flags={'-s' if limits.may_fail else '-sf'}; timeout={timeout(limits):g}"
     if limits.outage is not None:
@@ -73,13 +73,13 @@ def plan(limits: Limits, seconds: int) -> str:
     )
 
 
-def timeout(limits: Limits) -> float:
+def timeout(limits: PassCriteria) -> float:
     """Return the seconds after which a request of the experiment counts as failed."""
     usual = max([TIMEOUT, *(2 * limit for _, limit in limits.latencies)])
     return usual if limits.outage is None else max(1.0, min(usual, limits.outage))
 
 
-def can_show(limits: Limits) -> bool:
+def can_show(limits: PassCriteria) -> bool:
     """Return whether enough requests can be sent to tell the target success rate from 100%."""
     return limits.success == 1 or _allowed_misses(limits.success, MOST_REQUESTS) >= 1
 

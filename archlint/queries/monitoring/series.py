@@ -9,7 +9,7 @@ from functools import cached_property
 
 from archlint.analysis.memo import once
 from archlint.analysis.technology import running, runs, server_of
-from archlint.knowledge.metrics.figures import Exporter, figure_rules
+from archlint.knowledge.metrics.figures import Exporter, field_metric_rules
 from archlint.knowledge.metrics.mapping import PER_SECOND, Convention, MetricMapping
 from archlint.queries.deployed_names import imported_names
 from archlint.queries.monitoring import buckets
@@ -222,7 +222,7 @@ class Series:
 
         A logical store has none, because an exporter shows the whole server.
         """
-        known = (exporter for exporter in figure_rules().exporters if runs(self.component, *exporter.runs))
+        known = (exporter for exporter in field_metric_rules().exporters if runs(self.component, *exporter.runs))
         return next(known, None) if server_of(self.component) is None else None
 
     def takes_only_exporter(self) -> bool:
@@ -272,7 +272,7 @@ class Series:
             return []
         metrics = [
             exporter.metric
-            for exporter in figure_rules().exporters
+            for exporter in field_metric_rules().exporters
             if set(words) & {*exporter.runs, *exporter.short} or any(runs(target, *exporter.runs) for target in watched)
         ]
         if not metrics and any(edge.fails_requests for edge in self.component.outgoing):

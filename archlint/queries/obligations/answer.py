@@ -14,7 +14,7 @@ ORDER = {state: position for position, state in enumerate(State)}
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class ObligationRow:
     """An obligation on one day. `path` is the field that a later proof changes."""
 
     obligation: Obligation
@@ -31,18 +31,18 @@ class Row:
         return "" if component is None else component.name
 
 
-def rows(obligations: Iterable[Obligation], today: datetime.date) -> list[Row]:
+def rows(obligations: Iterable[Obligation], today: datetime.date) -> list[ObligationRow]:
     """Return the obligations as rows: failed first, then untested or stale by priority, then proven."""
     unsorted = [_row(claim, today) for claim in obligations]
     return sorted(unsorted, key=_urgency)
 
 
-def _urgency(row: Row) -> tuple[bool, bool, int]:
+def _urgency(row: ObligationRow) -> tuple[bool, bool, int]:
     """Return the sort key that puts failed rows first, proven rows last, and higher priority earlier."""
     return row.state is State.PROVEN, row.state is not State.FAILED, -row.obligation.priority
 
 
-def _row(claim: Obligation, today: datetime.date) -> Row:
+def _row(claim: Obligation, today: datetime.date) -> ObligationRow:
     """Return an obligation with its state today, its place in the files, and the day its proof expires."""
     state = claim.state(today)
     located = locate(claim.at, claim.field)
@@ -52,18 +52,18 @@ def _row(claim: Obligation, today: datetime.date) -> Row:
     file, line = in_files or (located.file, located.place.line)
     last = claim.evidence.last
     ends = None if last is None or state is State.FAILED else last + datetime.timedelta(days=claim.trial.days)
-    return Row(claim, state, file, line, claim.dated or located.path, ends)
+    return ObligationRow(claim, state, file, line, claim.dated or located.path, ends)
 
 
-def count_states(rows: Sequence[Row]) -> list[tuple[State, int]]:
+def count_states(rows: Sequence[ObligationRow]) -> list[tuple[State, int]]:
     """Return each state that occurs with its number of rows, in the order of `State`."""
     counts = Counter(row.state for row in rows)
     return [(state, counts[state]) for state in State if counts[state]]
 
 
-def group_by_experiment(rows: Iterable[Row]) -> list[list[Row]]:
+def group_by_experiment(rows: Iterable[ObligationRow]) -> list[list[ObligationRow]]:
     """Return the rows grouped by the experiment that proves them, in order of first appearance."""
-    groups: dict[str, list[Row]] = {}
+    groups: dict[str, list[ObligationRow]] = {}
     for row in rows:
         groups.setdefault(f"{row.obligation.at.system.name} {row.obligation.experiment}", []).append(row)
     return list(groups.values())

@@ -30,7 +30,7 @@ from archlint.queries.obligations.criteria import flow_condition, recovery, user
 from archlint.queries.obligations.dependencies import dependency_claims
 from archlint.queries.obligations.failing import split_failing
 from archlint.queries.obligations.fingerprints import with_fingerprints
-from archlint.queries.obligations.limits import LOAD_SECONDS, Limits
+from archlint.queries.obligations.limits import LOAD_SECONDS, PassCriteria
 from archlint.queries.obligations.losses import loss_claims, with_recovery_times
 from archlint.queries.obligations.methods import can_lose_its_primary, failover_command, lose_primary, restore_backup
 from archlint.queries.obligations.model import TRIALS, Obligation, with_experiment_dates
@@ -119,7 +119,7 @@ def _load_claim(flow: Flow, analyses: Analyses) -> Obligation:
         evidence=evidence,
         changed=changed,
         dated="verification.load_test.proven",
-        limits=Limits.of_flow(flow),
+        limits=PassCriteria.of_flow(flow),
         rate=needed,
     )
     return with_experiment_dates(claim) if tests_other_flow else claim
@@ -210,7 +210,7 @@ def _failover_claim(component: Component, analyses: Analyses) -> Obligation:
         ),
         method=_failover_method(component, analyses),
         passes=f"the first write succeeds within {show(time or USUAL_FAILOVER, 's')}{loss_text}",
-        limits=Limits(outage=float(time or USUAL_FAILOVER)),
+        limits=PassCriteria(outage=float(time or USUAL_FAILOVER)),
         trial=TRIALS["failover"],
         target=component.name,
         at=component,

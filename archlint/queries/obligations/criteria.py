@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.replication.recovery import promised_time
+from archlint.analysis.replication.recovery import declared_rto
 from archlint.analysis.requests.objectives import flows_making
 from archlint.manifest.field_paths import key_route
 from archlint.plugin import show
-from archlint.queries.obligations.limits import Limits, latency_text
+from archlint.queries.obligations.limits import PassCriteria, latency_text
 from archlint.system.elements import Call, Component, DependsOn, Flow
 
 
@@ -24,7 +24,7 @@ def user_condition(component: Component, analyses: Analyses, requests: str = "re
     return flow_condition(slo.flow, requests=requests), ()
 
 
-def caller_condition(dependency: Call | DependsOn, analyses: Analyses) -> tuple[str, tuple[str, ...], Limits]:
+def caller_condition(dependency: Call | DependsOn, analyses: Analyses) -> tuple[str, tuple[str, ...], PassCriteria]:
     """Return the pass condition for the requests that use a dependency, its missing fields and its limits.
 
     The strictest value of each objective counts.
@@ -36,9 +36,9 @@ def caller_condition(dependency: Call | DependsOn, analyses: Analyses) -> tuple[
         if isinstance(dependency, Call)
         else objectives.latency_at(dependency.owner)
     )
-    flow_limits = Limits() if flow is None else Limits.of_flow(flow)
+    flow_limits = PassCriteria() if flow is None else PassCriteria.of_flow(flow)
     latencies = tuple((round(limit.q * 100, 3), limit.seconds) for limit in latency_limits)
-    limits = Limits.strictest([flow_limits, Limits(success=0, latencies=latencies)])
+    limits = PassCriteria.strictest([flow_limits, PassCriteria(success=0, latencies=latencies)])
     if flow is None:
         passes, missing = user_condition(dependency.owner, analyses)
         return _with_latencies(passes, limits), missing, limits
@@ -50,21 +50,21 @@ def strictest_flow(dependency: Call | DependsOn, analyses: Analyses) -> Flow | N
     making = flows_making(dependency) if isinstance(dependency, Call) else ()
     flows = [flow for flow in making if analyses.promises.objective(flow)]
     slo = analyses.objectives.availability(dependency.owner)
-    return max(flows, key=lambda flow: Limits.of_flow(flow).success, default=slo.flow if slo else None)
+    return max(flows, key=lambda flow: PassCriteria.of_flow(flow).success, default=slo.flow if slo else None)
 
 
-def flow_condition(flow: Flow, limits: Limits | None = None, requests: str = "requests") -> str:
+def flow_condition(flow: Flow, limits: PassCriteria | None = None, requests: str = "requests") -> str:
     """Return a flow's success rate and latency limits in words. `limits` replaces those of the flow."""
-    limits = limits or Limits.of_flow(flow)
+    limits = limits or PassCriteria.of_flow(flow)
     return _with_latencies(f"{show(limits.success, 'fraction')} of '{flow.name}' {requests} succeed", limits)
 
 
-def _with_latencies(text: str, limits: Limits) -> str:
+def _with_latencies(text: str, limits: PassCriteria) -> str:
     """Return the text with each latency limit appended, such as "p99 <= 200ms"."""
     return ", ".join([text, *(latency_text(*latency) for latency in limits.latencies)])
 
 
 def recovery(component: Component, *causes: str) -> float | None:
     """Return the seconds of the RTO for the first of these kinds of loss that has one, or None."""
-    times = (promised_time(component, cause) for cause in causes)
+    times = (declared_rto(component, cause) for cause in causes)
     return next((time.seconds for time in times if time is not None), None)

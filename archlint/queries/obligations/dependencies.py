@@ -9,7 +9,7 @@ from archlint.analysis.evidence import Evidence, latest, of_control, of_protecti
 from archlint.engine.findings.priority import reach
 from archlint.plugin import show
 from archlint.queries.obligations.criteria import caller_condition
-from archlint.queries.obligations.limits import Limits, latency_text
+from archlint.queries.obligations.limits import PassCriteria, latency_text
 from archlint.queries.obligations.model import TRIALS, Obligation, with_experiment_dates
 from archlint.records import replace
 from archlint.system.elements import (
@@ -57,7 +57,7 @@ def _slow_target_claims(call: Call, analyses: Analyses) -> Iterator[Obligation]:
     passes, missing, user_limits = caller_condition(call, analyses)
     user_limits = replace(user_limits, delay=delay)
     latency_targets = [seconds for _, seconds in user_limits.latencies]
-    limits: Limits | None = user_limits
+    limits: PassCriteria | None = user_limits
     if call.is_required and not _claims_a_fallback(call) and len(call.targets) == 1:
         # Requests that need the target can't succeed, so test only that the failure is contained.
         missing = ()
@@ -67,7 +67,7 @@ def _slow_target_claims(call: Call, analyses: Analyses) -> Iterator[Obligation]:
         else:
             fast = (FAST, min([timeout or USUAL_FAST, *latency_targets[-1:]]))
             passes = f"after {show(opens, 's')}, requests that need '{target.label}' fail fast ({latency_text(*fast)})"
-            limits = Limits(FAST / 100, (fast,), after=opens, may_fail=True, delay=delay)
+            limits = PassCriteria(FAST / 100, (fast,), after=opens, may_fail=True, delay=delay)
     elif control == "circuit_breaker" and any((timeout or delay) >= seconds for seconds in latency_targets):
         # Until the breaker opens, requests wait longer than the latency target.
         passes = f"after {show(opens, 's')}, {passes}"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.values import Unknown
-from archlint.checks.capabilities.breaches import Breach, Hop, Kept
+from archlint.checks.capabilities.breaches import Breach, Hop, Satisfied
 from archlint.checks.capabilities.verdicts import State, Verdict, verdicts
 from archlint.engine.findings.places import locate
 from archlint.engine.reporting.precautions import precautions_of
@@ -65,7 +65,7 @@ def _hop_row(hop: Hop, verdict: Verdict) -> HopRow:
     place = located.file, located.place.line, located.path
     if isinstance(hop, Breach):
         return HopRow("broken", _hop_name(element), hop.message, _remedy_text(hop), (), *place)
-    if isinstance(hop, Kept):
+    if isinstance(hop, Satisfied):
         return HopRow("holds", _hop_name(element), hop.because, "", (), *place)
     if isinstance(hop, Unknown):
         return HopRow("not known", _hop_name(element), "", "", hop.fields, *place)

@@ -17,7 +17,7 @@ USUAL_SUCCESS = 0.99
 
 
 @dataclass(frozen=True, slots=True)
-class Limits:
+class PassCriteria:
     """The share `success` of all requests succeeds, and `latencies` hold: percentiles with their seconds.
 
     They count from `after` seconds on. With `may_fail`, an error is an answer too. With an `outage`, all that counts is
@@ -32,7 +32,7 @@ class Limits:
     delay: float = 0.0
 
     @classmethod
-    def of_flow(cls, flow: Flow) -> Limits:
+    def of_flow(cls, flow: Flow) -> PassCriteria:
         """Return the success rate and the latency limits of a flow's objective."""
         objective = SloScope.objective(flow)
         latencies = tuple((round(100 * limit.q, 3), limit.seconds) for limit in limits_of(flow, objective))
@@ -40,7 +40,7 @@ class Limits:
         return cls(float(success), latencies)
 
     @classmethod
-    def strictest(cls, parts: Sequence[Limits]) -> Limits:
+    def strictest(cls, parts: Sequence[PassCriteria]) -> PassCriteria:
         """Return the limits that one experiment must keep to prove all `parts`."""
         # `dict` keeps the last value for each percentile, which is then the strictest.
         loosest_first = sorted((latency for part in parts for latency in part.latencies), reverse=True)

@@ -22,7 +22,7 @@ from archlint.phrases import listed_names
 from archlint.plugin import show
 from archlint.queries.obligations.criteria import flow_condition, recovery
 from archlint.queries.obligations.failing import can_follow_cascades, losses_of
-from archlint.queries.obligations.limits import Limits
+from archlint.queries.obligations.limits import PassCriteria
 from archlint.queries.obligations.methods import stop_instance
 from archlint.queries.obligations.model import TRIALS, Obligation, with_experiment_dates
 from archlint.records import replace
@@ -122,7 +122,7 @@ def _survival_claim(
             reach=2,
             evidence=latest(*system_tests),
             hits=tuple(hits),
-            limits=replace(Limits.of_flow(flow), after=after),
+            limits=replace(PassCriteria.of_flow(flow), after=after),
         )
     )
 
@@ -182,7 +182,7 @@ def _restart_claims(component: Component, analyses: Analyses) -> Iterator[Obliga
             evidence=latest(*of_rehearsals(component.system, "instance-loss", component)),
             missing=("rto.instance",) if rto is None and not isinstance(component, Service) else (),
             hits=(component.name,),
-            limits=Limits(outage=time),
+            limits=PassCriteria(outage=time),
         )
     )
 

@@ -9,7 +9,7 @@ from enum import Enum
 from archlint.analysis.evidence import Evidence, experiment_name, latest, of_experiment
 from archlint.engine.findings.priority import priority
 from archlint.manifest.field_paths import key_route
-from archlint.queries.obligations.limits import Limits
+from archlint.queries.obligations.limits import PassCriteria
 from archlint.records import dataclass, replace
 from archlint.system.elements import Element
 
@@ -96,7 +96,7 @@ class Obligation:
     missing: tuple[str, ...] = ()
     hits: tuple[str, ...] = ()
     dated: str = ""
-    limits: Limits | None = None
+    limits: PassCriteria | None = None
     rate: float = 0.0
     fingerprint: str = ""
 

@@ -14,11 +14,13 @@ from archlint.plugin import show
 from archlint.queries.commands import Commands
 from archlint.queries.recovery.data import data_steps, must_keep_data
 from archlint.queries.recovery.failover import failover_steps, lost_controller_steps, prefers_failover
-from archlint.queries.recovery.step import LOGS, NO_COST, NOT_NEEDED, ON_CALL, Step, with_command
+from archlint.queries.recovery.step import LOGS, NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep, with_command
 from archlint.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Job, Network, Service, stated
 
-REMOVE_INSTANCES = Step("remove its failing instances from the load balancer", "", NO_COST, "add them back", ON_CALL)
+REMOVE_INSTANCES = RecoveryStep(
+    "remove its failing instances from the load balancer", "", NO_COST, "add them back", ON_CALL
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,14 +30,14 @@ class Recovery:
     `in_place` repairs it without a standby. `full_restart` applies once no failover can help.
     """
 
-    first: tuple[Step, ...]
-    in_place: tuple[Step, ...]
-    rollback: tuple[Step, ...]
-    platform: tuple[Step, ...]
-    failover: tuple[Step, ...]
-    without_controller: tuple[Step, ...]
-    full_restart: tuple[Step, ...]
-    data: tuple[Step, ...]
+    first: tuple[RecoveryStep, ...]
+    in_place: tuple[RecoveryStep, ...]
+    rollback: tuple[RecoveryStep, ...]
+    platform: tuple[RecoveryStep, ...]
+    failover: tuple[RecoveryStep, ...]
+    without_controller: tuple[RecoveryStep, ...]
+    full_restart: tuple[RecoveryStep, ...]
+    data: tuple[RecoveryStep, ...]
 
 
 def recovery_of(component: Component, commands: Commands, analyses: Analyses) -> Recovery:
@@ -61,26 +63,28 @@ def owner_of(component: Component, analyses: Analyses) -> str:
     return analyses.ownership.on_call(component) or ON_CALL
 
 
-def pause_steps(unhandled: Iterable[Unhandled], lost: Container[str]) -> Iterator[Step]:
+def pause_steps(unhandled: Iterable[Unhandled], lost: Container[str]) -> Iterator[RecoveryStep]:
     """Yield a step for each running consumer whose messages would use up their deliveries."""
     for messages in unhandled:
         is_retried = any(deadline.limit == "deliveries" for deadline in messages.deadlines)
         if is_retried and messages.consumer not in lost:
             do = f"pause '{messages.consumer}' so that messages stay in '{messages.topic}'"
-            yield Step(do, "", "processing is delayed", f"resume '{messages.consumer}'", ON_CALL)
+            yield RecoveryStep(do, "", "processing is delayed", f"resume '{messages.consumer}'", ON_CALL)
 
 
-def switch_steps(component: Component) -> Iterator[Step]:
+def switch_steps(component: Component) -> Iterator[RecoveryStep]:
     """Yield a step for each caller that someone must switch to its fallback."""
     for call in component.incoming_calls:
         for step, target in zip(call.fallback_steps, call.fallbacks, strict=True):
             if step.automatic is False and component in call.targets:
                 fallback = "its fallback" if target is None else f"'{target.label}'"
                 do = f"if it is down, switch '{call.caller.label}' to {fallback}"
-                yield Step(do, "", "requests fail until you switch", f"switch back to '{component.label}'", ON_CALL)
+                yield RecoveryStep(
+                    do, "", "requests fail until you switch", f"switch back to '{component.label}'", ON_CALL
+                )
 
 
-def _rollback_step(component: Component, commands: Commands) -> Iterator[Step]:
+def _rollback_step(component: Component, commands: Commands) -> Iterator[RecoveryStep]:
     """Yield the step to roll back a service's last deploy, unless no rollback is possible."""
     changes = component.system.manifest.changes
     release = next((spec for name, spec in changes.items() if name.lower() in ("code", "release", "releases")), None)
@@ -94,36 +98,42 @@ def _rollback_step(component: Component, commands: Commands) -> Iterator[Step]:
         "" if release is None or release.restore is None else f", and it takes about {show(release.restore, 's')}"
     )
     do = "if the problem started with a deploy, roll back (unless someone already has)"
-    step = Step(do, "", f"you lose the new features{duration}", "redeploy the new version", ON_CALL, kind="rollback")
+    step = RecoveryStep(
+        do, "", f"you lose the new features{duration}", "redeploy the new version", ON_CALL, kind="rollback"
+    )
     afterwards = "revert or fix the change in the repository, or the next deploy brings it back"
     yield with_command(commands, replace(step, afterwards=afterwards), "rollback")
 
 
-def _platform_steps(component: Component, commands: Commands, owner: str) -> Iterator[Step]:
+def _platform_steps(component: Component, commands: Commands, owner: str) -> Iterator[RecoveryStep]:
     """Yield the steps that depend on the platform: ask the provider, rerun a job, or read logs and restart."""
     if commands.platform in ("provider", "lambda", "cloud-run"):
         yield provider_step(component)
     elif isinstance(component, Job):
         do = "if its last run failed and no run is active, rerun the job"
-        step = Step(do, "", "any work that the failed run completed is repeated", "stop the new run", owner, known=True)
+        step = RecoveryStep(
+            do, "", "any work that the failed run completed is repeated", "stop the new run", owner, known=True
+        )
         has_no_cronjob = commands.platform == "kubernetes" and not (component.spec.every or component.spec.at)
         yield step if has_no_cronjob else with_command(commands, step, "run")
     else:
-        step = Step("if an instance hangs or crashes, check its logs", "", NO_COST, NOT_NEEDED, ON_CALL, known=True)
+        step = RecoveryStep(
+            "if an instance hangs or crashes, check its logs", "", NO_COST, NOT_NEEDED, ON_CALL, known=True
+        )
         yield with_command(commands, replace(step, kind=LOGS), "logs")
         yield from _restart_step(component, commands, owner)
         if commands.platform == "hosted":
             yield provider_step(component)
 
 
-def provider_step(component: Component) -> Step:
+def provider_step(component: Component) -> RecoveryStep:
     technology = known_technology(runner_of(component))
     provider = stated(component.spec, "provider") or (technology.name if technology else "provider's")
     do = f"if it is failing or slow, check the {provider} status page, then open a ticket"
-    return Step(do, "", NO_COST, NOT_NEEDED, ON_CALL, known=True)
+    return RecoveryStep(do, "", NO_COST, NOT_NEEDED, ON_CALL, known=True)
 
 
-def _restart_step(component: Component, commands: Commands, owner: str) -> Iterator[Step]:
+def _restart_step(component: Component, commands: Commands, owner: str) -> Iterator[RecoveryStep]:
     """Yield the step to restart one instance, unless that would lose data or disturb a failover."""
     keeps_disk = stated(component.spec, "disk.persistent")
     if _restart_is_risky(component) or not offers(component, "stop"):
@@ -131,13 +141,13 @@ def _restart_step(component: Component, commands: Commands, owner: str) -> Itera
     if isinstance(component, Network) or (isinstance(component, Service) and not component.spec.stateful):
         do = "if an instance hangs or has stopped, and its dependencies are healthy, restart only that instance"
         yield with_command(
-            commands, Step(do, "", "its in-flight work fails", NOT_NEEDED, ON_CALL, known=True), "restart"
+            commands, RecoveryStep(do, "", "its in-flight work fails", NOT_NEEDED, ON_CALL, known=True), "restart"
         )
         return
     do = "if a node has stopped, restart only that node"
     if must_keep_data(component):
         do += ", keeping its disk"
-    step = Step(do, "", "it is slow until its cache is warm", NOT_NEEDED, owner, known=True)
+    step = RecoveryStep(do, "", "it is slow until its cache is warm", NOT_NEEDED, owner, known=True)
     # A platform may replace the instance, and its disk with it.
     if keeps_disk or not must_keep_data(component):
         yield with_command(commands, step, "restart")
@@ -151,13 +161,15 @@ def _restart_is_risky(component: Component) -> bool:
     return stated(component.spec, "disk.persistent") is False or prefers_failover(component)
 
 
-def _full_restart_step(component: Component, owner: str) -> Iterator[Step]:
+def _full_restart_step(component: Component, owner: str) -> Iterator[RecoveryStep]:
     """Yield the step to start a stopped component whose nodes must not be restarted while it runs."""
     if not _restart_is_risky(component) or not offers(component, "shell"):
         return
     do = "if it stays down and nothing has taken over, start its stopped nodes"
     if stated(component.spec, "disk.persistent") is False:
-        yield Step(do, "", "it may start empty, because its disk isn't persistent", NOT_NEEDED, owner, known=True)
+        yield RecoveryStep(
+            do, "", "it may start empty, because its disk isn't persistent", NOT_NEEDED, owner, known=True
+        )
     else:
         disks = ", keeping their disks" if must_keep_data(component) else ""
-        yield Step(do + disks, "", NO_COST, NOT_NEEDED, owner, known=True)
+        yield RecoveryStep(do + disks, "", NO_COST, NOT_NEEDED, owner, known=True)

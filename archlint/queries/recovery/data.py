@@ -11,18 +11,18 @@ from archlint.analysis.replication.recovery import restore_time
 from archlint.phrases import listed_names
 from archlint.plugin import show
 from archlint.queries.commands import Commands
-from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, Step, with_command
+from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep, with_command
 from archlint.records import replace
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, stated
 
 _BACK_TO_OLD_COPY = "switch back to the old copy (don't delete it)"
 
 
-def data_steps(component: Component, commands: Commands, owner: str) -> Iterator[Step]:
+def data_steps(component: Component, commands: Commands, owner: str) -> Iterator[RecoveryStep]:
     """Yield the steps to rebuild a store from its source, and to restore its backup."""
     if has_a_source(component):
         do = "if data is corrupted or lost and its source is healthy, rebuild it from the source as a new copy"
-        yield Step(do, "", "the rebuild adds load to the source", _BACK_TO_OLD_COPY, owner)
+        yield RecoveryStep(do, "", "the rebuild adds load to the source", _BACK_TO_OLD_COPY, owner)
     yield from _restore_step(component, commands, owner)
 
 
@@ -33,11 +33,11 @@ def must_keep_data(component: Component) -> bool:
     return isinstance(component, Datastore | Broker) or bool(stated(component.spec, "stateful"))
 
 
-def relocation_step(component: Component, place: str, owner: str, *, has_nodes_left: bool) -> Step:
+def relocation_step(component: Component, place: str, owner: str, *, has_nodes_left: bool) -> RecoveryStep:
     """Return the step to run a component outside the lost zones or hosts that `place` names."""
     if not must_keep_data(component):
         cost = "it starts empty" if isinstance(component, Cache) else NO_COST
-        return Step(f"start it outside {place}", "", cost, NOT_NEEDED, ON_CALL)
+        return RecoveryStep(f"start it outside {place}", "", cost, NOT_NEEDED, ON_CALL)
     fence = "keep its nodes there stopped" if offers(component, "shell") else "stop all writers"
     if has_nodes_left:
         action = "back up the remaining ones. Then follow its disaster recovery procedure to run on those alone"
@@ -45,7 +45,7 @@ def relocation_step(component: Component, place: str, owner: str, *, has_nodes_l
     else:
         action, cost = _replacement(component)
     do = f"if {place} won't be back soon, {fence} and {action}. Don't delete the old data"
-    return Step(do, "", cost, _BACK_TO_OLD_COPY, owner)
+    return RecoveryStep(do, "", cost, _BACK_TO_OLD_COPY, owner)
 
 
 def _replacement(component: Component) -> tuple[str, str]:
@@ -69,7 +69,7 @@ def _with_restore_time(component: Component, cost: str) -> str:
     return cost if seconds is None else f"it takes {show(seconds, 's')}, and {cost}"
 
 
-def _restore_step(component: Component, commands: Commands, owner: str) -> Iterator[Step]:
+def _restore_step(component: Component, commands: Commands, owner: str) -> Iterator[RecoveryStep]:
     """Yield the step to restore a backup, with a command only if it can restore to a point in time."""
     if _backup(component) in (None, NONE):
         return
@@ -80,7 +80,7 @@ def _restore_step(component: Component, commands: Commands, owner: str) -> Itera
     if gap is not None:
         cost = f"you lose all writes since the damage, and up to {show(gap, 's')} before it"
     do = "if data is corrupted or lost, stop all writers and restore the backup to a new copy"
-    step = Step(do, "", _with_restore_time(component, cost), _BACK_TO_OLD_COPY, owner)
+    step = RecoveryStep(do, "", _with_restore_time(component, cost), _BACK_TO_OLD_COPY, owner)
     is_configured = isinstance(component, Datastore) and configured_backup(component) not in (None, NONE)
     command = None
     # An unset `point_in_time` is enough if the store's settings configure backups.

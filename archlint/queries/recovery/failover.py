@@ -17,7 +17,7 @@ from archlint.knowledge.behaviours import BehaviourName
 from archlint.phrases import listed_names
 from archlint.plugin import show
 from archlint.queries.commands import Commands, fails_over_elsewhere
-from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, Step, with_command
+from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep, with_command
 from archlint.records import replace
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, Network, Service, stated
 
@@ -34,7 +34,7 @@ _KEEP_PROMOTION = (
 _KEEP_SWITCH = "update any deployment files that set the old roles or address, or the next deploy may revert the switch"
 
 
-def failover_steps(component: Component, commands: Commands, analyses: Analyses, owner: str) -> Iterator[Step]:
+def failover_steps(component: Component, commands: Commands, analyses: Analyses, owner: str) -> Iterator[RecoveryStep]:
     """Yield the steps to wait for a failover, or to promote a standby manually."""
     if not declares_failover(component) and not _has_primary_and_standby(component):
         return
@@ -84,22 +84,24 @@ def can_promote_any_node(component: Component) -> bool:
     return copies.value.needed == 1 or shortfall_of_nodes(component) is not None
 
 
-def wait_step(component: Component, commands: Commands) -> Step:
+def wait_step(component: Component, commands: Commands) -> RecoveryStep:
     """Return the step to wait for an automatic failover."""
     time = node_failover_time(component)
     wait = "wait" if time is None else f"wait {show(time.seconds, 's')}"
     if _has_hidden_nodes(component):
         do = f"if part of it fails, {wait} for the provider to fail over"
-        return Step(do, "", "some requests fail until then", NOT_NEEDED, ON_CALL)
+        return RecoveryStep(do, "", "some requests fail until then", NOT_NEEDED, ON_CALL)
     if isinstance(component, Service | Network):
         do = f"if its active instances fail, {wait} for {_standby_name(component)} to take over"
-        return Step(do, "", "nothing is processed until then", NOT_NEEDED, ON_CALL)
+        return RecoveryStep(do, "", "nothing is processed until then", NOT_NEEDED, ON_CALL)
     lost = "a node" if _has_equal_nodes(component) else "its primary"
     do = f"if {lost} is lost, {wait} for automatic failover, then confirm that it worked"
-    return with_command(commands, Step(do, "", "writes fail until then", NOT_NEEDED, ON_CALL), "role")
+    return with_command(commands, RecoveryStep(do, "", "writes fail until then", NOT_NEEDED, ON_CALL), "role")
 
 
-def manual_failover_steps(component: Component, commands: Commands, analyses: Analyses, owner: str) -> Iterator[Step]:
+def manual_failover_steps(
+    component: Component, commands: Commands, analyses: Analyses, owner: str
+) -> Iterator[RecoveryStep]:
     """Yield the steps to choose a standby and switch to it, with what that costs."""
     if _has_hidden_nodes(component):
         yield from _provider_failover_steps(component, commands, analyses, owner)
@@ -115,30 +117,32 @@ def manual_failover_steps(component: Component, commands: Commands, analyses: An
         yield replace(promote, needs="the standby in `nodes`")
     else:
         do = "if its primary is lost, find the most up-to-date standby"
-        compare = with_command(commands, Step(do, "", NO_COST, NOT_NEEDED, ON_CALL, known=True), "position")
+        compare = with_command(commands, RecoveryStep(do, "", NO_COST, NOT_NEEDED, ON_CALL, known=True), "position")
         if compare.command:
             yield compare
         yield with_command(commands, promote, "failover")
 
 
-def lost_controller_steps(component: Component, analyses: Analyses, owner: str) -> Iterator[Step]:
+def lost_controller_steps(component: Component, analyses: Analyses, owner: str) -> Iterator[RecoveryStep]:
     """Yield the step to fail over manually while the controller of an automatic failover is down."""
     controllers = [controller.label for controller in failover_controllers(component)]
     if controllers and is_automatic(component) and offers(component, "stop"):
         yield _takeover_step(component, analyses, owner, f" while {listed_names(controllers, 'or')} is down")
 
 
-def _takeover_step(component: Component, analyses: Analyses, owner: str, condition: str = "") -> Step:
+def _takeover_step(component: Component, analyses: Analyses, owner: str, condition: str = "") -> RecoveryStep:
     """Return the step to stop whatever still writes, and then switch to the standby."""
     if isinstance(component, Service | Network):
         do = f"if its active instances fail{condition}, stop them, then switch to {_standby_name(component)}"
-        return Step(do, "", "nothing is processed until then", NOT_NEEDED, ON_CALL)
+        return RecoveryStep(do, "", "nothing is processed until then", NOT_NEEDED, ON_CALL)
     # Always state the cost of a manual failover: two leaders lose more than the wait does.
     cost = _cost_of_takeover(component, analyses)
     if _has_equal_nodes(component):
         standby = _standby_name(component, "its healthy nodes")
         do = f"if it stays down{condition}, stop all writers, then switch to {standby}"
-        return Step(do, "", cost, "switch back once both are in sync", owner, kind="failover", afterwards=_KEEP_SWITCH)
+        return RecoveryStep(
+            do, "", cost, "switch back once both are in sync", owner, kind="failover", afterwards=_KEEP_SWITCH
+        )
     lost = "all its nodes in the region are" if has_two_failovers(component) else "its primary is"
     # A provider may be unable to stop a primary that it has lost.
     fence = "stop the old primary so it can't accept writes" if offers(component, "shell") else "stop all writers"
@@ -146,7 +150,7 @@ def _takeover_step(component: Component, analyses: Analyses, owner: str, conditi
     do = f"if {lost} lost{condition}, {fence}, then promote {standby}"
     undo = "rebuild the old primary as a standby, then fail back"
     afterwards = _KEEP_PROMOTION if offers(component, "shell") else _KEEP_SWITCH
-    return Step(do, "", cost, undo, owner, kind="failover", afterwards=afterwards)
+    return RecoveryStep(do, "", cost, undo, owner, kind="failover", afterwards=afterwards)
 
 
 def _standby_name(component: Component, unnamed: str = "a standby") -> str:
@@ -156,7 +160,7 @@ def _standby_name(component: Component, unnamed: str = "a standby") -> str:
 
 def _provider_failover_steps(
     component: Component, commands: Commands, analyses: Analyses, owner: str
-) -> Iterator[Step]:
+) -> Iterator[RecoveryStep]:
     """Yield the steps for a store whose nodes only its provider can touch. A team can still switch to another place."""
     if is_automatic(component) is not False or not fails_over_elsewhere(component):
         yield wait_step(component, commands)
@@ -165,7 +169,9 @@ def _provider_failover_steps(
     other = f"'{standby}'" if standby else f"the other {stated(component.spec, 'failover.scope')}"
     do = f"if it stays down, stop all writers, then switch to {other}"
     back = "switch back once both are in sync"
-    step = Step(do, "", _cost_of_takeover(component, analyses), back, owner, kind="failover", afterwards=_KEEP_SWITCH)
+    step = RecoveryStep(
+        do, "", _cost_of_takeover(component, analyses), back, owner, kind="failover", afterwards=_KEEP_SWITCH
+    )
     yield step if _is_left_to_others(component) else with_command(commands, step, "failover")
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from archlint.engine.findings.results import ReportedFinding
 from archlint.plugin import ERROR
-from archlint.queries.recovery.step import Step
+from archlint.queries.recovery.step import RecoveryStep
 
 FORBIDDEN = {
     "rollback": (("LAW139", "OPS092"), "Do not roll back while most requests still succeed"),
@@ -15,7 +15,7 @@ FORBIDDEN = {
 """For each kind of step: the checks that report it as harmful, and the warning."""
 
 
-def objection_to(step: Step, findings: Iterable[ReportedFinding]) -> str | None:
+def objection_to(step: RecoveryStep, findings: Iterable[ReportedFinding]) -> str | None:
     """Return the warning against a step if one of its component's findings forbids it, or None."""
     codes, warning = FORBIDDEN.get(step.kind, ((), ""))
     for finding in findings:

@@ -23,11 +23,13 @@ from archlint.queries.recovery.component import (
 )
 from archlint.queries.recovery.data import relocation_step
 from archlint.queries.recovery.failover import can_promote_any_node, declares_failover, manual_failover_steps, wait_step
-from archlint.queries.recovery.step import LOGS, NO_COST, NOT_NEEDED, ON_CALL, Step
+from archlint.queries.recovery.step import LOGS, NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep
 from archlint.system.elements import Cache, Component, Job, Outside, Service
 
 
-def outage_steps(analyses: Analyses, course: Timeline, causes: Iterable[Component]) -> dict[Component, list[Step]]:
+def outage_steps(
+    analyses: Analyses, course: Timeline, causes: Iterable[Component]
+) -> dict[Component, list[RecoveryStep]]:
     """Return the steps for each affected component, starting with the `causes` that keep flows down."""
     end = course.lasting
     repairs = [event for event in course.events if _needs_attention(event, end)]
@@ -81,10 +83,10 @@ def _has_lost_its_controller(component: Component, end: Cascade) -> bool:
     return any(map(end.answers.is_down, failover_controllers(component)))
 
 
-def _steps_for(component: Component, event: Event | None, analyses: Analyses, end: Cascade) -> list[Step]:
+def _steps_for(component: Component, event: Event | None, analyses: Analyses, end: Cascade) -> list[RecoveryStep]:
     """Return the steps of one component that fit the way in which it failed."""
     if not has_runbook(component):
-        return [Step("escalate to the team that runs it", "", NO_COST, NOT_NEEDED, ON_CALL)]
+        return [RecoveryStep("escalate to the team that runs it", "", NO_COST, NOT_NEEDED, ON_CALL)]
     commands = Commands(component, analyses.knowledge)
     if event is not None and event.automatic:
         return [wait_step(component, commands)]
@@ -100,14 +102,14 @@ def _steps_for(component: Component, event: Event | None, analyses: Analyses, en
     return [step for step in dict.fromkeys(steps) if step.kind != LOGS] or steps
 
 
-def _after_instance_loss(component: Component, recovery: Recovery, end: Cascade) -> list[Step]:
+def _after_instance_loss(component: Component, recovery: Recovery, end: Cascade) -> list[RecoveryStep]:
     """Return the steps for failed instances that still get requests."""
     if end.loss.domains:  # instances that are lost with a domain cannot be restarted
         return [REMOVE_INSTANCES]
     return [REMOVE_INSTANCES, *recovery.platform] if offers(component, "stop") else []
 
 
-def _takeover_steps(component: Component, recovery: Recovery, analyses: Analyses, end: Cascade) -> list[Step]:
+def _takeover_steps(component: Component, recovery: Recovery, analyses: Analyses, end: Cascade) -> list[RecoveryStep]:
     """Return the steps for a component that has a standby left, but isn't known to fail over automatically."""
     if recovery.without_controller and _has_lost_its_controller(component, end):
         return [*recovery.without_controller]
@@ -116,7 +118,7 @@ def _takeover_steps(component: Component, recovery: Recovery, analyses: Analyses
     return [*manual] if end.loss.domains else [*recovery.first, *manual]
 
 
-def _after_failure(component: Component, recovery: Recovery, end: Cascade) -> list[Step]:
+def _after_failure(component: Component, recovery: Recovery, end: Cascade) -> list[RecoveryStep]:
     """Return the steps for a component that is down while its hosts are up, the least harmful first."""
     first = recovery.first
     if _has_lost_its_standbys(component, end):
@@ -131,7 +133,9 @@ def _after_failure(component: Component, recovery: Recovery, end: Cascade) -> li
     return [*first, *recovery.in_place, *unplanned, *recovery.full_restart, *data]
 
 
-def _after_domain_loss(component: Component, recovery: Recovery, analyses: Analyses, end: Cascade) -> list[Step]:
+def _after_domain_loss(
+    component: Component, recovery: Recovery, analyses: Analyses, end: Cascade
+) -> list[RecoveryStep]:
     """Return the steps for a component that is down with a host, zone or region; none if it failed by itself."""
     shares = analyses.outages.losses.shares(component)
     lost = [domain for domain in shares if domain in end.loss.domains]

@@ -13,7 +13,7 @@ LOGS = "logs"
 
 
 @dataclass(frozen=True, slots=True)
-class Step:
+class RecoveryStep:
     """Something to do: its command, what it costs, how to revert it, and who may do it.
 
     `kind` is `rollback` or `failover` for the steps that findings can forbid, and `logs` for reading the log.
@@ -36,7 +36,7 @@ class Step:
     afterwards: str = ""
     _needs_no_undo: bool = False
 
-    def without_placeholders(self) -> Step:
+    def without_placeholders(self) -> RecoveryStep:
         """Return the step with "" for each detail that doesn't apply to it."""
         return replace(
             self,
@@ -50,7 +50,9 @@ def _unless_placeholder(detail: str) -> str:
     return "" if detail in (NO_COST, NOT_NEEDED) else detail
 
 
-def with_command(commands: Commands, step: Step, name: StepName, *, count: int = 0, current: int = 0) -> Step:
+def with_command(
+    commands: Commands, step: RecoveryStep, name: StepName, *, count: int = 0, current: int = 0
+) -> RecoveryStep:
     """Return the step with the first command that applies, or else with the fields to set to get one."""
     command = commands.fitting(name, count=count, current=current)
     if command is None:

@@ -18,10 +18,10 @@ from archlint.analysis.values import Known
 from archlint.knowledge.technology import Technology
 from archlint.phrases import listed_names
 from archlint.plugin import show
-from archlint.queries.runbook.model import Line
+from archlint.queries.runbook.model import RunbookLine
 from archlint.system.elements import Cache, Component, External, Job, Service, stated
 
-NO_HASTE = Line("Do not change several things at once, or you won't know what helped.", known=True)
+NO_HASTE = RunbookLine("Do not change several things at once, or you won't know what helped.", known=True)
 """The warning for a page where nothing else is known to make an incident worse."""
 
 
@@ -56,7 +56,9 @@ def _partition_limit(component: Component) -> int | None:
     return max(counts)
 
 
-def actions_to_avoid(component: Component, technology: Technology | None, analyses: Analyses) -> tuple[Line, ...]:
+def actions_to_avoid(
+    component: Component, technology: Technology | None, analyses: Analyses
+) -> tuple[RunbookLine, ...]:
     """Return the "Do not" warnings for a component: those from its manifest, then those of its technology."""
     specific = [
         *_cold_cache_warning(component, analyses),
@@ -65,59 +67,63 @@ def actions_to_avoid(component: Component, technology: Technology | None, analys
         *_work_warnings(component),
     ]
     rules = [rule for rule in technology.avoid if offers(component, rule.needs)] if technology else []
-    general = [Line(f"Do not {rule.do}: {rule.because}.", known=True) for rule in rules]
+    general = [RunbookLine(f"Do not {rule.do}: {rule.because}.", known=True) for rule in rules]
     return (*specific, *general)
 
 
-def _cold_cache_warning(component: Component, analyses: Analyses) -> Iterator[Line]:
+def _cold_cache_warning(component: Component, analyses: Analyses) -> Iterator[RunbookLine]:
     """Yield a warning not to restart a cache at peak, because all reads then go to its store."""
     if not isinstance(component, Cache) or component.backed_by is None:
         return
     reads = cold_reads(component, analyses.capacity)
     verb = "restart" if offers(component, "stop") else "flush"
     if reads is None or reads.limit is None or not reads.is_too_much:
-        yield Line(f"Do not {verb} it at peak, because all reads would go to '{component.backed_by.label}'.")
+        yield RunbookLine(f"Do not {verb} it at peak, because all reads would go to '{component.backed_by.label}'.")
     else:
         load = f"would get {show(reads.cold, '/s')} but can only serve {show(reads.limit, '/s')}"
-        yield Line(f"Do not {verb} it at peak, because '{reads.store.label}' {load}.")
+        yield RunbookLine(f"Do not {verb} it at peak, because '{reads.store.label}' {load}.")
 
 
-def _restart_warnings(component: Component) -> Iterator[Line]:
+def _restart_warnings(component: Component) -> Iterator[RunbookLine]:
     """Yield warnings against restarts that cannot start, lose data, or disturb a failover."""
     needed = [needs[0].label for needs in map(needed_to_start, component.outgoing) if len(needs) == 1]
     if needed:
         verb = "restart" if offers(component, "stop") else "deploy"
-        yield Line(f"Do not {verb} it while {listed_names(needed, 'or')} is down, because it won't start.")
+        yield RunbookLine(f"Do not {verb} it while {listed_names(needed, 'or')} is down, because it won't start.")
     starting = [edge.source.label for edge in component.incoming if needed_to_start(edge) == (component,)]
     if starting:
-        yield Line(f"Do not restart or deploy {listed_names(starting, 'or')} during the outage: startup will fail.")
+        yield RunbookLine(
+            f"Do not restart or deploy {listed_names(starting, 'or')} during the outage: startup will fail."
+        )
     if not offers(component, "stop"):
         return
     if stated(component.spec, "disk.persistent") is False:
-        yield Line("Do not replace an instance, because its data would be lost.")
+        yield RunbookLine("Do not replace an instance, because its data would be lost.")
     if stated(component.spec, "failover") and is_automatic(component) and offers(component, "shell"):
-        yield Line("Do not promote a node manually during a failover: split brain loses writes.", known=True)
+        yield RunbookLine("Do not promote a node manually during a failover: split brain loses writes.", known=True)
 
 
-def _work_warnings(component: Component) -> Iterator[Line]:
+def _work_warnings(component: Component) -> Iterator[RunbookLine]:
     """Yield warnings against too many consumers, purged messages, double runs of a job, and more retries."""
     count = _partition_limit(component)
     if count is not None:
-        yield Line(f"Do not run more than {show(count, 'consumers')}: any extra ones would be idle.")
+        yield RunbookLine(f"Do not run more than {show(count, 'consumers')}: any extra ones would be idle.")
     if getattr(component, "consumes", ()):
-        yield Line("Do not purge or skip messages to clear the backlog: they would never be processed.", known=True)
+        yield RunbookLine(
+            "Do not purge or skip messages to clear the backlog: they would never be processed.", known=True
+        )
     elif isinstance(component, Job):
-        yield Line("Do not start a second run while one is active: it would duplicate the work.", known=True)
+        yield RunbookLine("Do not start a second run while one is active: it would duplicate the work.", known=True)
     elif isinstance(component, Service | External):
-        yield Line("Do not increase retries or timeouts in callers, because that adds load.", known=True)
+        yield RunbookLine("Do not increase retries or timeouts in callers, because that adds load.", known=True)
 
 
-def _connection_warnings(component: Component) -> Iterator[Line]:
+def _connection_warnings(component: Component) -> Iterator[RunbookLine]:
     """Yield how many instances may run before their pools exceed the connections of a store."""
     for room in connection_rooms(component):
         reason = f"each opens {show(room.size, 'connections')} to '{room.store.label}', which allows {room.accepted}"
         count = fewest(component)
         if room.instances <= (count.value if isinstance(count, Known) else 0):
-            yield Line(f"Do not add instances: {reason} across all clients.")
+            yield RunbookLine(f"Do not add instances: {reason} across all clients.")
         else:
-            yield Line(f"Do not run more than {room.instances} instances: {reason}.")
+            yield RunbookLine(f"Do not run more than {room.instances} instances: {reason}.")

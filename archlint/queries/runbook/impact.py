@@ -15,7 +15,7 @@ from archlint.queries.impact import Affected, Impact
 from archlint.queries.impact import impact as impact_of
 from archlint.queries.impact_flows import FAILING, State
 from archlint.queries.impact_messages import deadline_sentences
-from archlint.queries.runbook.model import Line
+from archlint.queries.runbook.model import RunbookLine
 from archlint.system.elements import Broker, Call, Caller, Component, Flow, Job, Publish, given, stated
 
 NOTICED = {
@@ -96,38 +96,38 @@ def user_symptoms(lost: Impact) -> tuple[str, ...]:
     return tuple(f"errors for {client.client}" for client in lost.clients)
 
 
-def impact(component: Component, lost: Impact, analyses: Analyses) -> tuple[Line, ...]:
+def impact(component: Component, lost: Impact, analyses: Analyses) -> tuple[RunbookLine, ...]:
     """Return the lines of the section "Impact": the effect of a component's loss on users, callers and messages."""
     flows = {flow.label: flow for system in analyses.systems.values() for flow in system.flows.values()}
     lines = [*_user_lines(lost, flows), *_message_lines(component, lost), *_time_lines(lost)]
     lines += _caller_lines(component)
     if isinstance(component, Job):
-        lines.append(Line("The job's work is delayed until a run succeeds."))
+        lines.append(RunbookLine("The job's work is delayed until a run succeeds."))
     if _NOT_FOLLOWED in lost.notes:
-        lines.append(Line(f"{_NOT_FOLLOWED} To see them, run archlint impact --down {component.label}."))
+        lines.append(RunbookLine(f"{_NOT_FOLLOWED} To see them, run archlint impact --down {component.label}."))
     if lines:
         return tuple(dict.fromkeys(lines))
     if not component.system.flows:
-        return (Line("Declare your user flows to see which ones go down", field="flows"),)
-    return (Line("No user flow depends on it to serve requests."),)
+        return (RunbookLine("Declare your user flows to see which ones go down", field="flows"),)
+    return (RunbookLine("No user flow depends on it to serve requests."),)
 
 
-def _user_lines(lost: Impact, flows: Mapping[str, Flow]) -> Iterator[Line]:
+def _user_lines(lost: Impact, flows: Mapping[str, Flow]) -> Iterator[RunbookLine]:
     """Yield the effect of a loss on each flow and on clients, and which components fail next."""
     for hit in lost.flows:
         if hit.flow not in flows:  # without flows, `impact` guesses the entries
             continue
         if hit.state in FAILING:
-            yield Line(_failure_text(hit), answers="who")
+            yield RunbookLine(_failure_text(hit), answers="who")
         elif hit.state in NOTICED:
             reason = f": {hit.reason}" if hit.reason and hit.state != "degraded" else ""
             state = "is at risk" if hit.state == "at risk" else NOTICED[hit.state]
-            yield Line(f"The '{hit.flow}' flow {state}{reason}.", answers="who")
+            yield RunbookLine(f"The '{hit.flow}' flow {state}{reason}.", answers="who")
     if lost.clients and not any(flow.failing for flow in lost.flows):
         shares = ", ".join(f"'{client.client}' ({show(client.failing, 'fraction')})" for client in lost.clients)
-        yield Line(f"Clients see errors: {shares}.", answers="who")
+        yield RunbookLine(f"Clients see errors: {shares}.", answers="who")
     for failed in lost.failed:
-        yield Line(f"Cascading failure: {failed.reason}.", answers="who")
+        yield RunbookLine(f"Cascading failure: {failed.reason}.", answers="who")
 
 
 def _failure_text(hit: Affected) -> str:
@@ -140,36 +140,36 @@ def _failure_text(hit: Affected) -> str:
     return f"{bound} {show(share, 'fraction')} of '{hit.flow}' requests fail{rate}."
 
 
-def _time_lines(lost: Impact) -> Iterator[Line]:
+def _time_lines(lost: Impact) -> Iterator[RunbookLine]:
     """Yield when the outage changes by itself, and how long the first error budget lasts."""
     for stage in lost.timeline:
         if stage.after and stage.by != "person":
             changes = [f"'{flow.flow}' {NOTICED.get(flow.state, 'recovers')}" for flow in stage.flows]
             text = f"After {show(stage.after, 's')}, {listed(stage.events, most=2)}: {listed(changes, most=3)}."
-            yield Line(text, answers="time")
+            yield RunbookLine(text, answers="time")
     lasting = {hit.flow: hit.budget_lasts for hit in lost.flows if hit.state in FAILING and hit.budget_lasts}
     budgets = [(time, flow) for flow, time in lost.budgets_last.items() if flow in lasting]
     if budgets:
         seconds, name = min(budgets)
         when = "" if seconds == lasting[name] else " at the worst failure rate"
-        yield Line(f"'{name}' uses up its error budget in {show(seconds, 's')}{when}.", answers="time")
+        yield RunbookLine(f"'{name}' uses up its error budget in {show(seconds, 's')}{when}.", answers="time")
 
 
-def _message_lines(component: Component, lost: Impact) -> Iterator[Line]:
+def _message_lines(component: Component, lost: Impact) -> Iterator[RunbookLine]:
     """Yield what happens to messages while a consumer, what it needs, or a broker is down."""
     for messages in lost.messages:
         if messages.waiting:
             count = f" ({show(messages.rate, '/s')} at peak)" if messages.rate else ""
-            yield Line(f"Messages pile up in '{messages.topic}'{count}.")
-        yield from (Line(f"{sentence}.", answers="time") for sentence in deadline_sentences(messages))
+            yield RunbookLine(f"Messages pile up in '{messages.topic}'{count}.")
+        yield from (RunbookLine(f"{sentence}.", answers="time") for sentence in deadline_sentences(messages))
     if not isinstance(component, Broker):
         return
     for topic in component.topics.values():
         for publish in topic.publishers:
             answers = "who" if publish.spec.on_failure == "drop" else ""
-            yield Line(f"'{publish.publisher.label}' {_without_broker(publish, topic.name)}.", answers=answers)
+            yield RunbookLine(f"'{publish.publisher.label}' {_without_broker(publish, topic.name)}.", answers=answers)
         for name in dict.fromkeys(consume.consumer.label for consume in topic.consumers):
-            yield Line(f"'{name}' receives no messages from '{topic.name}'.")
+            yield RunbookLine(f"'{name}' receives no messages from '{topic.name}'.")
 
 
 def _without_broker(publish: Publish, topic: str) -> str:
@@ -183,30 +183,32 @@ def _without_broker(publish: Publish, topic: str) -> str:
     return f"gets errors when publishing to '{topic}'"
 
 
-def _caller_lines(component: Component) -> Iterator[Line]:
+def _caller_lines(component: Component) -> Iterator[RunbookLine]:
     """Yield how each caller or dependent behaves while the component is down."""
     for edge in component.incoming:
         if edge.kind == "backed_by":
             ttl = stated(edge.source.spec, "ttl")
             until = f", for up to {show(ttl, 's')}" if isinstance(ttl, float | int) else ""
-            yield Line(f"'{edge.source.label}' serves only cached entries{until}.")
+            yield RunbookLine(f"'{edge.source.label}' serves only cached entries{until}.")
         if edge.phase == "startup" and needed_to_start(edge) != (component,):
             continue
         if edge.phase in PHASES:
-            yield Line(f"'{edge.source.label}' keeps running, but can't {PHASES[edge.phase]}.")
+            yield RunbookLine(f"'{edge.source.label}' keeps running, but can't {PHASES[edge.phase]}.")
             continue
         call = edge.item
         if not isinstance(call, Call) or component not in call.targets:  # losing a fallback has no effect
             continue
         caller = call.caller.label
         if call.has_fallback:
-            yield Line(f"'{caller}' {_WITH_FALLBACK[stated(call.spec, 'fallback.use')]}.")
+            yield RunbookLine(f"'{caller}' {_WITH_FALLBACK[stated(call.spec, 'fallback.use')]}.")
         elif not call.is_required or len(call.targets) > 1:
-            yield Line(f"'{caller}' keeps working without it.")
+            yield RunbookLine(f"'{caller}' keeps working without it.")
         elif call.has_timeout:
-            yield Line(f"Calls from '{caller}' time out after {show(given(call.timeout), 's')}.")
+            yield RunbookLine(f"Calls from '{caller}' time out after {show(given(call.timeout), 's')}.")
         elif call.timeout is not None:
-            yield Line(f"'{caller}' has no timeout, so its calls may hang forever.")
+            yield RunbookLine(f"'{caller}' has no timeout, so its calls may hang forever.")
         else:
-            yield Line(f"'{caller}' declares no timeout, so its calls may hang forever.")
-            yield Line(f"Set the timeout that '{caller}' uses", field=f"{caller}.calls[{component.name}].timeout")
+            yield RunbookLine(f"'{caller}' declares no timeout, so its calls may hang forever.")
+            yield RunbookLine(
+                f"Set the timeout that '{caller}' uses", field=f"{caller}.calls[{component.name}].timeout"
+            )

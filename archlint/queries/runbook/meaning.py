@@ -6,39 +6,43 @@ from collections.abc import Iterator
 
 from archlint.phrases import listed_names
 from archlint.plugin import show
-from archlint.queries.runbook.model import Line
+from archlint.queries.runbook.model import RunbookLine
 from archlint.system.elements import Broker, Cache, Caller, Component, Datastore, Job
 from archlint.system.naming import name_flows
 
 SHOWN = 5
 
 
-def meaning(component: Component) -> Iterator[Line]:
+def meaning(component: Component) -> Iterator[RunbookLine]:
     """Yield the lines that introduce a component: its description, its work, who uses it, and what it needs."""
     description = getattr(component.spec, "description", None)
     if description:
-        yield Line(str(description).rstrip(".") + ".")
+        yield RunbookLine(str(description).rstrip(".") + ".")
     work = list(_message_lines(component))
     if isinstance(component, Job):
         every = f" every {show(component.spec.every, 's')}" if component.spec.every else " on a schedule"
-        work.append(Line(f"'{component.label}' runs{every}{f', at {component.spec.at}' if component.spec.at else ''}."))
+        work.append(
+            RunbookLine(f"'{component.label}' runs{every}{f', at {component.spec.at}' if component.spec.at else ''}.")
+        )
     yield from work
     flows = [flow.name for flow in component.system.flows.values() if component in (flow.entry, *flow.through)]
     if flows:
-        yield Line(f"It is an entry point for {name_flows(flows, SHOWN)}.")
+        yield RunbookLine(f"It is an entry point for {name_flows(flows, SHOWN)}.")
     users = [] if isinstance(component, Broker) else _dependents(component)
     if users:
-        yield Line(f"{_role_text(component)} {listed_names(users, most=SHOWN)}.")
+        yield RunbookLine(f"{_role_text(component)} {listed_names(users, most=SHOWN)}.")
     elif not flows and not work:
-        yield Line(f"Nothing in the manifest uses '{component.label}'.")
+        yield RunbookLine(f"Nothing in the manifest uses '{component.label}'.")
     needs = list(
         dict.fromkeys(target.label for edge in component.outgoing if edge.fails_requests for target in edge.targets)
     )
     if needs:
-        yield Line(f"It depends on {listed_names(needs, most=SHOWN)}, so the root cause may be there.", answers="cause")
+        yield RunbookLine(
+            f"It depends on {listed_names(needs, most=SHOWN)}, so the root cause may be there.", answers="cause"
+        )
 
 
-def _message_lines(component: Component) -> Iterator[Line]:
+def _message_lines(component: Component) -> Iterator[RunbookLine]:
     """Yield between whom a broker moves messages, or which topics a consumer handles."""
     if isinstance(component, Broker):
         for topic in component.topics.values():
@@ -47,14 +51,14 @@ def _message_lines(component: Component) -> Iterator[Line]:
             if senders or readers:
                 from_senders = f" from {listed_names(senders, most=SHOWN)}" if senders else ""
                 for_readers = f" to {listed_names(readers, most=SHOWN)}" if readers else ""
-                yield Line(f"'{topic.name}' carries messages{from_senders}{for_readers}.")
+                yield RunbookLine(f"'{topic.name}' carries messages{from_senders}{for_readers}.")
     topics = (
         [consume.topic.label for consume in component.consumes if consume.topic]
         if isinstance(component, Caller)
         else []
     )
     if topics:
-        yield Line(f"'{component.label}' consumes {listed_names(dict.fromkeys(topics), most=SHOWN)}.")
+        yield RunbookLine(f"'{component.label}' consumes {listed_names(dict.fromkeys(topics), most=SHOWN)}.")
 
 
 def _dependents(component: Component) -> list[str]:

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from archlint.queries.recovery.step import Step
+from archlint.queries.recovery.step import RecoveryStep
 from archlint.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class RunbookLine:
     """A sentence in a runbook. If `field` is set, the sentence asks the user to set that field.
 
     `answers` is "who", "time" or "cause" for the lines that a page begins with.
@@ -22,7 +22,7 @@ class Line:
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class DiagnosticQuery:
     """A PromQL query for diagnosis. `wrong` describes an unhealthy result, and `limit` is its threshold.
 
     `query` is for people to read. `measured` is for alerts, with all alternatives, and `fires` is the alert's
@@ -67,18 +67,18 @@ class RunbookPage:
     name: str
     system: str
     runs: str
-    owner: Line
+    owner: RunbookLine
     file: str
     line: int
-    meaning: tuple[Line, ...]
-    impact: tuple[Line, ...]
-    diagnostics: tuple[Look, ...]
-    steps: tuple[Step, ...]
-    avoid: tuple[Line, ...]
-    limits: tuple[Line, ...]
-    drills: tuple[Line, ...]
+    meaning: tuple[RunbookLine, ...]
+    impact: tuple[RunbookLine, ...]
+    diagnostics: tuple[DiagnosticQuery, ...]
+    steps: tuple[RecoveryStep, ...]
+    avoid: tuple[RunbookLine, ...]
+    limits: tuple[RunbookLine, ...]
+    drills: tuple[RunbookLine, ...]
     symptoms: tuple[str, ...]
-    risks: tuple[Line, ...] = ()
+    risks: tuple[RunbookLine, ...] = ()
     seen: tuple[str, ...] = ()
     contact: str = ""
     rank: int = 0

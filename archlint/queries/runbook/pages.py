@@ -24,16 +24,16 @@ from archlint.queries.headroom import MAX_MULTIPLE, headroom
 from archlint.queries.impact import Impact
 from archlint.queries.incident_response import contact_of
 from archlint.queries.monitoring.series import Series
-from archlint.queries.obligations.answer import Row, rows
+from archlint.queries.obligations.answer import ObligationRow, rows
 from archlint.queries.obligations.claims import obligations
 from archlint.queries.obligations.model import State
 from archlint.queries.ranking import ranking
 from archlint.queries.runbook.advice import NO_HASTE, actions_to_avoid
 from archlint.queries.runbook.impact import impact, impact_of_losing, user_symptoms
 from archlint.queries.runbook.meaning import meaning
-from archlint.queries.runbook.model import Line, RunbookPage
+from archlint.queries.runbook.model import RunbookLine, RunbookPage
 from archlint.queries.runbook.risks import with_risks
-from archlint.queries.runbook.scaling import Growth, growth
+from archlint.queries.runbook.scaling import ScalingLimits, growth
 from archlint.queries.runbook.signals import diagnostic_queries
 from archlint.queries.runbook.steps import steps
 from archlint.queries.trials import advice_trials
@@ -71,7 +71,7 @@ def pages(
     analyses: Analyses, request: Request, mapping: MetricMapping, names: tuple[str, ...] = ()
 ) -> list[RunbookPage]:
     """Return the runbook pages of all components except clients and topics, or of `names`, in manifest order."""
-    drills: dict[Component, list[Line]] = {}
+    drills: dict[Component, list[RunbookLine]] = {}
     for row in rows(obligations(analyses), analyses.today):
         component = row.obligation.at.component
         if component is None:
@@ -119,14 +119,14 @@ def _worst_first(impacts: Mapping[Component, Impact], analyses: Analyses) -> lis
     return sorted(impacts, key=lambda part: (ranks.get(part.label, math.inf), not user_symptoms(impacts[part])))
 
 
-def _drill_line(row: Row) -> Line:
+def _drill_line(row: ObligationRow) -> RunbookLine:
     """Return a line that says whether and when a claim was tested, and with which result."""
     last = row.obligation.evidence.last
     if last is None:
-        return Line(f"Never tested: {row.obligation.claim}.", is_untested=True)
+        return RunbookLine(f"Never tested: {row.obligation.claim}.", is_untested=True)
     result = "Failed" if row.state is State.FAILED else "Passed"
     age = " (out of date)" if row.state is State.STALE else ""
-    return Line(f"{result} on {last}{age}: {row.obligation.claim}.")
+    return RunbookLine(f"{result} on {last}{age}: {row.obligation.claim}.")
 
 
 def _impacts(components: list[Component], analyses: Analyses) -> dict[Component, Impact]:
@@ -151,7 +151,9 @@ def _place(component: Component) -> tuple[str, int]:
     return document.name, span.line
 
 
-def _page(series: Series, analyses: Analyses, drills: tuple[Line, ...], scaling: Growth, lost: Impact) -> RunbookPage:
+def _page(
+    series: Series, analyses: Analyses, drills: tuple[RunbookLine, ...], scaling: ScalingLimits, lost: Impact
+) -> RunbookPage:
     """Return the runbook page of one component, without the findings of `check`."""
     component = series.component
     (file, line) = _place(component)
@@ -163,12 +165,14 @@ def _page(series: Series, analyses: Analyses, drills: tuple[Line, ...], scaling:
         count, finding = scaling.unsafe[component]
         harm = f"At that scale, {finding.summary or finding.message} ({finding.code})."
         condition = " if you also scale out other services" if component in scaling.only_with_others else ""
-        warnings = (Line(f"Do not run {count} instances{condition}. {harm}"), *warnings)
+        warnings = (RunbookLine(f"Do not run {count} instances{condition}. {harm}"), *warnings)
     if not warnings:
-        question = Line("Set its technology to see which actions to avoid", field="technology")
+        question = RunbookLine("Set its technology to see which actions to avoid", field="technology")
         warnings = (NO_HASTE if technology else question,)
     if not drills:
-        drills = (Line("Declare a safeguard, such as a fallback or failover, and test it", field="verification"),)
+        drills = (
+            RunbookLine("Declare a safeguard, such as a fallback or failover, and test it", field="verification"),
+        )
     if technology is not None:
         runs = technology.name
     else:
@@ -177,7 +181,7 @@ def _page(series: Series, analyses: Analyses, drills: tuple[Line, ...], scaling:
         name=component.label,
         system=component.system.name,
         runs=runs,
-        owner=Line(str(owner)) if owner else Line("no owner is set", field="owner"),
+        owner=RunbookLine(str(owner)) if owner else RunbookLine("no owner is set", field="owner"),
         file=file,
         line=line,
         meaning=tuple(meaning(component)),
@@ -195,18 +199,18 @@ def _page(series: Series, analyses: Analyses, drills: tuple[Line, ...], scaling:
 
 def _limits(
     component: Component, analyses: Analyses, assumed: Analyses, limits: Sequence[CapacityLimit]
-) -> tuple[Line, ...]:
+) -> tuple[RunbookLine, ...]:
     """Return the lines on a component's limits, or else ask for one. `limits` are its rows in `headroom`."""
-    question = Line("Set its limit to see the headroom", field=_LIMITED_BY.get(component.kind, "capacity"))
+    question = RunbookLine("Set its limit to see the headroom", field=_LIMITED_BY.get(component.kind, "capacity"))
     lines = [_usage_line(component, limit) for limit in limits[:LIMITS] if limit.used is not None]
     share = share_used(component, assumed.load, analyses.latencies)
     if share is not None and all(round(share, 2) > round(limit.used_at_peak or 0.0, 2) for limit in limits):
         qualifier = _ASSUMED if is_assumed(component, assumed.load, analyses.load) else ""
-        lines.append(Line(f"capacity: {share:.0%} used at peak{qualifier}"))
+        lines.append(RunbookLine(f"capacity: {share:.0%} used at peak{qualifier}"))
     return (*lines, *_limit_lines(component, assumed)) or (question,)
 
 
-def _usage_line(component: Component, limit: CapacityLimit) -> Line:
+def _usage_line(component: Component, limit: CapacityLimit) -> RunbookLine:
     """Return a resource's usage at peak, and the load that saturates it unless today's does."""
     topic = "" if limit.component == component.label else f"{limit.component} "
     text = f"{topic}{limit.resource_title}: {limit.used_at_peak:.0%} used at peak"
@@ -217,13 +221,13 @@ def _usage_line(component: Component, limit: CapacityLimit) -> Line:
     if limit.estimated:
         text += _ASSUMED
     if limit.at <= 1:
-        return Line(text)
+        return RunbookLine(text)
     bound = "under " if limit.by_replicas else ""
     reason = "" if limit.used_at_peak == limit.used else ", because messages can queue"
-    return Line(f"{text}, saturated at {bound}{format_multiple(limit.at)} peak load{reason}")
+    return RunbookLine(f"{text}, saturated at {bound}{format_multiple(limit.at)} peak load{reason}")
 
 
-def _limit_lines(component: Component, analyses: Analyses) -> Iterator[Line]:
+def _limit_lines(component: Component, analyses: Analyses) -> Iterator[RunbookLine]:
     """Yield the values that are nearest to their documented limits, the disk usage, and the declared limits."""
     comparison = analyses.measures.compare(component)
     compared = [] if comparison is None else comparison.compared
@@ -244,17 +248,19 @@ def _limit_lines(component: Component, analyses: Analyses) -> Iterator[Line]:
         most = show(breach.bound.usable, unit)
         name = limit.id.replace("_", " ")
         if limit.measure in POOL_MEASURES:
-            yield Line(f"{name}: {used} of {most} with callers at their maximum replicas")
+            yield RunbookLine(f"{name}: {used} of {most} with callers at their maximum replicas")
         elif limit.measure in WITH_LOAD:
-            yield Line(f"{name}: {used} of {most} ({breach.exposure:.0%})")
+            yield RunbookLine(f"{name}: {used} of {most} ({breach.exposure:.0%})")
         else:  # a percentage would make a setting look like usage
-            yield Line(f"{name}: {used} (limit {most})")
+            yield RunbookLine(f"{name}: {used} (limit {most})")
     if isinstance(component, Datastore) and isinstance(disk := disk_use(component), Known):
         use = disk.value
-        yield Line(f"disk: {show(use.data, 'B')} of {show(use.disk, 'B')}, growing {show(use.growth, 'B')} per month")
+        yield RunbookLine(
+            f"disk: {show(use.data, 'B')} of {show(use.disk, 'B')}, growing {show(use.growth, 'B')} per month"
+        )
     for field, unit in _DECLARED_LIMITS.items():
         if isinstance(value := stated(component.spec, field), float | int):
-            yield Line(f"{field}: {show(value, unit)}")
+            yield RunbookLine(f"{field}: {show(value, unit)}")
 
 
 def _error_texts(technology: Technology | None) -> Iterator[str]:

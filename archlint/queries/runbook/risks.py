@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from archlint.engine.findings.results import ReportedFinding
 from archlint.queries.graph import part_of
 from archlint.queries.recovery.objections import objection_to
-from archlint.queries.runbook.model import Line, RunbookPage
+from archlint.queries.runbook.model import RunbookLine, RunbookPage
 from archlint.queries.trials import outage_findings
 from archlint.records import replace
 
@@ -31,13 +31,13 @@ def _with_findings(page: RunbookPage, findings: list[ReportedFinding]) -> Runboo
         if objection is None:
             steps.append(step)
         else:
-            avoid.append(Line(f"{objection}."))
+            avoid.append(RunbookLine(f"{objection}."))
             do = f'unsafe here (see the "Do not" warning): {step.do}'
             steps.append(replace(step, do=do, is_first=False, is_forbidden=True))
     steps.sort(key=lambda step: step not in page.steps)
     # A line with a `field` is only a placeholder, which real warnings replace.
     rest = [line for line in page.avoid if not (avoid and line.field)]
-    risks = [Line(f"{finding.message} ({finding.code}).") for finding in findings[:RISKS]]
+    risks = [RunbookLine(f"{finding.message} ({finding.code}).") for finding in findings[:RISKS]]
     if len(findings) > RISKS:
-        risks.append(Line(f"To see {len(findings) - RISKS} more, run archlint check."))
+        risks.append(RunbookLine(f"To see {len(findings) - RISKS} more, run archlint check."))
     return replace(page, steps=tuple(steps), avoid=(*avoid, *rest), risks=tuple(risks))

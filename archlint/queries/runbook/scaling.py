@@ -23,7 +23,7 @@ Counts = Mapping[Component, int]
 
 
 @dataclass(frozen=True, slots=True)
-class Growth:
+class ScalingLimits:
     """Instance counts by service. `safe` causes no finding, and `unsafe` is the smallest tested count that does.
 
     The services in `only_with_others` are unsafe only because the others grow to their `safe` numbers too.
@@ -34,7 +34,7 @@ class Growth:
     only_with_others: frozenset[Component] = frozenset()
 
 
-def growth(components: list[Component], request: Request, trials: Trials[str]) -> Growth:
+def growth(components: list[Component], request: Request, trials: Trials[str]) -> ScalingLimits:
     """Return how many instances each service can run without a new finding, and the counts that cause one.
 
     All services are first scaled at once, with all checks. Only the checks that report something run again, to find the
@@ -42,10 +42,10 @@ def growth(components: list[Component], request: Request, trials: Trials[str]) -
     """
     current, targets = _instance_ranges(components)
     if not targets:
-        return Growth({}, {})
+        return ScalingLimits({}, {})
     worse = _added_by_growth(current, targets, trials)
     if not worse:
-        return Growth(targets, {})
+        return ScalingLimits(targets, {})
     codes = tuple(sorted({finding.code for finding in worse}))
     narrow_trials = advice_trials(replace(request, select=codes, extend_select=()))
     # A finding that one more instance eases is a shortage, not a harm of growing.
@@ -62,7 +62,7 @@ def growth(components: list[Component], request: Request, trials: Trials[str]) -
     return _with_harms_alone(_search(current, targets, harms), harms)
 
 
-def _with_harms_alone(result: Growth, harms: Callable[[Counts], list[ReportedFinding]]) -> Growth:
+def _with_harms_alone(result: ScalingLimits, harms: Callable[[Counts], list[ReportedFinding]]) -> ScalingLimits:
     """Return the result with the finding that each unsafe count causes if no other service grows."""
     unsafe = dict(result.unsafe)
     harmless = set()
@@ -71,7 +71,7 @@ def _with_harms_alone(result: Growth, harms: Callable[[Counts], list[ReportedFin
             unsafe[service] = count, worse[0]
         else:
             harmless.add(service)
-    return Growth(result.safe, unsafe, frozenset(harmless))
+    return ScalingLimits(result.safe, unsafe, frozenset(harmless))
 
 
 def _added_by_growth(current: Counts, counts: Counts, trials: Trials[str]) -> list[ReportedFinding]:
@@ -83,7 +83,7 @@ def _added_by_growth(current: Counts, counts: Counts, trials: Trials[str]) -> li
     return [finding for finding in added if not finding.code.startswith("DEC")]
 
 
-def _search(current: Counts, targets: Counts, harms: Callable[[Counts], list[ReportedFinding]]) -> Growth:
+def _search(current: Counts, targets: Counts, harms: Callable[[Counts], list[ReportedFinding]]) -> ScalingLimits:
     """Find safe instance counts by bisection, in at most `RUNS` trials.
 
     A group of services that causes a finding is split in two. For a single service, the increase is halved.
@@ -106,7 +106,7 @@ def _search(current: Counts, targets: Counts, harms: Callable[[Counts], list[Rep
             unsafe[service] = count, worse[0]
             if (fewer := (current[service] + count) // 2) > current[service]:
                 waiting.append({service: fewer})
-    return Growth(safe, unsafe)
+    return ScalingLimits(safe, unsafe)
 
 
 def _eases(finding: ReportedFinding, further: ReportedFinding | None) -> bool:

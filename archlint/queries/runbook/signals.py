@@ -14,7 +14,7 @@ from archlint.analysis.values import Known
 from archlint.knowledge.technology import Signal, Technology
 from archlint.plugin import show
 from archlint.queries.monitoring.series import Requests, Series, first_of, zero_if_only_probes
-from archlint.queries.runbook.model import Look
+from archlint.queries.runbook.model import DiagnosticQuery
 from archlint.queries.runbook.titles import TITLES
 from archlint.records import replace
 from archlint.system.elements import Broker, Component, Consume, Element, Job, Service, given, stated
@@ -26,7 +26,9 @@ KINDS = ("instance", "zone")
 """The kinds of failure whose target counts, where a field states a target for each kind."""
 
 
-def diagnostic_queries(series: Series, technology: Technology | None, analyses: Analyses) -> tuple[Look, ...]:
+def diagnostic_queries(
+    series: Series, technology: Technology | None, analyses: Analyses
+) -> tuple[DiagnosticQuery, ...]:
     """Return the first three diagnostic queries: what users see, the technology's signals, instances and callers."""
     component = series.component
     platform = platform_of(component)
@@ -65,23 +67,23 @@ def _diagnostic(
     known: bool = True,
     is_above: bool = True,
     title: str = "",
-) -> Look:
+) -> DiagnosticQuery:
     """Return a diagnostic query with its alert condition. The page shows the first query; the alert tries all."""
     measured = first_of(queries)
     compared = f"({measured})" if len(queries) > 1 or " or " in measured else measured
     operator = ">" if is_above else "<"
     fires = "" if limit is None else f"{compared} {operator} {limit:.10g}"
-    return Look(
+    return DiagnosticQuery(
         shows, queries[0], wrong, known, limit, is_above, fires, measured, title=title or TITLES.get(shows, shows)
     )
 
 
-def _as_optional(diagnostic: Look) -> Look:
+def _as_optional(diagnostic: DiagnosticQuery) -> DiagnosticQuery:
     """Return the diagnostic query marked as one that may have no data."""
     return replace(diagnostic, is_optional=True)
 
 
-def _without_alert(diagnostic: Look) -> Look:
+def _without_alert(diagnostic: DiagnosticQuery) -> DiagnosticQuery:
     return replace(diagnostic, fires="")
 
 
@@ -92,7 +94,7 @@ def _consumes(component: Component) -> list[Consume]:
     return list(getattr(component, "consumes", ()))
 
 
-def _signal_diagnostics(series: Series, technology: Technology, analyses: Analyses) -> Iterator[Look]:
+def _signal_diagnostics(series: Series, technology: Technology, analyses: Analyses) -> Iterator[DiagnosticQuery]:
     """Yield a diagnostic query for each signal of the technology that the component offers."""
     for signal in technology.signals:
         if offers(series.component, signal.needs) and (
@@ -101,7 +103,9 @@ def _signal_diagnostics(series: Series, technology: Technology, analyses: Analys
             yield diagnostic
 
 
-def _signal_diagnostic(signal: Signal, series: Series, technology: Technology, analyses: Analyses) -> Look | None:
+def _signal_diagnostic(
+    signal: Signal, series: Series, technology: Technology, analyses: Analyses
+) -> DiagnosticQuery | None:
     """Return the diagnostic query for a technology's signal, or None if its threshold is unknown."""
     component = series.component
     threshold = _signal_threshold(signal, component, technology, analyses)
@@ -173,13 +177,13 @@ def _reference_value(component: Component, field: str, technology: Technology) -
     return float(value), name
 
 
-def _probe_diagnostics(series: Series) -> Iterator[Look]:
+def _probe_diagnostics(series: Series) -> Iterator[DiagnosticQuery]:
     """Yield queries of blackbox_exporter on the success and time of probes. They need no help from the owner."""
     yield _diagnostic("probes that succeed", series.named("probe-success"), "below 1", 1, is_above=False)
     yield _diagnostic("time of a probe", series.named("probe-time"), "above 1s", 1)
 
 
-def _caller_diagnostics(series: Series) -> Iterator[Look]:
+def _caller_diagnostics(series: Series) -> Iterator[DiagnosticQuery]:
     """Yield queries on the failures and the p99 that a component's callers see."""
     calls = [call for call in series.component.incoming_calls if series.component in call.targets]
     if not calls:
@@ -196,7 +200,7 @@ def _caller_diagnostics(series: Series) -> Iterator[Look]:
         )
 
 
-def _latency_diagnostic(shows: str, requests: Sequence[Requests], q: float, limit: float, why: str) -> Look:
+def _latency_diagnostic(shows: str, requests: Sequence[Requests], q: float, limit: float, why: str) -> DiagnosticQuery:
     """Return the diagnostic query for a latency quantile above `limit`."""
     quantiles = [*(source.quantile(q) for source in requests), *zero_if_only_probes(requests, is_timed=True)]
     diagnostic = _diagnostic(shows, quantiles, f"above {show(limit, 's')} ({why})", limit, known=False)
@@ -205,7 +209,7 @@ def _latency_diagnostic(shows: str, requests: Sequence[Requests], q: float, limi
     return replace(diagnostic, query=requests[0].by_route().quantile(q), fires=f"({slow}) > {1 - q:.6g}")
 
 
-def _lag_diagnostics(consume: Consume, series: Series, analyses: Analyses) -> Iterator[Look]:
+def _lag_diagnostics(consume: Consume, series: Series, analyses: Analyses) -> Iterator[DiagnosticQuery]:
     """Yield the query on how far a consumer is behind, from the exporter of its broker."""
     topic = consume.topic
     if topic is None:
@@ -244,7 +248,7 @@ def _lag_diagnostics(consume: Consume, series: Series, analyses: Analyses) -> It
         yield _diagnostic(f"messages of {name} that wait", queries, "it keeps rising", None, title=title)
 
 
-def _job_diagnostics(job: Job, series: Series, platform: Platform) -> Iterator[Look]:
+def _job_diagnostics(job: Job, series: Series, platform: Platform) -> Iterator[DiagnosticQuery]:
     """Yield queries on a job's last success, its failed runs and its active runs."""
     names = {"kubernetes": ["since-cronjob-success"], "unknown": ["since-cronjob-success", "since-push"]}
     queries = series.named(*names.get(platform, ["since-push"]))
@@ -258,7 +262,7 @@ def _job_diagnostics(job: Job, series: Series, platform: Platform) -> Iterator[L
         yield _without_alert(active) if job.spec.overlap is True else active
 
 
-def _request_diagnostics(series: Series, analyses: Analyses) -> Iterator[Look]:
+def _request_diagnostics(series: Series, analyses: Analyses) -> Iterator[DiagnosticQuery]:
     """Yield queries on a service's failures and latency, compared with the targets of its flows.
 
     At a flow's entry they have no alert, because the alerts on the error budget cover that.
@@ -292,7 +296,7 @@ def _request_diagnostics(series: Series, analyses: Analyses) -> Iterator[Look]:
         yield _without_alert(diagnostic) if limit.at in watched else diagnostic
 
 
-def _instance_diagnostics(series: Series, platform: Platform) -> Iterator[Look]:
+def _instance_diagnostics(series: Series, platform: Platform) -> Iterator[DiagnosticQuery]:
     """Yield queries on ready instances, their memory and their restarts."""
     spec = series.component.spec
     count = stated(spec, "replicas.min") or stated(spec, "replicas") or stated(spec, "nodes")

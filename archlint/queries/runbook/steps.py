@@ -12,12 +12,12 @@ from archlint.queries.commands import Commands
 from archlint.queries.impact import Impact
 from archlint.queries.recovery.component import pause_steps, recovery_of, switch_steps
 from archlint.queries.recovery.failover import declares_failover
-from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, Step, with_command
+from archlint.queries.recovery.step import NO_COST, NOT_NEEDED, ON_CALL, RecoveryStep, with_command
 from archlint.records import replace
 from archlint.system.elements import NONE, Component, stated
 
 
-def steps(component: Component, analyses: Analyses, count: int | None, lost: Impact) -> tuple[Step, ...]:
+def steps(component: Component, analyses: Analyses, count: int | None, lost: Impact) -> tuple[RecoveryStep, ...]:
     """Return a component's mitigation steps, the cheapest first. `count` is a safe larger number of instances."""
     commands = Commands(component, analyses.knowledge)
     recovery = recovery_of(component, commands, analyses)
@@ -25,7 +25,7 @@ def steps(component: Component, analyses: Analyses, count: int | None, lost: Imp
     cheap_first = [*containment, *recovery.rollback]
     for action in commands.actions():
         do = f"if {action.when}, {action.do}" if action.when else action.do
-        step = Step(do, action.command, action.cost, action.undo, ON_CALL, known=True, target=action.target)
+        step = RecoveryStep(do, action.command, action.cost, action.undo, ON_CALL, known=True, target=action.target)
         cheap_first.append(replace(step, _needs_no_undo=action.needs_no_undo))
     if count is not None:
         cheap_first.append(_scale_up_step(component, commands, count))
@@ -35,15 +35,17 @@ def steps(component: Component, analyses: Analyses, count: int | None, lost: Imp
     return tuple(replace(step, is_first=step in first) for step in cheap_first)
 
 
-def _containment_steps(component: Component, lost: Impact) -> Iterator[Step]:
+def _containment_steps(component: Component, lost: Impact) -> Iterator[RecoveryStep]:
     """Yield the steps that keep an outage from harming others: save deliveries, and shed the load that it moves."""
     for step in pause_steps(lost.messages, [component.label]):
         yield replace(step, do=f"if it is down, {step.do}")
     if lost.failed and not declares_failover(component):  # else its failover comes first
-        yield from (Step(f"if it is down, {advice}", "", NO_COST, NOT_NEEDED, ON_CALL) for advice in lost.containment)
+        yield from (
+            RecoveryStep(f"if it is down, {advice}", "", NO_COST, NOT_NEEDED, ON_CALL) for advice in lost.containment
+        )
 
 
-def _redrive_steps(lost: Impact) -> Iterator[Step]:
+def _redrive_steps(lost: Impact) -> Iterator[RecoveryStep]:
     """Yield a redrive step for each topic whose messages go to a dead-letter queue during the outage."""
     topics = (
         (messages.topic, f"'{messages.dead_letters}'" if messages.dead_letters else "the dead-letter queue")
@@ -52,7 +54,7 @@ def _redrive_steps(lost: Impact) -> Iterator[Step]:
     )
     for topic, dead_letters in dict.fromkeys(topics):
         do = f"after recovery, redrive the messages in {dead_letters} to '{topic}'"
-        yield Step(do, "", "partly processed messages are processed again", NOT_NEEDED, ON_CALL)
+        yield RecoveryStep(do, "", "partly processed messages are processed again", NOT_NEEDED, ON_CALL)
 
 
 def _cost_of_scaling(service: Component, current: int, count: int) -> str:
@@ -63,11 +65,13 @@ def _cost_of_scaling(service: Component, current: int, count: int) -> str:
     return "extra compute"
 
 
-def _scale_up_step(service: Component, commands: Commands, count: int) -> Step:
+def _scale_up_step(service: Component, commands: Commands, count: int) -> RecoveryStep:
     before = fewest(service)
     current = before.value if isinstance(before, Known) else 0
     do = f"if it is overloaded and its dependencies are healthy, scale to {count} instances"
-    step = Step(do, "", _cost_of_scaling(service, current, count), f"scale back to {current} after the peak", ON_CALL)
+    step = RecoveryStep(
+        do, "", _cost_of_scaling(service, current, count), f"scale back to {current} after the peak", ON_CALL
+    )
     step = replace(step, afterwards="set the same count in the deployment files, or the next deploy may revert it")
     has_replica_range = stated(service.spec, "replicas.min") is not None
     is_scaled = has_replica_range or stated(service.spec, "autoscaling") not in (None, NONE)

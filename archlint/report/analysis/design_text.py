@@ -16,7 +16,7 @@ from archlint.design.quantities import (
 )
 from archlint.design.result import Design, Proposal
 from archlint.design.storage import OPERATOR_COST
-from archlint.design.validation import Verdict
+from archlint.design.validation import RequirementVerdict
 from archlint.phrases import counted, listed, listed_fields
 from archlint.report import RenderOptions
 from archlint.report.analysis.availability import chance_text
@@ -222,7 +222,7 @@ def _cost_text(proposal: Proposal) -> str:
     return f"{bill} plus {money(proposal.people)} for staff" if proposal.people else bill
 
 
-def _verdict_row(validation: Verdict) -> tuple[str, str, str]:
+def _verdict_row(validation: RequirementVerdict) -> tuple[str, str, str]:
     """Return the cells of a requirement: its text, the design's value, and the verdict."""
     text = validation.asked if validation.constraint == "requires" else f"{validation.constraint} {validation.asked}"
     text = text if len(text) <= MAX_CELL else f"{text[: MAX_CELL - 3].rstrip(' ,')}..."

@@ -12,7 +12,7 @@ from archlint.phrases import listed, listed_fields, listed_names, upper_first
 from archlint.plugin import show
 from archlint.queries.bottlenecks import CapacityLimit
 from archlint.queries.bottlenecks.capacity_limit import format_multiple
-from archlint.queries.headroom import Filling, Headroom
+from archlint.queries.headroom import FillingDisk, Headroom
 from archlint.report import RenderOptions
 from archlint.report.analysis.layout import (
     PLAIN,
@@ -136,7 +136,9 @@ def _while_up(limit: CapacityLimit, headroom: Headroom) -> str:
     return " (while up)" if limit.component in headroom.stopped else ""
 
 
-def merge_by_date(limits: Sequence[CapacityLimit], disks: Sequence[Filling]) -> Iterator[CapacityLimit | Filling]:
+def merge_by_date(
+    limits: Sequence[CapacityLimit], disks: Sequence[FillingDisk]
+) -> Iterator[CapacityLimit | FillingDisk]:
     """Yield the capacity limits in their order, and each disk before the first limit that is reached later."""
     waiting = list(disks)
     for limit in limits:
@@ -146,14 +148,14 @@ def merge_by_date(limits: Sequence[CapacityLimit], disks: Sequence[Filling]) -> 
     yield from waiting
 
 
-def _rows(limits: Sequence[CapacityLimit], disks: Sequence[Filling], headroom: Headroom) -> list[Row]:
+def _rows(limits: Sequence[CapacityLimit], disks: Sequence[FillingDisk], headroom: Headroom) -> list[Row]:
     by_date = list(merge_by_date(limits, disks))
     has_dates = any(entry.month for entry in by_date)
     shares = [*(limit.used_at_peak or 0 for limit in limits), *(disk.used for disk in disks)]
     percent_width = len(_format_percent(max(shares, default=0)))
     rows: list[Row] = []
     for entry in by_date:
-        if isinstance(entry, Filling):
+        if isinstance(entry, FillingDisk):
             used = _format_percent(entry.used).rjust(percent_width)
             rows.append((f"{entry.component} disk", "-", used, forecast_text(entry.forecast), "disk.size"))
         else:
@@ -183,7 +185,7 @@ def _unchecked_limits(headroom: Headroom) -> Iterator[str]:
 
 
 def _notes(headroom: Headroom, limits: Sequence[CapacityLimit]) -> Iterator[str]:
-    yield from wall_notes(limits)
+    yield from limit_notes(limits)
     yield from projection_notes((*limits, *headroom.disks))
     if any(limit.by_replicas and limit.by_load and limit.at > 1 for limit in limits):
         yield "A max load with `<` is an upper bound, because every added replica opens more connections"
@@ -245,7 +247,7 @@ def _bottlenecks_by_flow(headroom: Headroom) -> Iterator[str]:
         yield f"First {'' if headroom.is_complete else 'known '}bottleneck per flow: {listed(descriptions, most=5)}"
 
 
-def wall_notes(limits: Sequence[CapacityLimit]) -> list[str]:
+def limit_notes(limits: Sequence[CapacityLimit]) -> list[str]:
     """Return the notes that explain these rows."""
     notes = list(dict.fromkeys(limit.note for limit in limits if limit.note))
     if names := dict.fromkeys(limit.component for limit in limits if _is_nonlinear(limit)):
@@ -295,7 +297,7 @@ def forecast_text(forecast: Forecast) -> str:
     return forecast.when(f"{forecast.date:%b %Y}" if forecast.date else "")
 
 
-def projection_notes(limits: Sequence[CapacityLimit | Filling]) -> Iterator[str]:
+def projection_notes(limits: Sequence[CapacityLimit | FillingDisk]) -> Iterator[str]:
     """Yield the date of the values that the table shows and projects from, unless they are today's."""
     forecasts = filter(None, (limit.forecast for limit in limits))
     if dates := sorted({str(forecast.since) for forecast in forecasts if forecast.as_of}):

@@ -8,7 +8,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.peak_overloads import PeakOverload
 from archlint.phrases import counted, listed, listed_fields, listed_names
 from archlint.plugin import show
-from archlint.queries.slo import Promised
+from archlint.queries.slo import FlowSloResult
 from archlint.report.analysis.availability import Bound, nines, round_near_target, round_up_availability
 from archlint.report.analysis.slo_results import (
     has_unknown_parts,
@@ -19,7 +19,7 @@ from archlint.report.analysis.slo_results import (
 from archlint.report.analysis.words import quoted
 
 
-def flow_notes(flow: Promised) -> Iterator[str]:
+def flow_notes(flow: FlowSloResult) -> Iterator[str]:
     """Yield the notes that are specific to this flow, the most urgent first."""
     if flow.saturated:
         overload = flow.saturated[0]
@@ -52,7 +52,7 @@ def _peak_overload_note(overload: PeakOverload) -> str:
     return f"{note}. This delays the flow's background work, not its responses" if overload.is_in_background else note
 
 
-def general_advice(flow: Promised) -> Iterator[str]:
+def general_advice(flow: FlowSloResult) -> Iterator[str]:
     """Yield the advice that reads the same for every flow that needs it."""
     if flow.rests_on == "published SLAs":
         yield "Providers usually beat their SLA, so set the availability you measure (`measured.availability`)"
@@ -74,7 +74,7 @@ def general_advice(flow: Promised) -> Iterator[str]:
         yield "Not every failure was checked for overload. Use `archlint impact --down NAME` to check one"
 
 
-def _uncounted_risks(flow: Promised) -> Iterator[str]:
+def _uncounted_risks(flow: FlowSloResult) -> Iterator[str]:
     """Yield the reasons why a flow may miss its SLO although the estimate meets it."""
     if flow.throttled:
         yield f"peak load on {listed_names(flow.throttled, most=3)} exceeds a limit (see `archlint headroom`)"
@@ -94,7 +94,7 @@ def _uncounted_risks(flow: Promised) -> Iterator[str]:
         yield risk
 
 
-def _improvement_notes(flow: Promised) -> Iterator[str]:
+def _improvement_notes(flow: FlowSloResult) -> Iterator[str]:
     """Yield which single improvement would meet each target, or that none would."""
     source = next((spender for spender in flow.spenders if spender.needs is not None), None)
     if source is not None and source.needs is not None and source.works is not None:
@@ -110,7 +110,7 @@ def _improvement_notes(flow: Promised) -> Iterator[str]:
                 yield f"To meet the {latency.quantile} SLO, {call.quoted_name} must respond within {time}"
 
 
-def _missing_data_notes(flow: Promised) -> Iterator[str]:
+def _missing_data_notes(flow: FlowSloResult) -> Iterator[str]:
     if flow.too_few_requests:
         names = listed_names(flow.too_few_requests, most=3)
         yield f"{names} had no failures, but too few requests to measure availability, so this is an estimate"
@@ -130,7 +130,7 @@ def _missing_data_notes(flow: Promised) -> Iterator[str]:
         yield f"Only the nearest components were analysed. Use `--of {flow.flow}` for the full analysis"
 
 
-def _sla_notes(flow: Promised) -> Iterator[str]:
+def _sla_notes(flow: FlowSloResult) -> Iterator[str]:
     """Yield which SLAs don't cover their component, and which were assumed."""
     if uncovered := [name for name, sla in flow.slas if not sla.covers]:
         names = listed_names(uncovered, most=3)
@@ -139,7 +139,7 @@ def _sla_notes(flow: Promised) -> Iterator[str]:
         yield f"The SLA is assumed for {listed(assumed, most=3)}"
 
 
-def _common_cause_notes(flow: Promised) -> Iterator[str]:
+def _common_cause_notes(flow: FlowSloResult) -> Iterator[str]:
     """Yield the availability with correlated failures, if they change it."""
     value = round_near_target(flow.with_common_causes, flow.availability)
     misses = ", which misses the SLO" if flow.met and flow.with_common_causes < (flow.availability or 0) else ""

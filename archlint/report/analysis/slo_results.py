@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from archlint.plugin import show
 from archlint.queries.latency import Latency
-from archlint.queries.slo import Promised
+from archlint.queries.slo import FlowSloResult
 from archlint.records import dataclass
 from archlint.report.analysis.availability import RoundedAvailability, chance_text, nines, round_interval
 from archlint.report.analysis.table import Cell
@@ -38,7 +38,7 @@ _WIDEST_RATIO = 2.0
 
 
 @dataclass(frozen=True, slots=True)
-class Result:
+class SloRow:
     """One row of a flow's results. Only rows for a target have a verdict."""
 
     label: str
@@ -46,14 +46,14 @@ class Result:
     verdict: Cell | None = None
 
 
-def worst_verdict(flow: Promised) -> Cell:
+def worst_verdict(flow: FlowSloResult) -> Cell:
     verdicts = [result.verdict for result in (availability_result(flow), *target_results(flow))]
     if flow.saturated:
         verdicts.append(UNCERTAIN)
     return next((verdict for verdict in SUMMARIES if verdict in verdicts), NO_SLO)
 
 
-def other_misses(flow: Promised) -> Iterator[str]:
+def other_misses(flow: FlowSloResult) -> Iterator[str]:
     """Yield a phrase for overload, and for the latency and full-response targets that are or may be missed."""
     if flow.saturated:
         yield "overloaded at peak"
@@ -71,42 +71,42 @@ def other_misses(flow: Promised) -> Iterator[str]:
             yield f"{words} {' and '.join(names)}"
 
 
-def has_unknown_parts(flow: Promised) -> bool:
+def has_unknown_parts(flow: FlowSloResult) -> bool:
     """Return whether missing values affect the availability. Its upper end counts those components as perfect."""
     return bool(flow.missing) and flow.expected[1] - flow.expected[0] > _NEGLIGIBLE_RANGE
 
 
-def _has_uncounted_risks(flow: Promised) -> bool:
+def _has_uncounted_risks(flow: FlowSloResult) -> bool:
     if any(not overload.is_in_background for overload in flow.peak_overloads):
         return True
     return any((flow.saturated, flow.throttled, flow.promising_less, flow.hanging, flow.timing_out, flow.overloading))
 
 
-def is_uncertain_only_by_risks(flow: Promised) -> bool:
+def is_uncertain_only_by_risks(flow: FlowSloResult) -> bool:
     """Return whether the estimate meets the SLO, and only a risk that it excludes keeps the verdict open."""
     estimate_is_enough = flow.availability is not None and flow.expected[0] >= flow.availability
     return flow.met is None and flow.rests_on is None and estimate_is_enough and _has_uncounted_risks(flow)
 
 
-def rounded_estimate(flow: Promised) -> RoundedAvailability:
+def rounded_estimate(flow: FlowSloResult) -> RoundedAvailability:
     return round_interval(flow.expected, flow.availability)
 
 
-def expected_text(flow: Promised) -> str:
+def expected_text(flow: FlowSloResult) -> str:
     return rounded_estimate(flow).text
 
 
-def _has_estimate(flow: Promised) -> bool:
+def _has_estimate(flow: FlowSloResult) -> bool:
     """Return whether the availability range is narrower than 0% to 100%."""
     return flow.expected[1] - flow.expected[0] < 1 - _NEGLIGIBLE_RANGE
 
 
-def rounded_at_slas(flow: Promised) -> RoundedAvailability | None:
+def rounded_at_slas(flow: FlowSloResult) -> RoundedAvailability | None:
     """Return the availability if providers only meet their published SLAs, or None unless it is below the estimate."""
     return _lower_range(flow.at_slas, flow.expected, flow.availability)
 
 
-def at_slas_text(flow: Promised) -> str:
+def at_slas_text(flow: FlowSloResult) -> str:
     at_slas = rounded_at_slas(flow)
     return "" if at_slas is None else at_slas.text
 
@@ -129,7 +129,7 @@ def _verdict(met: bool | None, *, uses_default_rates: bool) -> Cell:
     return LIKELY if met and uses_default_rates else VERDICTS[met]
 
 
-def availability_result(flow: Promised) -> Result:
+def availability_result(flow: FlowSloResult) -> SloRow:
     verdict = _verdict(flow.met, uses_default_rates=flow.uses_default_rates)
     basis = "expected"
     if is_uncertain_only_by_risks(flow):
@@ -141,11 +141,11 @@ def availability_result(flow: Promised) -> Result:
     estimate = f"{expected_text(flow)} {basis}" if _has_estimate(flow) else "no estimate"
     detail = _with_slas(estimate, rounded_at_slas(flow))
     if flow.availability is None:
-        return Result("Availability", detail, NO_SLO)
-    return Result("Availability", f"{detail} (SLO {nines(flow.availability)})", verdict)
+        return SloRow("Availability", detail, NO_SLO)
+    return SloRow("Availability", f"{detail} (SLO {nines(flow.availability)})", verdict)
 
 
-def budget_result(flow: Promised) -> Result:
+def budget_result(flow: FlowSloResult) -> SloRow:
     """Return the expected and the allowed downtime in one SLO window."""
     window = flow.window or THIRTY_DAYS
     lowest, highest = flow.expected
@@ -162,10 +162,10 @@ def budget_result(flow: Promised) -> Result:
     detail = f"{downtime} per {'month' if _is_month(window) else rough_time(window)}"
     if allowed is not None:
         detail += f", {_minutes(allowed, precise=True)} allowed"
-    return Result("Error budget", detail)
+    return SloRow("Error budget", detail)
 
 
-def _allowed_downtime(flow: Promised) -> float | None:
+def _allowed_downtime(flow: FlowSloResult) -> float | None:
     if flow.availability is None or flow.window is None:
         return None
     return (1 - flow.availability) * flow.window
@@ -187,25 +187,25 @@ def _is_month(window: float) -> bool:
     return abs(window / THIRTY_DAYS - 1) < 0.05
 
 
-def target_results(flow: Promised) -> Iterator[Result]:
+def target_results(flow: FlowSloResult) -> Iterator[SloRow]:
     """Yield the results for the flow's targets other than availability."""
     for latency in flow.latencies:
-        yield Result(f"{latency.quantile} latency", _latency_text(latency, flow), VERDICTS[latency.met])
+        yield SloRow(f"{latency.quantile} latency", _latency_text(latency, flow), VERDICTS[latency.met])
     if flow.full_answers is not None and flow.full is not None:
         estimate = f"{round_interval(flow.full, flow.full_answers).text} expected"
         detail = _with_slas(estimate, _lower_range(flow.full_at_slas, flow.full, flow.full_answers))
         verdict = _verdict(flow.full_met, uses_default_rates=flow.full_uses_default_rates)
-        yield Result("Full responses", f"{detail} (SLO {nines(flow.full_answers)})", verdict)
+        yield SloRow("Full responses", f"{detail} (SLO {nines(flow.full_answers)})", verdict)
     if completion := flow.completion:
         detail = f"{completion.reason} (SLO {show(completion.target, 's')})"
-        yield Result("Completion", detail, VERDICTS[completion.met])
+        yield SloRow("Completion", detail, VERDICTS[completion.met])
 
 
 def lacks_latencies(latency: Latency) -> bool:
     return latency.most is None and not latency.least
 
 
-def _latency_text(latency: Latency, flow: Promised) -> str:
+def _latency_text(latency: Latency, flow: FlowSloResult) -> str:
     target = f"(SLO {show(latency.target, 's')})"
     if flow.saturated:
         return f"no estimate while '{flow.saturated[0].component}' is saturated {target}"
@@ -227,13 +227,13 @@ def _latency_text(latency: Latency, flow: Promised) -> str:
     )
 
 
-def outage_results(flow: Promised) -> Iterator[Result]:
+def outage_results(flow: FlowSloResult) -> Iterator[SloRow]:
     """Yield how often the flow stays within its error budget, and its outages. The detail is empty if unknown."""
-    yield Result("Within budget", _windows_text(flow))
-    yield Result("Outages", " to ".join(outage_cases(flow)))
+    yield SloRow("Within budget", _windows_text(flow))
+    yield SloRow("Outages", " to ".join(outage_cases(flow)))
 
 
-def windows_met_text(flow: Promised) -> str:
+def windows_met_text(flow: FlowSloResult) -> str:
     """Return the share of windows in which the flow meets its target, or "" if it is unknown or too wide a range."""
     if flow.kept is None or _is_chance_too_wide(flow):
         return ""
@@ -246,26 +246,26 @@ def windows_met_text(flow: Promised) -> str:
     return _format_range((low, high))
 
 
-def _is_chance_too_wide(flow: Promised) -> bool:
+def _is_chance_too_wide(flow: FlowSloResult) -> bool:
     if flow.kept is None:
         return False
     lowest, highest = flow.kept
     return highest - lowest > _WIDEST_CHANCE
 
 
-def _is_outage_rate_too_wide(flow: Promised) -> bool:
+def _is_outage_rate_too_wide(flow: FlowSloResult) -> bool:
     fewest_per_year, most_per_year = flow.breaks
     return flow.spends is not None and most_per_year > _WIDEST_RATIO * fewest_per_year
 
 
-def missing_recovery_times(flow: Promised) -> list[str]:
+def missing_recovery_times(flow: FlowSloResult) -> list[str]:
     """Return the fields that would narrow the ranges that are too wide to show, the most effective first."""
     if not _is_chance_too_wide(flow) and not _is_outage_rate_too_wide(flow):
         return []
     return list(dict.fromkeys(spender.repair_field for spender in flow.spenders if spender.repair_field))
 
 
-def _windows_text(flow: Promised) -> str:
+def _windows_text(flow: FlowSloResult) -> str:
     share = windows_met_text(flow)
     if flow.window is None or not share:
         return ""
@@ -275,7 +275,7 @@ def _windows_text(flow: Promised) -> str:
     return f"{share} of {windows}" + (", excluding provider incidents" if rounded_at_slas(flow) else "")
 
 
-def outage_cases(flow: Promised) -> list[str]:
+def outage_cases(flow: FlowSloResult) -> list[str]:
     """Return the outage rate and average length. Without recovery times: few long outages, and many short ones."""
     allowed = _allowed_downtime(flow)
     if allowed is None or flow.spends is None or not flow.breaks[1] or has_unknown_parts(flow):
@@ -289,13 +289,13 @@ def outage_cases(flow: Promised) -> list[str]:
     return list(dict.fromkeys(cases))
 
 
-def downtime_sources(flow: Promised) -> Result:
+def downtime_sources(flow: FlowSloResult) -> SloRow:
     shares = ", ".join(f"{name} {share:.0%}" for name, share in _largest_shares(flow))
     scope = " (of the known downtime)" if shares and has_unknown_parts(flow) else ""
-    return Result("Downtime from", shares + scope)
+    return SloRow("Downtime from", shares + scope)
 
 
-def _largest_shares(flow: Promised) -> list[tuple[str, float]]:
+def _largest_shares(flow: FlowSloResult) -> list[tuple[str, float]]:
     """Return the largest sources of downtime with their shares, each source once."""
     shares: dict[str, float] = {}
     # A datastore may cause downtime both as a whole and through its leader.

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from archlint.phrases import listed, listed_names
-from archlint.queries.slo import Objectives, Promised
+from archlint.queries.slo import FlowSloResult, Objectives
 from archlint.report import RenderOptions
 from archlint.report.analysis.layout import PLAIN, TRUNCATED_ROWS, assumption_notes, bullets, paragraph, screen, section
 from archlint.report.analysis.slo_notes import flow_notes, general_advice
@@ -16,7 +16,7 @@ from archlint.report.analysis.slo_results import (
     NO_FLOWS,
     NO_SLO,
     SUMMARIES,
-    Result,
+    SloRow,
     availability_result,
     budget_result,
     downtime_sources,
@@ -49,7 +49,7 @@ def slo_text(objectives: Objectives, options: RenderOptions = PLAIN) -> str:
     return screen(_summary_lines(objectives.flows, options), *blocks, section("Notes", last_notes, options))
 
 
-def _summary_lines(flows: Sequence[Promised], options: RenderOptions) -> Iterator[str]:
+def _summary_lines(flows: Sequence[FlowSloResult], options: RenderOptions) -> Iterator[str]:
     """Yield a line for each verdict with the flows that have it, the worst first."""
     verdicts = [(flow, worst_verdict(flow)) for flow in flows if not flow.saturated]
     groups = [([f"'{flow.flow}'" for flow in flows if flow.saturated], _OVERLOADED, MISSED.role)]
@@ -61,7 +61,7 @@ def _summary_lines(flows: Sequence[Promised], options: RenderOptions) -> Iterato
             yield from paragraph(f"{listed(names, most=6)} {plural if len(names) > 1 else singular}.", options, role)
 
 
-def _name_with_targets(flow: Promised, verdict: Cell) -> str:
+def _name_with_targets(flow: FlowSloResult, verdict: Cell) -> str:
     """Return the quoted name, with the targets that are missed or uncertain if the flow has several."""
     results = (availability_result(flow), *target_results(flow))
     if verdict in (LIKELY, MET, NO_SLO) or len(results) == 1:
@@ -69,7 +69,7 @@ def _name_with_targets(flow: Promised, verdict: Cell) -> str:
     return f"'{flow.flow}' ({', '.join(result.label.lower() for result in results if result.verdict == verdict)})"
 
 
-def _flow_tables(flows: Sequence[Promised], options: RenderOptions) -> Iterator[list[str]]:
+def _flow_tables(flows: Sequence[FlowSloResult], options: RenderOptions) -> Iterator[list[str]]:
     """Yield a table for each flow. All have the same rows: those that at least one flow has a value for."""
     targets = list(dict.fromkeys(result.label for flow in flows for result in target_results(flow)))
     results_by_flow = [_results(flow, targets) for flow in flows]
@@ -87,18 +87,18 @@ def _flow_tables(flows: Sequence[Promised], options: RenderOptions) -> Iterator[
         yield table(columns, rows, options, "  ")
 
 
-def _results(flow: Promised, targets: Sequence[str]) -> list[Result]:
+def _results(flow: FlowSloResult, targets: Sequence[str]) -> list[SloRow]:
     by_label = {result.label: result for result in target_results(flow)}
     return [
         availability_result(flow),
         budget_result(flow),
-        *(by_label.get(label, Result(label, "", NO_SLO)) for label in targets),
+        *(by_label.get(label, SloRow(label, "", NO_SLO)) for label in targets),
         downtime_sources(flow),
         *outage_results(flow),
     ]
 
 
-def _row(result: Result) -> Row:
+def _row(result: SloRow) -> Row:
     if result.verdict is None:
         return result.label, "", result.detail or Cell("no estimate", "faint")
     return result.label, result.verdict, result.detail

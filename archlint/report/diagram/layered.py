@@ -36,7 +36,7 @@ ROOM, JOINING = 8.0, 4
 
 
 @dataclass(frozen=True, slots=True)
-class Piece:
+class LineSegment:
     """A line that is drawn once, for one edge or as a segment that several edges share.
 
     `arrives`: it ends at their target. `joins`: other pieces may overlap its end, but not its start.
@@ -56,7 +56,7 @@ class Layout:
     """
 
     corners: dict[Node, Point]
-    pieces: list[Piece]
+    pieces: list[LineSegment]
     bands: Bands
     left: float
     width: float
@@ -190,7 +190,7 @@ def _link_points(
     return points
 
 
-def _piece_of_link(link: Link, edges: Sequence[int], points: list[Point], trunk: Trunk) -> Piece:
+def _piece_of_link(link: Link, edges: Sequence[int], points: list[Point], trunk: Trunk) -> LineSegment:
     """Return a link as a piece to draw, with its points in the direction of the call."""
     arrives = not isinstance(link.left if link.back else link.right, Waypoint)
-    return Piece(tuple(edges), points[::-1] if link.back else points, arrives, joins=trunk.gathers != link.back)
+    return LineSegment(tuple(edges), points[::-1] if link.back else points, arrives, joins=trunk.gathers != link.back)

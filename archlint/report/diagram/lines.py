@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from archlint.queries.graph import Line
-from archlint.report.diagram.layered import Piece
+from archlint.report.diagram.layered import LineSegment
 from archlint.report.diagram.tracks import path, path_length
 from archlint.report.style import escape_html as escape
 
@@ -55,7 +55,7 @@ def styles_of(lines: Iterable[Line]) -> Iterator[str]:
     return (style for style in VERBS if style in used)
 
 
-def draw_lines(lines: Sequence[Line], pieces: Iterable[Piece], hit: Collection[str], number: str) -> list[str]:
+def draw_lines(lines: Sequence[Line], pieces: Iterable[LineSegment], hit: Collection[str], number: str) -> list[str]:
     """Return an SVG path for each piece. Pieces between components in `hit` come last, so that they are on top."""
     lower = list[str]()
     upper = list[str]()

@@ -9,8 +9,8 @@ from typing import Any
 from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.suppression.baseline import Baseline, Entry
 from archlint.engine.suppression.baseline_file import row_of
-from archlint.engine.suppression.baseline_update import Comparison, Update
-from archlint.engine.suppression.stale_entries import Unjudged
+from archlint.engine.suppression.baseline_update import BaselineComparison, Update
+from archlint.engine.suppression.stale_entries import UncheckedPart
 from archlint.files.shell import shell_words
 from archlint.phrases import counted
 from archlint.report.findings.folding import place_of
@@ -18,7 +18,7 @@ from archlint.report.findings.json_report import json_number
 from archlint.report.style import visible
 
 _MOST_NAMED = 3
-_KEPT_BECAUSE: dict[Unjudged, str] = {
+_KEPT_BECAUSE: dict[UncheckedPart, str] = {
     "project": "from a project that wasn't checked",
     "production": "from a production environment that wasn't checked",
     "file": "whose files were not all read",
@@ -26,7 +26,7 @@ _KEPT_BECAUSE: dict[Unjudged, str] = {
 }
 
 
-def as_json(compared: Comparison) -> str:
+def as_json(compared: BaselineComparison) -> str:
     """Return the comparison as JSON. It is with the baseline as it was before any write."""
     baseline = compared.baseline
     document = {
@@ -40,7 +40,7 @@ def as_json(compared: Comparison) -> str:
             if (entry := compared.match.entry_of(finding))
         ],
         "stale": [row_of(entry) for entry in compared.stale],
-        "unjudged": [row_of(entry) for entry in compared.unjudged],
+        "unjudged": [row_of(entry) for entry in compared.unchecked],
         "errors": [_finding_json(finding) for finding in compared.errors],
     }
     return json.dumps(document, ensure_ascii=False, allow_nan=False, indent=1) + "\n"
@@ -61,12 +61,12 @@ def _finding_json(finding: ReportedFinding) -> dict[str, Any]:
     }
 
 
-def as_text(compared: Comparison) -> str:
+def as_text(compared: BaselineComparison) -> str:
     """Return the comparison as text: a line for each difference, then the counts."""
     return "".join(f"{line}\n" for line in (*_difference_lines(compared), _summary_line(compared)))
 
 
-def _difference_lines(compared: Comparison) -> Iterator[str]:
+def _difference_lines(compared: BaselineComparison) -> Iterator[str]:
     for finding in compared.errors:
         yield f"can't be baselined: {_finding_line(finding)}"
     for finding in compared.missing:
@@ -88,7 +88,7 @@ def _entry_line(entry: Entry) -> str:
     return visible(f"{entry.code} {entry.system} {entry.route} ({entry.fingerprint})")
 
 
-def _summary_line(compared: Comparison) -> str:
+def _summary_line(compared: BaselineComparison) -> str:
     """Return the baseline's name, with the number of differences of each kind or with "up to date"."""
     baseline = compared.baseline
     counts = (
@@ -98,7 +98,7 @@ def _summary_line(compared: Comparison) -> str:
         (len(compared.stale), "stale"),
     )
     counts_text = ", ".join(f"{count:,} {name}" for count, name in counts if count) or "up to date"
-    return f"{visible(baseline.name)}: {counts_text}; {entry_count_text(baseline)}{unjudged_suffix(compared)}"
+    return f"{visible(baseline.name)}: {counts_text}; {entry_count_text(baseline)}{unchecked_suffix(compared)}"
 
 
 def entry_count_text(baseline: Baseline) -> str:
@@ -106,13 +106,13 @@ def entry_count_text(baseline: Baseline) -> str:
     return "1 entry" if count == 1 else f"{count:,} entries"
 
 
-def unjudged_suffix(compared: Comparison) -> str:
+def unchecked_suffix(compared: BaselineComparison) -> str:
     """Return ", N of them not checked in this run", or "" if all entries were checked."""
-    count = len(compared.unjudged)
+    count = len(compared.unchecked)
     return f", {count:,} of them not checked in this run" if count else ""
 
 
-def as_change(action: str, update: Update, compared: Comparison, sources: str = "") -> str:
+def as_change(action: str, update: Update, compared: BaselineComparison, sources: str = "") -> str:
     """Return how many entries a write or a prune added, removed, changed and kept, and the next step.
 
     `sources` holds the arguments with which `check` reads the same files of other tools.
@@ -120,7 +120,7 @@ def as_change(action: str, update: Update, compared: Comparison, sources: str = 
     after = update.baseline
     counts = ((update.added, "added"), (update.removed, "removed"), (update.changed, "changed"))
     counts_text = ", ".join(f"{count:,} {name}" for count, name in counts if count) or "nothing changed"
-    lines = [f"{visible(after.name)} {action}: {counts_text}; {entry_count_text(after)}{unjudged_suffix(compared)}"]
+    lines = [f"{visible(after.name)} {action}: {counts_text}; {entry_count_text(after)}{unchecked_suffix(compared)}"]
     lines += _kept_lines(compared)
     if action == "written" and update.added:
         lines.append(f"next: archlint check {visible(sources)}--baseline {visible(shell_words(after.name))}")
@@ -130,10 +130,10 @@ def as_change(action: str, update: Update, compared: Comparison, sources: str = 
     return "".join(f"{line}\n" for line in lines)
 
 
-def _kept_lines(compared: Comparison) -> Iterator[str]:
+def _kept_lines(compared: BaselineComparison) -> Iterator[str]:
     """Yield a line for each reason to keep entries without a finding, with their count and what was not checked."""
-    groups: dict[Unjudged, list[str]] = {}
-    for entry, part in compared.unjudged.items():
+    groups: dict[UncheckedPart, list[str]] = {}
+    for entry, part in compared.unchecked.items():
         names = {"project": entry.project, "production": entry.production, "file": entry.file, "check": entry.code}
         groups.setdefault(part, []).append(names[part])
     for part, group in sorted(groups.items()):

@@ -15,14 +15,14 @@ _FILES_NAMED = 5
 _PARTS_NAMED = 5
 
 
-def not_judged_line(verdict: FileVerdict, files: str = "") -> str:
+def unchecked_file_line(verdict: FileVerdict, files: str = "") -> str:
     """Return why a file was not checked, with advice. `files` replaces the name of the file."""
     # A backtick in a file name would pair up with one in the advice, and garble the line to paste.
     names = (files or verdict.file).replace("`", r"\x60")
     return f"Not checked: {names} ({verdict.reason}). {as_sentence(verdict.full_advice)}"
 
 
-def not_judged_lines(report: Report, most: int | None = None, most_files: int = _FILES_NAMED) -> Iterator[str]:
+def unchecked_file_lines(report: Report, most: int | None = None, most_files: int = _FILES_NAMED) -> Iterator[str]:
     """Yield a line for each unchecked file, then one for the `exclude` line that they share.
 
     With `most`, files with the same reason share a line, and groups after the first `most` are only counted.
@@ -30,7 +30,7 @@ def not_judged_lines(report: Report, most: int | None = None, most_files: int = 
     """
     listed = report.not_judged if most is None else report.unchecked_files
     verdicts = [replace(verdict, exclude_step="") for verdict in listed]
-    yield from map(not_judged_line, verdicts) if most is None else _grouped_lines(verdicts, most, most_files)
+    yield from map(unchecked_file_line, verdicts) if most is None else _grouped_lines(verdicts, most, most_files)
     if step := next(filter(None, (verdict.exclude_step for verdict in report.not_judged)), ""):
         yield as_sentence(step) if most is None else short_exclude_step(step, report)
 
@@ -49,7 +49,7 @@ def _grouped_lines(verdicts: Sequence[FileVerdict], most: int, most_files: int) 
         by_reason.setdefault((verdict.reason, verdict.advice), []).append(verdict)
     groups = list(by_reason.values())
     for group in groups[:most]:
-        yield not_judged_line(group[0], _file_names(group, most_files))
+        yield unchecked_file_line(group[0], _file_names(group, most_files))
     if rest := sum(map(len, groups[most:])):
         yield f"Not checked: {rest:,} more (`--format concise` lists all)."
 

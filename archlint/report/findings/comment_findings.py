@@ -13,7 +13,7 @@ from archlint.report.findings.comment_text import Writer, bullets, code_of, cut,
 from archlint.report.findings.edits import name_of, sentence_of
 from archlint.report.findings.fix_choices import CHOOSE_ONE, choices_of, shared_advice
 from archlint.report.findings.folding import separate_repeats, subject_of
-from archlint.report.findings.notes import figures
+from archlint.report.findings.notes import calculation
 
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import ListedEdit
@@ -190,7 +190,9 @@ class Findings:
         finding = group.finding
         text = self._writer.text
         already_shown = {(row.name, row.text) for row in finding.evidence if row.is_refusal}
-        items = [text(f"{label}: {value}") for label, value in figures(finding) if (label, value) not in already_shown]
+        items = [
+            text(f"{label}: {value}") for label, value in calculation(finding) if (label, value) not in already_shown
+        ]
         # The finding itself names its repeats.
         named = {(repeat.file, repeat.place) for repeat in finding.repeats}
         related = (other for other in finding.related if (other.file, other.place) not in named)

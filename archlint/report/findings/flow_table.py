@@ -66,7 +66,7 @@ def _row(change: FlowChange, *, has_cost: bool) -> _Row:
     cells = {column: _cell(change, column) for column in _COLUMNS}
     if not has_cost:  # the line on the system's cost says it for its only flow
         cells[_COST] = _Cell()
-    if change.after is not None and change.after.promised.met is False:
+    if change.after is not None and change.after.slo.met is False:
         cells[_SLO] = replace(cells[_SLO], text=f"{cells[_SLO].text} (missed)")
     return _Row(change.flow, cells)
 
@@ -92,8 +92,8 @@ def _differs_only_by_slo(change: FlowChange, column: _Column) -> bool:
     """Return whether both availabilities are equal when rounded for the same SLO."""
     if column not in (_AVAILABILITY, _AT_SLAS) or change.before is None or change.after is None:
         return False
-    with_new_slo = replace(change.before.promised, availability=change.after.promised.availability)
-    before = column.describe(replace(change.before, promised=with_new_slo))
+    with_new_slo = replace(change.before.slo, availability=change.after.slo.availability)
+    before = column.describe(replace(change.before, slo=with_new_slo))
     after = column.describe(change.after)
     if isinstance(before, RoundedAvailability) and isinstance(after, RoundedAvailability):
         return before.ignoring_near_miss() == after.ignoring_near_miss()
@@ -101,38 +101,38 @@ def _differs_only_by_slo(change: FlowChange, column: _Column) -> bool:
 
 
 def _objective_cell(flow: FlowSummary) -> str:
-    return "" if flow.promised.availability is None else nines(flow.promised.availability)
+    return "" if flow.slo.availability is None else nines(flow.slo.availability)
 
 
 def _availability_cell(flow: FlowSummary) -> RoundedAvailability | str:
-    return _failure_text(flow) or rounded_estimate(flow.promised)
+    return _failure_text(flow) or rounded_estimate(flow.slo)
 
 
 def _at_slas_cell(flow: FlowSummary) -> RoundedAvailability | str:
     if _failure_text(flow):
         return ""
-    return rounded_at_slas(flow.promised) or ""
+    return rounded_at_slas(flow.slo) or ""
 
 
 def _chance_cell(flow: FlowSummary) -> str:
     """Return the share of windows in which the flow meets its target, or why the flow fails."""
-    if flow.promised.availability is None:
+    if flow.slo.availability is None:
         return ""
-    return _failure_text(flow) or windows_met_text(flow.promised)
+    return _failure_text(flow) or windows_met_text(flow.slo)
 
 
 def _failure_text(flow: FlowSummary) -> str:
     """Return why a flow fails whatever its availability says: overload or a missing host. Else return ""."""
     if flow.is_cut:
         return "calls a removed host"
-    return "overloaded at peak" if flow.promised.saturated else ""
+    return "overloaded at peak" if flow.slo.saturated else ""
 
 
 def _first_limit_cell(flow: FlowSummary) -> str:
     """Return the multiple of the peak at which the flow's bottleneck is saturated, and its name."""
-    if flow.wall is None:
+    if flow.bottleneck is None:
         return "over 10x" if flow.measured else ""
-    return f"{_format_multiple(flow.wall)} ({flow.wall.component})"
+    return f"{_format_multiple(flow.bottleneck)} ({flow.bottleneck.component})"
 
 
 def _format_multiple(limit: CapacityLimit) -> str:

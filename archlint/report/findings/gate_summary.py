@@ -163,7 +163,7 @@ def change_lines(report: Report, since: Since, most_revealed: int | None = None)
         yield with_changed_values(f"{line} {why_not_blocking(reason)}", finding)
     if most_revealed is not None and len(revealed) > most_revealed:
         yield f"Not blocking: {len(revealed) - most_revealed:,} more (`--format concise` lists all)."
-    yield from unjudged_lines(since)
+    yield from no_longer_checked_lines(since)
     if since.named_edits:
         from archlint.report.findings.edits import named_edit_lines
 
@@ -189,7 +189,7 @@ def with_changed_values(text: str, finding: ReportedFinding) -> str:
     return f"{text} {changed_values(finding)}" if finding.edits else text
 
 
-def unjudged_lines(since: Since) -> Iterator[str]:
+def no_longer_checked_lines(since: Since) -> Iterator[str]:
     """Yield a line for each old finding that only disappeared because a value was deleted or relaxed."""
     for unchecked in since.no_longer_judged:
         if unchecked.edits:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
-from archlint.report.findings.changed_files import not_judged_line
+from archlint.report.findings.changed_files import unchecked_file_line
 from archlint.report.findings.code_notes import change_note_line
 from archlint.report.findings.gate_summary import documented_findings, documented_line, noted_waivers
 from archlint.report.footer import all_notes, fault_line
@@ -62,7 +62,7 @@ def _notice(text: str, file: str, line: int, level: str = "notice") -> str:
 
 def _unchecked_file_warning(verdict: FileVerdict, report: Report) -> str:
     properties = {"file": visible(report.location_of(verdict.file)), "title": "archlint"}
-    return _workflow_command("warning", properties, visible(not_judged_line(verdict)))
+    return _workflow_command("warning", properties, visible(unchecked_file_line(verdict)))
 
 
 def _annotation(finding: ReportedFinding, report: Report) -> str:

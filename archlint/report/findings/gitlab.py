@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from archlint.engine.findings.fingerprint import fingerprint
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
-from archlint.report.findings.changed_files import not_judged_line
+from archlint.report.findings.changed_files import unchecked_file_line
 from archlint.report.findings.code_notes import change_note_line
 from archlint.report.style import visible
 
@@ -40,7 +40,7 @@ def render(report: Report, options: RenderOptions) -> str:
 def _unchecked_file_issue(verdict: FileVerdict, report: Report) -> dict[str, Any]:
     path = report.location_of(verdict.file).removeprefix("./")
     return {
-        "description": visible(not_judged_line(verdict)),
+        "description": visible(unchecked_file_line(verdict)),
         "check_name": "not-judged",
         "fingerprint": fingerprint("not-judged", "", "", path),
         "severity": "info",

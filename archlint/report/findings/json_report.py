@@ -24,7 +24,7 @@ if TYPE_CHECKING:
         ReportedFinding,
         Since,
         Summary,
-        UnjudgedFinding,
+        UncheckedFinding,
     )
     from archlint.files.inventory import Contents
     from archlint.fix import Precaution
@@ -115,7 +115,7 @@ def _code_notes_json(report: Report) -> Iterator[dict[str, object]]:
         }
 
 
-def _unchecked_finding_json(unchecked: UnjudgedFinding) -> dict[str, object]:
+def _unchecked_finding_json(unchecked: UncheckedFinding) -> dict[str, object]:
     old = unchecked.finding
     paths = [edit.path for edit in unchecked.edits]
     return {"code": old.code, "message": old.full_message, "fingerprint": old.fingerprint, "edits": paths}

@@ -10,10 +10,10 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from archlint.engine.exit_codes import fails_as_not_judged
+from archlint.engine.exit_codes import fails_as_unchecked
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.records import dataclass
-from archlint.report.findings.changed_files import not_judged_line
+from archlint.report.findings.changed_files import unchecked_file_line
 from archlint.report.findings.notes import notes
 from archlint.report.footer import fault_line
 from archlint.report.style import visible
@@ -82,10 +82,10 @@ def _suites(report: Report) -> Iterator[_Suite]:
 
 def _unchecked_file_suites(report: Report, options: RenderOptions) -> Iterator[_Suite]:
     """Yield a suite for each unchecked file: failed if that fails the run, otherwise skipped."""
-    fails = fails_as_not_judged(report, options.fail_on)
+    fails = fails_as_unchecked(report, options.fail_on)
     for verdict in report.not_judged:
         file = report.location_of(verdict.file)
-        message = f'message="{_escape(not_judged_line(verdict))}"'
+        message = f'message="{_escape(unchecked_file_line(verdict))}"'
         outcome = f'<failure type="not-judged" {message}/>' if fails else f"<skipped {message}/>"
         yield _Suite(file, [_case(file, "not judged", outcome, file=file)], failures=int(fails), skipped=int(not fails))
 

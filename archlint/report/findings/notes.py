@@ -30,10 +30,10 @@ def notes(finding: ReportedFinding) -> Iterator[Note]:
 def reasons(finding: ReportedFinding) -> Iterator[Note]:
     """Yield the notes that explain a finding: its edits, then its calculation."""
     yield from (("edit", edit.text) for edit in finding.edits)
-    yield from figures(finding)
+    yield from calculation(finding)
 
 
-def figures(finding: ReportedFinding) -> Iterator[Note]:
+def calculation(finding: ReportedFinding) -> Iterator[Note]:
     """Yield the evidence of a finding, its formula, and the values that clear it."""
     yield from ((row.name, row.text) for row in finding.evidence)
     if finding.formula:

@@ -28,7 +28,7 @@ _LEAST_ROOM = FEWEST_QUESTIONS * (_QUESTION_SIZE + _FEWEST_ANSWERS)
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
+class ShownQuestions:
     """The questions of a screen. Each of the `groups` is asked as one question, with up to `most_answers` lines.
 
     `left` counts the groups that are known not to fit. `waits_for_fix` means that findings hold back a question.
@@ -51,7 +51,7 @@ class Asked:
         return _size(self.groups, self.most_answers)
 
 
-def choose_questions(report: Report, room: int = ROOM) -> Asked:
+def choose_questions(report: Report, room: int = ROOM) -> ShownQuestions:
     """Return the first questions that fit into the room.
 
     A field is not asked for if the Fix of one of the findings says what to write there.
@@ -70,7 +70,7 @@ def choose_questions(report: Report, room: int = ROOM) -> Asked:
             break
     shown = groups[:count]
     limit = _answer_limit(shown, room)
-    return Asked(shown, limit, len(groups) - count, waits_for_fix, overflows=_size(shown, limit) > room)
+    return ShownQuestions(shown, limit, len(groups) - count, waits_for_fix, overflows=_size(shown, limit) > room)
 
 
 def grouped(questions: Iterable[Question]) -> list[list[Question]]:

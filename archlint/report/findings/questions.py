@@ -11,7 +11,7 @@ from archlint.knowledge.questions import shared_questions
 from archlint.phrases import counted
 from archlint.records import replace
 from archlint.report.findings.block import INDENT, paragraph
-from archlint.report.findings.question_choice import Asked, grouped
+from archlint.report.findings.question_choice import ShownQuestions, grouped
 from archlint.report.findings.question_progress import line_after_questions, line_without_questions
 from archlint.report.style import paint, visible, wrapped
 
@@ -24,7 +24,7 @@ CHANGE_HEADING = "Questions about this change"
 _ANSWER_INDENT = INDENT * 2
 
 
-def question_lines(report: Report, asked: Asked, options: RenderOptions) -> list[str]:
+def question_lines(report: Report, asked: ShownQuestions, options: RenderOptions) -> list[str]:
     """Return the section "Missing information". With `--show-unknown` it is long, and all other questions follow."""
     if options.show_unknown:
         return _all_questions(report, asked, options)
@@ -46,7 +46,7 @@ def change_question_lines(report: Report, options: RenderOptions) -> list[str]:
     return [*lines, *paragraph(how_to_answer(report, questions, options), options), ""]
 
 
-def _first_questions(report: Report, asked: Asked, options: RenderOptions) -> list[str]:
+def _first_questions(report: Report, asked: ShownQuestions, options: RenderOptions) -> list[str]:
     names_files = len(_manifests(report, asked.questions)) > 1
     lines = [paint(_HEADING, "strong", options.color)]
     for group in asked.groups:
@@ -60,7 +60,7 @@ def _first_questions(report: Report, asked: Asked, options: RenderOptions) -> li
     return [*lines, *paragraph(ending, options), ""]
 
 
-def _all_questions(report: Report, asked: Asked, options: RenderOptions) -> list[str]:
+def _all_questions(report: Report, asked: ShownQuestions, options: RenderOptions) -> list[str]:
     first = [question for group in asked.groups for question in group]
     shown = {(question.system, question.path) for question in first}
     others = [question for question in report.questions if (question.system, question.path) not in shown]

@@ -12,12 +12,12 @@ from urllib.parse import quote
 
 from archlint.engine.reporting.causes import merge_repeats
 from archlint.manifest.text.reader import Document, read
-from archlint.report.findings.changed_files import not_judged_lines
+from archlint.report.findings.changed_files import unchecked_file_lines
 from archlint.report.findings.code_notes import change_note_lines
 from archlint.report.findings.gate_summary import caution_line
 from archlint.report.findings.json_report import json_number
 from archlint.report.findings.notes import advice, reasons
-from archlint.report.findings.sarif_rules import LEVELS, Components, components_of
+from archlint.report.findings.sarif_rules import LEVELS, ToolComponents, components_of
 from archlint.report.footer import all_notes, fault_line
 
 if TYPE_CHECKING:
@@ -52,14 +52,14 @@ def render(report: Report, options: RenderOptions) -> str:
     return _to_json({"$schema": SCHEMA, "version": "2.1.0", "runs": [run]}, _EXPANDED_DEPTH) + "\n"
 
 
-def _invocation(report: Report, components: Components) -> Object:
+def _invocation(report: Report, components: ToolComponents) -> Object:
     """Return the SARIF invocation: whether the run succeeded, with its faults and notes."""
     cautions = report.since.cautions if report.since else ()
     return {
         "executionSuccessful": not report.faults,
         "toolExecutionNotifications": [
             *(_fault_notification(fault, components) for fault in report.faults),
-            *({"level": "warning", "message": {"text": _escape_links(line)}} for line in not_judged_lines(report)),
+            *({"level": "warning", "message": {"text": _escape_links(line)}} for line in unchecked_file_lines(report)),
             *({"level": "note", "message": {"text": _escape_links(line)}} for line in change_note_lines(report)),
             *({"level": "note", "message": {"text": note}} for note in all_notes(report)),
             *({"level": "note", "message": {"text": _escape_links(caution_line(caution))}} for caution in cautions),
@@ -67,13 +67,13 @@ def _invocation(report: Report, components: Components) -> Object:
     }
 
 
-def _fault_notification(fault: Fault, components: Components) -> Object:
+def _fault_notification(fault: Fault, components: ToolComponents) -> Object:
     rule = {"associatedRule": components.reference(fault.name)} if fault.kind == "check" else {}
     return {"level": "error", "message": {"text": fault_line(fault)}, **rule}
 
 
 def _result(
-    finding: ReportedFinding, report: Report, components: Components, manifests: Mapping[str, Document]
+    finding: ReportedFinding, report: Report, components: ToolComponents, manifests: Mapping[str, Document]
 ) -> Object:
     """Return a finding as a SARIF result. It has one location, because GitHub uses only the first."""
     related = {"relatedLocations": list(_related_locations(finding, report))} if finding.related else {}

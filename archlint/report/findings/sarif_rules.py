@@ -38,7 +38,7 @@ _FAMILIES = {
 
 
 @dataclass(frozen=True, slots=True)
-class Components:
+class ToolComponents:
     """The SARIF tool components: the driver, then each distribution of plug-ins.
 
     `places` has the index of the component and the index of the rule for each code.
@@ -69,7 +69,7 @@ class Components:
         return {"id": code, "index": index, **component}
 
 
-def components_of(report: Report, findings: Sequence[ReportedFinding]) -> Components:
+def components_of(report: Report, findings: Sequence[ReportedFinding]) -> ToolComponents:
     """Return the tool components, with the rules of the listed findings and of the checks that failed."""
     # The pages of all rules would take megabytes.
     codes = {finding.code for finding in findings} | {fault.name for fault in report.faults}
@@ -82,7 +82,7 @@ def components_of(report: Report, findings: Sequence[ReportedFinding]) -> Compon
     origins = sorted({(rule.distribution, rule.version) for rule in report.rules if rule.distribution != BUILT_IN})
     parts = (driver, *(_extension(name, version, rules) for name, version in origins))
     places = {rule["id"]: (part, index) for part, tool in enumerate(parts) for index, rule in enumerate(tool["rules"])}
-    return Components(parts, places)
+    return ToolComponents(parts, places)
 
 
 def _extension(name: str, version: str, rules: Iterable[Rule]) -> Object:

@@ -74,14 +74,14 @@ def render(report: Report, options: RenderOptions) -> str:
         end[:0] = change_question_lines(report, options)
     if report.since is not None or report.summary.no_verdict:
         return "\n".join([*start, *_finding_lines(report, longer, sources, options), *unproven, *end]) + "\n"
-    from archlint.report.findings.question_choice import ROOM, Asked, choose_questions
+    from archlint.report.findings.question_choice import ROOM, ShownQuestions, choose_questions
     from archlint.report.findings.questions import question_lines
 
     room = ROOM - _size_of_other_parts(report, errors, len(findings) - len(ranked))
     shorter = _select(report, ranked, _USUALLY_WHOLE, options)
     # With this many findings, questions would only distract, and they cost trials.
     is_crowded = sum(_is_urgent(finding, options) for finding in ranked) > MOST_LISTED
-    asked = Asked(waits_for_fix=True) if is_crowded else choose_questions(report, room - shorter.size)
+    asked = ShownQuestions(waits_for_fix=True) if is_crowded else choose_questions(report, room - shorter.size)
     selection = _fitting(longer, shorter, room - asked.size, options) or _select(report, ranked, 1, options)
     body = _finding_lines(report, selection, sources, options)
     return "\n".join([*start, *body, *unproven, *question_lines(report, asked, options), *end]) + "\n"

@@ -10,7 +10,7 @@ from archlint.engine import exit_codes
 from archlint.manifest.field_paths import split_route
 from archlint.phrases import as_sentence, counted
 from archlint.plugin import INFO
-from archlint.report.findings.changed_files import not_judged_lines, short_exclude_step, unused_lines
+from archlint.report.findings.changed_files import short_exclude_step, unchecked_file_lines, unused_lines
 from archlint.report.findings.not_checked import not_checked_in_short
 from archlint.report.footer import (
     counts_line,
@@ -95,7 +95,7 @@ def _change_and_assumptions(report: Report) -> Iterator[str]:
         yield from change_lines(report, report.since, _REVEALED)
     yield from other_system_lines(report)
     yield from unused_lines(report)
-    yield from not_judged_lines(report, _REASONS_SHOWN)
+    yield from unchecked_file_lines(report, _REASONS_SHOWN)
     yield from (f"assumed: {assumption}" for assumption in report.assumptions)
 
 
@@ -111,10 +111,10 @@ def _not_read(report: Report) -> Iterator[str]:
     """Yield the productions and files that the verdict says nothing about."""
     if report.inventory is None:
         return
-    from archlint.report.inventory import productions_not_judged, what_was_not_read
+    from archlint.report.inventory import unchecked_production_lines, what_was_not_read
 
     if report.since is None:
-        yield from productions_not_judged(report.inventory)
+        yield from unchecked_production_lines(report.inventory)
     yield from what_was_not_read(
         report.inventory, with_environments=bool(report.summary.no_verdict), step=_exclude_step(report)
     )

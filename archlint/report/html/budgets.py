@@ -9,7 +9,7 @@ from archlint.analysis.spending import Spender
 from archlint.phrases import as_sentence, counted
 from archlint.plugin import show
 from archlint.queries.review import Review
-from archlint.queries.slo import Promised
+from archlint.queries.slo import FlowSloResult
 from archlint.report.analysis.slo_notes import flow_notes, general_advice
 from archlint.report.analysis.slo_results import availability_result, has_unknown_parts, outage_results, target_results
 from archlint.report.analysis.words import rough_time
@@ -38,13 +38,13 @@ def budgets(review: Review) -> Html | str:
     )  # fmt: skip
 
 
-def _flow_block(flow: Promised, owners: Mapping[str, str]) -> Html:
+def _flow_block(flow: FlowSloResult, owners: Mapping[str, str]) -> Html:
     """Return a flow's name, its facts and its downtime chart."""
     rows = (tag("li", with_code(text)) for text in _facts(flow))
     return tag("div", tag("h3", flow.flow), tag("ul", rows, class_="plain facts"), _waterfall_chart(flow, owners))
 
 
-def _facts(flow: Promised) -> Iterator[str]:
+def _facts(flow: FlowSloResult) -> Iterator[str]:
     """Yield the results and notes of `archlint slo` that the chart doesn't show."""
     for result in (availability_result(flow), *target_results(flow), *outage_results(flow)):
         verdict = f" {result.verdict.text.lower()}" if result.verdict else ""
@@ -53,7 +53,7 @@ def _facts(flow: Promised) -> Iterator[str]:
     yield from map(as_sentence, dict.fromkeys((*flow_notes(flow), *general_advice(flow))))
 
 
-def _waterfall_chart(flow: Promised, owners: Mapping[str, str]) -> Html:
+def _waterfall_chart(flow: FlowSloResult, owners: Mapping[str, str]) -> Html:
     """Return a chart of the seconds that each part loses in 30 days, compared with the allowed downtime."""
     assert flow.availability is not None
     allowed = (1 - flow.availability) * THIRTY_DAYS

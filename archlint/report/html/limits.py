@@ -6,17 +6,17 @@ import math
 from collections.abc import Iterator
 
 from archlint.queries.bottlenecks import CapacityLimit
-from archlint.queries.headroom import MAX_MULTIPLE, Filling
+from archlint.queries.headroom import MAX_MULTIPLE, FillingDisk
 from archlint.queries.review import Review
 from archlint.report.analysis.headroom_text import (
     MESSAGES_CAN_WAIT,
     forecast_text,
     full_at_text,
     how_to_raise,
+    limit_notes,
     merge_by_date,
     projection_notes,
     usage_text,
-    wall_notes,
     when_passed,
 )
 from archlint.report.analysis.words import rough_share
@@ -30,9 +30,9 @@ SHOWN = 14
 
 def limits(review: Review) -> Html | str:
     """Return the section on capacity limits and filling disks, or "" if there are none."""
-    walls = review.headroom.limits
+    bottlenecks = review.headroom.limits
     disks = review.headroom.disks
-    if not walls and not disks:
+    if not bottlenecks and not disks:
         return ""
     ticks = tag(
         "td",
@@ -50,22 +50,22 @@ def limits(review: Review) -> Html | str:
     heads = (tag("td"), tag("td"), ticks, "Usage at peak", "Setting", "Projected")
     rows = [
         tuple(_limit_cells(limit) if isinstance(limit, CapacityLimit) else _disk_cells(limit))
-        for limit in merge_by_date(walls[:SHOWN], disks)
+        for limit in merge_by_date(bottlenecks[:SHOWN], disks)
     ]
-    hint = f"Run `archlint headroom` to see {len(walls) - SHOWN} more, up to {MAX_MULTIPLE:g}x peak load."
+    hint = f"Run `archlint headroom` to see {len(bottlenecks) - SHOWN} more, up to {MAX_MULTIPLE:g}x peak load."
     more = tag("p", with_code(hint), class_="note")
     lead = (
         "The multiple of peak load that saturates each resource. Dates are projected from the declared growth, if any."
     )
-    notes = wall_notes(walls[:SHOWN])
-    notes += projection_notes((*walls[:SHOWN], *disks))
+    notes = limit_notes(bottlenecks[:SHOWN])
+    notes += projection_notes((*bottlenecks[:SHOWN], *disks))
     if review.headroom.behind:
         notes.append(MESSAGES_CAN_WAIT)
     notes += (f"Assumes {load}" for load in review.headroom.assumed_loads[:SHOWN])
     return section(
         "headroom", "Headroom and bottlenecks", lead, table(heads, rows, "walls"),
         (tag("p", with_code(f"{note}."), class_="note") for note in notes),
-        more if len(walls) > SHOWN else "",
+        more if len(bottlenecks) > SHOWN else "",
     )  # fmt: skip
 
 
@@ -76,20 +76,20 @@ def _position(multiple: float) -> float:
     return 100 * (math.log(min(max(multiple, LEAST), MAX_MULTIPLE)) - low) / (high - low)
 
 
-def _limit_cells(wall: CapacityLimit) -> Iterator[Html]:
+def _limit_cells(limit: CapacityLimit) -> Iterator[Html]:
     """Yield the table cells of a capacity limit."""
-    ends = sorted((_position(wall.at), _position(1)))
-    past = "past" if wall.at < 1 else None
+    ends = sorted((_position(limit.at), _position(1)))
+    past = "past" if limit.at < 1 else None
     bar = tag("b", class_=past, style=f"left:{ends[0]:.2f}%;width:{ends[1] - ends[0]:.2f}%")
-    yield tag("td", full_at_text(wall), class_="n bad" if past else "n")
-    yield tag("th", wall.component, tag("span", f" {wall.resource_title}"), scope="row")
+    yield tag("td", full_at_text(limit), class_="n bad" if past else "n")
+    yield tag("th", limit.component, tag("span", f" {limit.resource_title}"), scope="row")
     yield tag("td", bar, class_="bar", style=f"--one:{_position(1):.2f}%")
-    yield tag("td", usage_text(wall), class_="why")
-    yield tag("td", tag("code", how_to_raise(wall), title=wall.field), class_="why")
-    yield tag("td", when_passed(wall), class_="bad" if past else None)
+    yield tag("td", usage_text(limit), class_="why")
+    yield tag("td", tag("code", how_to_raise(limit), title=limit.field), class_="why")
+    yield tag("td", when_passed(limit), class_="bad" if past else None)
 
 
-def _disk_cells(disk: Filling) -> Iterator[Html]:
+def _disk_cells(disk: FillingDisk) -> Iterator[Html]:
     """Yield the table cells of a filling disk. It has no bar, because data fills it, not load."""
     yield tag("td", class_="n")
     yield tag("th", disk.component, tag("span", " disk"), scope="row")

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from archlint.engine.findings.results import Question
 from archlint.knowledge.questions import shared_questions
 from archlint.phrases import counted
-from archlint.queries.obligations.answer import Row, group_by_experiment
+from archlint.queries.obligations.answer import ObligationRow, group_by_experiment
 from archlint.queries.obligations.model import State
 from archlint.queries.review import Review
 from archlint.report.findings.question_choice import choose_questions
@@ -66,7 +66,7 @@ def proofs_section(review: Review) -> Html | str:
     )  # fmt: skip
 
 
-def _experiment_cells(group: list[Row], review: Review) -> Iterator[Html]:
+def _experiment_cells(group: list[ObligationRow], review: Review) -> Iterator[Html]:
     """Yield the cells of an experiment: its first claim, state, method and hours of work."""
     first = group[0].obligation
     also = tag("p", other_claims_text(group), class_="soft") if len(group) > 1 else ""

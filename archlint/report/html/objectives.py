@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from archlint.phrases import counted, listed, listed_names
 from archlint.queries.headroom import MAX_MULTIPLE, Headroom
 from archlint.queries.review import Review
-from archlint.queries.slo import Promised
+from archlint.queries.slo import FlowSloResult
 from archlint.report.analysis.availability import nines
 from archlint.report.analysis.headroom_text import full_at_text
 from archlint.report.analysis.slo_results import (
@@ -28,7 +28,7 @@ LOSSES = 4
 _HEADS = ("Flow", "SLO", "Availability target", "Expected", "Single points of failure", "Max load (x peak)")
 
 
-def objectives_sentence(flows: Sequence[Promised]) -> tuple[str, bool]:
+def objectives_sentence(flows: Sequence[FlowSloResult]) -> tuple[str, bool]:
     """Return a sentence on the flows with the worst verdict, and whether any misses its SLO or is overloaded."""
     verdicts = [(flow.flow, worst_verdict(flow)) for flow in flows]
     for verdict, (singular, plural) in SUMMARIES.items():
@@ -66,7 +66,7 @@ def _single_losses(review: Review) -> dict[str, list[str]]:
     return losses
 
 
-def _stopped_by_text(flow: Promised, losses: Mapping[str, list[str]], review: Review) -> str:
+def _stopped_by_text(flow: FlowSloResult, losses: Mapping[str, list[str]], review: Review) -> str:
     if flow.flow not in review.ranked_flows:
         return "not analysed (a service, not a flow)"
     if flow.flow in losses:
@@ -77,7 +77,7 @@ def _stopped_by_text(flow: Promised, losses: Mapping[str, list[str]], review: Re
     return "none found"
 
 
-def _flow_cells(flow: Promised, stopped_by: str, headroom: Headroom) -> Iterator[Html]:
+def _flow_cells(flow: FlowSloResult, stopped_by: str, headroom: Headroom) -> Iterator[Html]:
     verdict = worst_verdict(flow)
     open_latencies = [f"{latency.quantile} unknown" for latency in flow.latencies if latency.met is None]
     reason = ", ".join(list(other_misses(flow)) or open_latencies)
@@ -95,11 +95,11 @@ def _flow_cells(flow: Promised, stopped_by: str, headroom: Headroom) -> Iterator
     yield _limit_cell(flow, headroom)
 
 
-def _limit_cell(flow: Promised, headroom: Headroom) -> Html:
+def _limit_cell(flow: FlowSloResult, headroom: Headroom) -> Html:
     """Return the cell with the first limit that the flow reaches as its load grows."""
-    wall = next((wall for wall in headroom.limits if flow.flow in wall.flows), None)
-    if wall is None:
+    limit = next((limit for limit in headroom.limits if flow.flow in limit.flows), None)
+    if limit is None:
         is_known = flow.flow in headroom.measured and headroom.is_complete
         return tag("td", f"over {MAX_MULTIPLE:g}x" if is_known else "unknown", data_head="Max load")
-    resource = tag("small", " ", breakable(wall.component), f" {wall.resource_title}")
-    return tag("td", full_at_text(wall), resource, class_="bad" if wall.at < 1 else None, data_head="Max load")
+    resource = tag("small", " ", breakable(limit.component), f" {limit.resource_title}")
+    return tag("td", full_at_text(limit), resource, class_="bad" if limit.at < 1 else None, data_head="Max load")

@@ -49,8 +49,8 @@ def summary(review: Review, fail_on: str) -> Html:
 def _headline(review: Review) -> Html:
     """Return the verdict on the objectives. A passed limit or an error follows, so that it is no all-clear."""
     text, is_missed = objectives_sentence(review.objectives.flows)
-    passed = [wall for wall in review.headroom.limits if wall.at < 1]
-    full = list(dict.fromkeys(wall.component for wall in passed if wall.resource != "budget"))
+    passed = [limit for limit in review.headroom.limits if limit.at < 1]
+    full = list(dict.fromkeys(limit.component for limit in passed if limit.resource != "budget"))
     errors = sum(finding.severity == ERROR for finding in distinct_findings(review.report.findings))
     harm = ""
     if full:
@@ -83,9 +83,9 @@ def _worst_loss(review: Review) -> tuple[Html, Html]:
 def _first_limit(review: Review) -> tuple[Html, Html]:
     """Return the verdict of `archlint headroom`, with the resource that is full first."""
     text, *others = verdict_sentences(review.headroom)
-    if review.headroom.behind and any(wall.resource == "consumers" for wall in review.headroom.limits[:1]):
+    if review.headroom.behind and any(limit.resource == "consumers" for limit in review.headroom.limits[:1]):
         others.append(MESSAGES_CAN_WAIT)
-    used = [f"{wall.component} {wall.resource_title}: {usage_text(wall)}" for wall in review.headroom.limits[:1]]
+    used = [f"{limit.component} {limit.resource_title}: {usage_text(limit)}" for limit in review.headroom.limits[:1]]
     unknown = review.headroom.unknown
     unstated = f"Capacity isn't declared for {listed_names(unknown, most=3)}" if unknown else ""
     return _fact("Headroom", "headroom" if used else None, f"{text}.", *others[:1], *used, unstated)

@@ -12,7 +12,7 @@ from collections.abc import Iterable
 from archlint.knowledge.questions import field_questions
 from archlint.manifest.schema import as_draft_07, as_text, each_subschema
 from archlint.report.pages.fields import (
-    Field,
+    DocumentedField,
     Schema,
     alternatives,
     example_of,
@@ -51,12 +51,12 @@ def editor_schema(technologies: Iterable[str]) -> str:
     return re.sub(r"\n(?=[\]}])", "", text)
 
 
-def _fields_by_definition() -> dict[str, dict[str, Field]]:
+def _fields_by_definition() -> dict[str, dict[str, DocumentedField]]:
     """Return, for each schema definition, the field whose page is shown for each of its keys.
 
     A definition serves many routes. Prefer a field that has a question, then the most usual one.
     """
-    fields: dict[str, dict[str, Field]] = {}
+    fields: dict[str, dict[str, DocumentedField]] = {}
     questions = field_questions()
     for field in sorted(manifest_fields().values(), key=lambda field: _sort_key(field, field.route in questions)):
         if field.key != "*":
@@ -64,13 +64,13 @@ def _fields_by_definition() -> dict[str, dict[str, Field]]:
     return fields
 
 
-def _sort_key(field: Field, has_question: bool) -> tuple[bool, bool, bool, int]:
+def _sort_key(field: DocumentedField, has_question: bool) -> tuple[bool, bool, bool, int]:
     """Return a key that puts fields with a question first, then services, then short routes; defaults come late."""
     section = field.route.partition(".")[0]
     return not has_question, section == "defaults", section != "services", field.route.count(".")
 
 
-def _with_page(schema: Schema, field: Field) -> Schema:
+def _with_page(schema: Schema, field: DocumentedField) -> Schema:
     """Return the schema with the field's page as hover text, and with its example if that starts with a digit."""
     question = field_questions().get(field.route)
     page = [field.description, f"Takes {field.values}."]

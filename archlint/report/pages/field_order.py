@@ -6,14 +6,14 @@ from collections.abc import Sequence
 from functools import cache
 
 from archlint.knowledge.parsing import rows_of
-from archlint.report.pages.fields import Field, route_without_names
+from archlint.report.pages.fields import DocumentedField, route_without_names
 
 USUAL = "Fields that most manifests use"
 _OTHERS = "Other fields"
 _KINDS_OF_DEFAULTS = {"call": "calls", "service": "services", "store": "datastores"}
 
 
-def group_fields(element: Field, parts: Sequence[Field]) -> dict[str, list[Field]]:
+def group_fields(element: DocumentedField, parts: Sequence[DocumentedField]) -> dict[str, list[DocumentedField]]:
     """Return the fields by heading. Those of a small mapping are one group, in the order of the language."""
     key = route_without_names(element.route).rpartition(".")[2]
     common_keys = _keys_by_row().get(_KINDS_OF_DEFAULTS.get(key, key))

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from archlint.knowledge.questions import field_questions
 from archlint.report.pages.explanation import Explanation
 from archlint.report.pages.field_order import group_fields
-from archlint.report.pages.fields import Field, manifest_fields, parts_of
+from archlint.report.pages.fields import DocumentedField, manifest_fields, parts_of
 
 if TYPE_CHECKING:
     from archlint.plugin import Check
@@ -21,7 +21,9 @@ _LABELS = {"known by": "source", "found in": "where to look", "worst answer": "w
 """The labels that differ from their JSON keys."""
 
 
-def explanation_of_field(field: Field, checks: Iterable[Check], others: Iterable[Field] = ()) -> Explanation:
+def explanation_of_field(
+    field: DocumentedField, checks: Iterable[Check], others: Iterable[DocumentedField] = ()
+) -> Explanation:
     """Return the page of a field. `others` are the fields that the topic can also mean."""
     question = field_questions().get(field.route)
     properties: dict[str, Any] = {"values": field.values, "example": question.example if question else field.example}
@@ -52,7 +54,7 @@ def explanation_of_field(field: Field, checks: Iterable[Check], others: Iterable
     )
 
 
-def readers(field: Field, checks: Iterable[Check]) -> list[str]:
+def readers(field: DocumentedField, checks: Iterable[Check]) -> list[str]:
     """Return the codes of the checks that name the field in their declaration, page or code."""
     quoted_name = re.compile(rf"""(["'`]){re.escape(field.own)}\1""")
     return [check.code for check in checks if field.own in check.needs or quoted_name.search(_source_code(check))]
@@ -66,7 +68,7 @@ def _source_code(check: Check) -> str:
     return "".join(linecache.getlines(code.co_filename)[code.co_firstlineno - 1 : last])
 
 
-def _with_other_meanings(field: Field, others: Iterable[Field]) -> list[Field]:
+def _with_other_meanings(field: DocumentedField, others: Iterable[DocumentedField]) -> list[DocumentedField]:
     """Return one field of `others` for each description that differs from that of `field`."""
     # The `timeout` of a job's call means the same as that of a service's call, and is listed once.
     first = {field.description: field}
@@ -75,12 +77,12 @@ def _with_other_meanings(field: Field, others: Iterable[Field]) -> list[Field]:
     return list(first.values())[1:]
 
 
-def _field_list(fields: Iterable[Field]) -> str:
+def _field_list(fields: Iterable[DocumentedField]) -> str:
     """Return a bullet for each field."""
     return "\n".join(_field_bullet(field.key, field) for field in fields)
 
 
-def _field_bullet(label: str, field: Field) -> str:
+def _field_bullet(label: str, field: DocumentedField) -> str:
     """Return a bullet with a field's description, its values and its subfields."""
     keys = ", ".join(part.key for part in parts_of(field))
     return f"- `{label}`: {field.description} Takes {field.values}." + (f" Fields: {keys}." if keys else "")

@@ -8,19 +8,19 @@ from functools import cache
 
 from archlint.knowledge.questions import field_questions
 from archlint.phrases import closest_name
-from archlint.report.pages.fields import Field, manifest_fields, parts_of
+from archlint.report.pages.fields import DocumentedField, manifest_fields, parts_of
 
 _BRACKETS = re.compile(r"\[[^\[\]]*\]")
 _USUAL_SECTIONS = ("services", "datastores", "flows")
 """Among fields with the same name, those in these sections come first."""
 
 
-def field_at(topic: str) -> Field | None:
+def field_at(topic: str) -> DocumentedField | None:
     """Return the field that a route most likely means, such as `services.shop.calls[ledger].timeout`, or None."""
     return next(iter(fields_named(topic)), None)
 
 
-def fields_named(topic: str) -> list[Field]:
+def fields_named(topic: str) -> list[DocumentedField]:
     """Return all fields that a route can mean, the most likely first."""
     words = _split_route(topic)
     if not words:

@@ -55,7 +55,7 @@ _KINDS = {
 
 
 @dataclass(frozen=True, slots=True)
-class Field:
+class DocumentedField:
     """A field of a manifest. `route` has `*` for names and list items; `parts` are the fields below it.
 
     `holder` is the definition in the schema that has the field, and empty for a section.
@@ -91,14 +91,14 @@ def installed_schema() -> Schema:
 
 
 @cache
-def manifest_fields() -> dict[str, Field]:
+def manifest_fields() -> dict[str, DocumentedField]:
     """Return all manifest fields by route, in the order of the schema."""
     schema = installed_schema()
     sections = (_walk_fields(route, value, schema["$defs"], ()) for route, value in schema["properties"].items())
     return {field.route: field for fields in sections for field in fields}
 
 
-def _walk_fields(route: str, schema: Schema, definitions: Schema, within: tuple[str, ...]) -> Iterator[Field]:
+def _walk_fields(route: str, schema: Schema, definitions: Schema, within: tuple[str, ...]) -> Iterator[DocumentedField]:
     """Yield the field at `route` and all fields below it. `within` names the enclosing definitions, to stop cycles."""
     arms = list(alternatives(schema, definitions))
     below = [
@@ -111,7 +111,9 @@ def _walk_fields(route: str, schema: Schema, definitions: Schema, within: tuple[
     example = example_of(schema, definitions)
     description = schema.get("description") or next((arm["description"] for _, arm in arms if "description" in arm), "")
     holder = within[-1] if within else ""
-    yield Field(route, description, values_of(schema, definitions), example, parts, holder, _main_field(schema))
+    yield DocumentedField(
+        route, description, values_of(schema, definitions), example, parts, holder, _main_field(schema)
+    )
     for path, child, name in below:
         yield from _walk_fields(path, child, definitions, (*within, name))
 
@@ -179,7 +181,7 @@ def _describe_values(name: str, schema: Schema, definitions: Schema) -> list[str
     return _KINDS.get(str(schema.get("type")), [])
 
 
-def parts_of(field: Field) -> list[Field]:
+def parts_of(field: DocumentedField) -> list[DocumentedField]:
     """Return the fields below a field. For a list or a mapping of names, return the fields of its items."""
     fields = manifest_fields()
     whole = field if field.parts else fields.get(f"{field.route}.*", field)

@@ -9,7 +9,7 @@ from textwrap import wrap
 from typing import Any
 
 from archlint.phrases import counted, listed
-from archlint.queries.obligations.answer import Row, count_states, group_by_experiment
+from archlint.queries.obligations.answer import ObligationRow, count_states, group_by_experiment
 from archlint.queries.obligations.guarantees import GuaranteeRow
 from archlint.queries.obligations.model import State
 from archlint.report.analysis.words import wrapped
@@ -30,7 +30,7 @@ COLORS = {State.FAILED: "error", State.NEVER: "warning", State.STALE: "warning",
 
 
 def as_text(
-    rows: Sequence[Row], today: datetime.date, *, guarantees: Sequence[GuaranteeRow] = (), color: bool = False
+    rows: Sequence[ObligationRow], today: datetime.date, *, guarantees: Sequence[GuaranteeRow] = (), color: bool = False
 ) -> str:
     """Return the first open experiments in at most 30 lines: claims, method, pass condition and work."""
     if not rows:
@@ -53,7 +53,7 @@ def as_text(
     return "\n".join([*lines, *end]) + "\n"
 
 
-def proof_verdict(rows: Sequence[Row]) -> str:
+def proof_verdict(rows: Sequence[ObligationRow]) -> str:
     """Return a sentence on how many claims are not proven, and why."""
     counts = {state: count for state, count in count_states(rows) if state is not State.PROVEN}
     total = len(rows)
@@ -72,12 +72,12 @@ def _state_phrase(state: State, count: int) -> str:
     return plural if count > 1 else singular
 
 
-def other_claims_text(group: Sequence[Row]) -> str:
+def other_claims_text(group: Sequence[ObligationRow]) -> str:
     """Return how many more claims the experiment of a group proves, besides the first."""
     return f"and {counted(len(group) - 1, 'more claim')}"
 
 
-def _experiment_lines(number: int, group: list[Row], color: bool) -> list[list[str]]:
+def _experiment_lines(number: int, group: list[ObligationRow], color: bool) -> list[list[str]]:
     """Return two groups of lines for an experiment: its claim, and its method, which a full screen may drop."""
     first = group[0]
     obligation = first.obligation
@@ -99,7 +99,9 @@ def _indented_lines(text: str) -> list[str]:
     return list(wrapped(text, "   ", "     "))
 
 
-def _closing_lines(rows: Sequence[Row], experiments: list[list[Row]], today: datetime.date) -> list[str]:
+def _closing_lines(
+    rows: Sequence[ObligationRow], experiments: list[list[ObligationRow]], today: datetime.date
+) -> list[str]:
     """Return the last lines: the next proof that expires, how to write the experiments, and the date."""
     lines = []
     expiries = sorted((row.ends, row.obligation.claim) for row in rows if row.state is State.PROVEN and row.ends)
@@ -112,7 +114,10 @@ def _closing_lines(rows: Sequence[Row], experiments: list[list[Row]], today: dat
 
 
 def as_json(
-    rows: Sequence[Row], today: datetime.date, assumptions: Sequence[str], guarantees: Sequence[GuaranteeRow] = ()
+    rows: Sequence[ObligationRow],
+    today: datetime.date,
+    assumptions: Sequence[str],
+    guarantees: Sequence[GuaranteeRow] = (),
 ) -> str:
     document = {
         "version": 1,
@@ -125,7 +130,7 @@ def as_json(
     return json.dumps(document, indent=1, ensure_ascii=False) + "\n"
 
 
-def _json_members(row: Row) -> Iterator[tuple[str, Any]]:
+def _json_members(row: ObligationRow) -> Iterator[tuple[str, Any]]:
     """Yield the JSON keys and values of an obligation."""
     obligation = row.obligation
     yield "state", row.state.value

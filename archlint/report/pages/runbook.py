@@ -15,8 +15,8 @@ from typing import Any
 
 from archlint.phrases import listed
 from archlint.queries.monitoring.rules import RuleGroup
-from archlint.queries.recovery.step import Step
-from archlint.queries.runbook.model import Line, RunbookPage
+from archlint.queries.recovery.step import RecoveryStep
+from archlint.queries.runbook.model import RunbookLine, RunbookPage
 from archlint.report.analysis.prometheus import as_rules
 from archlint.report.pages.markdown_text import bullets, escaped, escaped_with_fields, section, titled_list
 from archlint.report.pages.runbook_page import (
@@ -81,7 +81,7 @@ def as_markdown(pages: Sequence[RunbookPage], today: datetime.date, *, is_whole:
         *(_symptom_blocks(symptoms, NAMED) if is_short else ['To start from what users see, go to "By symptom".']),
         f"{_ORDER}\nRun `archlint runbook --of NAME` for all of a component's queries and steps.",
     ]
-    explained: set[Step] = set()
+    explained: set[RecoveryStep] = set()
     for page in pages:
         blocks += short_page_blocks(page, shared, explained)
         explained.update(step for step in first_steps(page) if step.known or step.kind == "rollback")
@@ -101,16 +101,16 @@ def _document(blocks: Iterable[str], today: datetime.date) -> str:
     return "\n\n".join([*blocks, _signature(today)]) + "\n"
 
 
-def _shared_warnings(pages: Sequence[RunbookPage]) -> dict[Line, list[str]]:
+def _shared_warnings(pages: Sequence[RunbookPage]) -> dict[RunbookLine, list[str]]:
     """Return the general warnings that several pages have, with the names of these pages."""
-    names: dict[Line, list[str]] = {}
+    names: dict[RunbookLine, list[str]] = {}
     for page in pages:
         for warning in warnings_of(page):
             names.setdefault(warning, []).append(page.name)
     return {warning: sharing for warning, sharing in names.items() if warning.known and len(sharing) > 1}
 
 
-def _shared_warning_text(warning: Line, names: Sequence[str]) -> str:
+def _shared_warning_text(warning: RunbookLine, names: Sequence[str]) -> str:
     return f"{escaped(listed(names))}: {escaped_with_fields(warning.text)}"
 
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Sequence
 
-from archlint.queries.recovery.step import LOGS, ON_CALL, Step
+from archlint.queries.recovery.step import LOGS, ON_CALL, RecoveryStep
 from archlint.queries.runbook.advice import NO_HASTE
-from archlint.queries.runbook.model import Line, Look, RunbookPage
+from archlint.queries.runbook.model import DiagnosticQuery, RunbookLine, RunbookPage
 from archlint.records import replace
 from archlint.report.pages.markdown_text import (
     STEP_INDENT,
@@ -41,7 +41,9 @@ def page_blocks(page: RunbookPage) -> list[str]:
     ]
 
 
-def short_page_blocks(page: RunbookPage, shared_warnings: Container[Line], explained: Container[Step]) -> list[str]:
+def short_page_blocks(
+    page: RunbookPage, shared_warnings: Container[RunbookLine], explained: Container[RecoveryStep]
+) -> list[str]:
     """Return a page's short form: its opening, its worst known risk, and the steps specific to this system.
 
     The cost of a step that an earlier page has `explained` is left out.
@@ -58,39 +60,39 @@ def short_page_blocks(page: RunbookPage, shared_warnings: Container[Line], expla
     return blocks
 
 
-def affected_lines(page: RunbookPage) -> list[Line]:
+def affected_lines(page: RunbookPage) -> list[RunbookLine]:
     """Return what users lose; where that is not known, what happens to callers and messages."""
     users = [line for line in page.impact if line.answers == "who"]
     others = [line for line in page.impact if not line.answers and not line.field]
-    return users or others or [Line("Unknown, because the manifest declares no flows.")]
+    return users or others or [RunbookLine("Unknown, because the manifest declares no flows.")]
 
 
-def time_lines(page: RunbookPage) -> list[Line]:
-    return [line for line in page.impact if line.answers == "time"] or [Line("No known deadline.")]
+def time_lines(page: RunbookPage) -> list[RunbookLine]:
+    return [line for line in page.impact if line.answers == "time"] or [RunbookLine("No known deadline.")]
 
 
-def first_steps(page: RunbookPage) -> list[Step]:
+def first_steps(page: RunbookPage) -> list[RecoveryStep]:
     """Return the steps to try first when the component is down, or otherwise its first safe step."""
     safe = [step for step in _useful_steps(page) if not step.is_forbidden]
     return [step for step in safe if step.is_first] or safe[:1]
 
 
-def warnings_of(page: RunbookPage) -> list[Line]:
+def warnings_of(page: RunbookPage) -> list[RunbookLine]:
     """Return the warnings that say something about the component."""
     return [warning for warning in page.avoid if not warning.field and warning != NO_HASTE]
 
 
-def _useful_steps(page: RunbookPage) -> list[Step]:
+def _useful_steps(page: RunbookPage) -> list[RecoveryStep]:
     """Return the steps that are worth a line. Nobody needs advice to read the log, only the command."""
     return [step for step in page.steps if step.command or step.kind != LOGS or step.is_first]
 
 
-def _later_steps(page: RunbookPage) -> list[Step]:
+def _later_steps(page: RunbookPage) -> list[RecoveryStep]:
     first = first_steps(page)
     return [step for step in _useful_steps(page) if step not in first]
 
 
-def _head_blocks(page: RunbookPage, first: Iterable[Step], warnings: Iterable[Line]) -> list[str]:
+def _head_blocks(page: RunbookPage, first: Iterable[RecoveryStep], warnings: Iterable[RunbookLine]) -> list[str]:
     """Return the title, who is affected, how long there is, whom to call, the first steps and what not to do."""
     name = escaped(page.name)
     facts = [_joined("Impact", affected_lines(page)), _joined("Urgency", time_lines(page))]
@@ -102,12 +104,12 @@ def _head_blocks(page: RunbookPage, first: Iterable[Step], warnings: Iterable[Li
     return section(f"# {name}", *titled_list(f"If '{name}' is down:", facts), f"First steps:\n{steps}", avoid)
 
 
-def _joined(label: str, lines: Sequence[Line]) -> str:
+def _joined(label: str, lines: Sequence[RunbookLine]) -> str:
     more = f" (+{len(lines) - HEAD_LINES} more)" if lines[HEAD_LINES:] else ""
     return f"{label}: {' '.join(escaped_with_fields(line.text) for line in lines[:HEAD_LINES])}{more}"
 
 
-def _steps_block(steps: Iterable[Step]) -> str:
+def _steps_block(steps: Iterable[RecoveryStep]) -> str:
     return "\n".join(_step_lines(steps))
 
 
@@ -125,7 +127,7 @@ def owner_text(page: RunbookPage) -> str:
     return escaped(f"{page.owner.text} ({page.contact})" if page.contact else page.owner.text)
 
 
-def _fact_texts(lines: Iterable[Line]) -> Iterator[str]:
+def _fact_texts(lines: Iterable[RunbookLine]) -> Iterator[str]:
     """Yield the escaped text of each line, except for lines that only ask for a field."""
     return (escaped(line.text) for line in lines if not line.field)
 
@@ -136,14 +138,14 @@ def as_sentence(text: str) -> str:
     return f"{escaped(text if is_percentile else text[:1].upper() + text[1:])}."
 
 
-def _diagnosis_lines(diagnostics: Sequence[Look]) -> Iterator[str]:
+def _diagnosis_lines(diagnostics: Sequence[DiagnosticQuery]) -> Iterator[str]:
     """Yield each diagnostic query as a numbered item, in a code block so that it can be copied."""
     for number, diagnostic in enumerate(diagnostics, 1):
         yield paragraph(as_sentence(_reading(diagnostic)), f"{number}. ")
         yield query_block(diagnostic.query)
 
 
-def _reading(diagnostic: Look) -> str:
+def _reading(diagnostic: DiagnosticQuery) -> str:
     """Return what a query shows, and which answer is bad."""
     if diagnostic.is_status:
         return f"{diagnostic.title}: unhealthy if 0 or missing"
@@ -153,7 +155,7 @@ def _reading(diagnostic: Look) -> str:
     return f"{diagnostic.title}: unhealthy {diagnostic.wrong}{source}"
 
 
-def _step_lines(steps: Iterable[Step]) -> Iterator[str]:
+def _step_lines(steps: Iterable[RecoveryStep]) -> Iterator[str]:
     """Yield each mitigation step as a numbered item, with its details and its command."""
     for number, step in enumerate(steps, 1):
         yield paragraph(as_sentence(step.do), f"{number}. ")
@@ -163,7 +165,7 @@ def _step_lines(steps: Iterable[Step]) -> Iterator[str]:
             yield command_block(step.command)
 
 
-def _details(step: Step) -> Iterator[str]:
+def _details(step: RecoveryStep) -> Iterator[str]:
     """Yield who must agree to a step, its target, its cost, the work that it leaves, and how to undo it."""
     if step.by != ON_CALL:
         yield f"Check with '{step.by}' first."

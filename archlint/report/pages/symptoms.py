@@ -33,7 +33,7 @@ _VERB_ENDING = re.compile(r"(?<=...)(?:ing|ed|e)$")
 
 
 @dataclass(frozen=True, slots=True)
-class Match:
+class SymptomMatch:
     """A page that matches a symptom. `name` is its topic for `explain`, and `says` is the matching line.
 
     `is_own` is false for a service that runs another technology.
@@ -52,11 +52,11 @@ def explanation_of_symptom(text: str, catalogue: Catalogue, checks: Iterable[Che
     A match is a common error, or has most words of the symptom. A single word must be a common error.
     """
     errors = common_errors_in(text)
-    common = [Match(error.topic, error.text, error.cause, QUOTED) for error in errors]
+    common = [SymptomMatch(error.topic, error.text, error.cause, QUOTED) for error in errors]
     words = _search_words(text)
-    limits = list[Match]()
-    pages = list[Match]()
-    known_problems = list[Match]()
+    limits = list[SymptomMatch]()
+    pages = list[SymptomMatch]()
+    known_problems = list[SymptomMatch]()
     if words and " " in text:
         limits = _best_matches(_limit_matches(text, words, catalogue))
         pages = _best_matches(_check_matches(text, words, checks))
@@ -87,7 +87,7 @@ def explanation_of_symptom(text: str, catalogue: Catalogue, checks: Iterable[Che
     return Explanation("symptom", title, summary, {}, sections, {}, {"id": text, "matches": items})
 
 
-def _limit_matches(text: str, words: frozenset[str], catalogue: Catalogue) -> Iterator[Match]:
+def _limit_matches(text: str, words: frozenset[str], catalogue: Catalogue) -> Iterator[SymptomMatch]:
     """Yield a scored match for each distinct error text of a technology's limits."""
     for slug in catalogue.slugs():
         seen = set()
@@ -98,27 +98,29 @@ def _limit_matches(text: str, words: frozenset[str], catalogue: Catalogue) -> It
         for limit in catalogue.limits(slug):
             if limit.error and limit.error not in seen:
                 seen.add(limit.error)
-                yield Match(f"{slug}/{limit.id}", limit.error, limit.breaks, _score(text, words, limit.error), is_own)
+                yield SymptomMatch(
+                    f"{slug}/{limit.id}", limit.error, limit.breaks, _score(text, words, limit.error), is_own
+                )
 
 
-def _problem_matches(text: str, words: frozenset[str]) -> Iterator[Match]:
+def _problem_matches(text: str, words: frozenset[str]) -> Iterator[SymptomMatch]:
     """Yield a scored match for the symptom, the name and each alias of every known problem."""
     for problem in problems():
         for line in (problem.looks, problem.name, *problem.aliases):
-            yield Match(problem.id, problem.looks, problem.says, _score(text, words, line))
+            yield SymptomMatch(problem.id, problem.looks, problem.says, _score(text, words, line))
 
 
-def _check_matches(text: str, words: frozenset[str], checks: Iterable[Check]) -> Iterator[Match]:
+def _check_matches(text: str, words: frozenset[str], checks: Iterable[Check]) -> Iterator[SymptomMatch]:
     """Yield a scored match for each sentence in the section "At 3 AM" of every check."""
     for check in checks:
         page = page_of(check)
         for sentence in re.split(r"(?<=\.) ", " ".join(page.sections.get(SECTION, "").split())):
-            yield Match(check.code, sentence, page.summary, _score(text, words, sentence))
+            yield SymptomMatch(check.code, sentence, page.summary, _score(text, words, sentence))
 
 
-def _best_matches(matches: Iterable[Match]) -> list[Match]:
+def _best_matches(matches: Iterable[SymptomMatch]) -> list[SymptomMatch]:
     """Return the best match of each page that scores enough, the highest first, at most `SHOWN`."""
-    best: dict[str, Match] = {}
+    best: dict[str, SymptomMatch] = {}
     for match in matches:
         if match.score >= ENOUGH and match.score > (best[match.name].score if match.name in best else 0):
             best[match.name] = match

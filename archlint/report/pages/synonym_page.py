@@ -11,7 +11,7 @@ from archlint.records import replace
 from archlint.report.pages.explanation import Explanation
 from archlint.report.pages.field_page import explanation_of_field
 from archlint.report.pages.field_search import field_at, fields_named
-from archlint.report.pages.fields import Field, manifest_fields, route_without_names
+from archlint.report.pages.fields import DocumentedField, manifest_fields, route_without_names
 
 if TYPE_CHECKING:
     from archlint.plugin import Check
@@ -34,13 +34,13 @@ def explanation_of_synonym(word: str, checks: Iterable[Check]) -> Explanation | 
     return replace(page, sections=section | page.sections)
 
 
-def field_of_synonym(word: str) -> Field | None:
+def field_of_synonym(word: str) -> DocumentedField | None:
     """Return the manifest field for a word of other tools, or None."""
     rows = synonyms().get(letters(word), ())
     return next((field for row in rows for field in _fields_of(row)), None)
 
 
-def _fields_of(row: Synonym) -> Iterator[Field]:
+def _fields_of(row: Synonym) -> Iterator[DocumentedField]:
     """Yield the manifest field that a synonym means in each kind of element that has it."""
     route = row.route
     if not route:

@@ -15,7 +15,7 @@ from archlint.analysis.formulas.skew import (
 from archlint.analysis.formulas.thresholds import NEAR, Threshold, at_least, at_most, exceeds, round_up
 from archlint.analysis.load.partition_keys import key_of
 from archlint.analysis.load.partitions.hot_keys import NEAR_CACHE, SPLIT, follows, hottest_entry_reads
-from archlint.analysis.load.plausibility import Believed, HottestShare, believe
+from archlint.analysis.load.plausibility import EffectiveValue, HottestShare, believe
 from archlint.analysis.protections.ceilings import NEAR_CACHE_LEAVES_TOO_MUCH
 from archlint.analysis.replication.counts import UNSHARDED_MODES, replication_of
 from archlint.analysis.settings.configuration import size as size_in
@@ -325,7 +325,7 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     if nodes <= 1 and not exceeds_whole_cache:
         raise NotApplicable
     limit = capacity / nodes
-    believed = Believed(hottest) if is_spread else _possible_rate(cache, hottest, analyses)
+    believed = EffectiveValue(hottest) if is_spread else _possible_rate(cache, hottest, analyses)
     hottest = believed.figure
     surge, rise = analyses.surges.highest(cache)
     if not exceeds(hottest * surge, limit):
@@ -364,15 +364,17 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     )
 
 
-def _possible_rate(cache: Cache, hottest: float, analyses: Analyses) -> Believed:
+def _possible_rate(cache: Cache, hottest: float, analyses: Analyses) -> EffectiveValue:
     """Return the hottest key's read rate, raised if it is impossibly low for the total reads and the key count."""
     reads = _read_rate(cache, analyses)
     if isinstance(reads, Unknown) or not reads.value:
-        return Believed(hottest)
+        return EffectiveValue(hottest)
     keys = cache.spec.keys and cache.spec.keys * key_of(cache).split.figure
     share = hottest / reads.value
     believed = believe(HottestShare(share, keys, None))
-    return Believed(hottest) if believed.figure == share else believed._replace(figure=believed.figure * reads.value)
+    return (
+        EffectiveValue(hottest) if believed.figure == share else believed._replace(figure=believed.figure * reads.value)
+    )
 
 
 def _states_key_distribution(cache: Cache) -> bool:

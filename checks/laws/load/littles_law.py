@@ -8,8 +8,16 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.queueing import littles_concurrency
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, exceeds
 from archlint.analysis.formulas.utilisation import HEADROOM, Station
-from archlint.analysis.load.concurrency import default_slots, slots_of_triggers
-from archlint.analysis.load.instances import Scale, is_function, most_runs, rate_of_one, scale, servers, slots_of
+from archlint.analysis.load.concurrency import default_concurrency, trigger_concurrency
+from archlint.analysis.load.instances import (
+    Scale,
+    is_function,
+    most_runs,
+    rate_of_one,
+    replica_concurrency,
+    scale,
+    servers,
+)
 from archlint.analysis.timing.balancers import method_before
 from archlint.analysis.timing.usual_times import slot_time_field, time_by_operations
 from archlint.checks.findings.assumed_defaults import default_trait_if
@@ -159,7 +167,7 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
 
 def _trigger_limit_finding(function: Service, rate: float, time: float) -> Finding | None:
     """Return the finding that a function's triggers start too few runs, or None."""
-    concurrency = slots_of_triggers(function)
+    concurrency = trigger_concurrency(function)
     in_flight = littles_concurrency(rate, time)
     if not concurrency or not exceeds(in_flight, concurrency):
         return None
@@ -189,10 +197,10 @@ def _trigger_limit_finding(function: Service, rate: float, time: float) -> Findi
 
 def _concurrency_per_replica(service: Service) -> Known[int] | str:
     """Return one replica's declared or default concurrency, or the name of the missing field."""
-    concurrency = slots_of(service)
+    concurrency = replica_concurrency(service)
     if concurrency is not None:
         return Known(concurrency)
-    return default_slots(service) or "capacity.concurrency"
+    return default_concurrency(service) or "capacity.concurrency"
 
 
 def _adapt_for_function(finding: Finding, function: Service, in_flight: float) -> Finding:

@@ -11,7 +11,7 @@ from archlint.analysis.limits.comparison import Breach
 from archlint.analysis.limits.growth import Growth, growth_of
 from archlint.analysis.limits.setting_maxima import maximum_of
 from archlint.analysis.load.partition_keys import key_of, splits_by_range
-from archlint.analysis.load.partitions.busiest_units import Busiest
+from archlint.analysis.load.partitions.busiest_units import BusiestUnit
 from archlint.analysis.load.partitions.hot_keys import hot_key, partitions_of
 from archlint.analysis.load.partitions.key_data import largest_values, most_under_one_key
 from archlint.analysis.load.partitions.lanes import Lane
@@ -23,23 +23,23 @@ from archlint.checks.fixes.replica_counts import add_consumers
 from archlint.checks.fixes.settings import set_settings
 from archlint.checks.fixes.shard_counts import possible_shard_count, round_shard_count, with_shard_layout
 from archlint.checks.fixes.split_keys import advise_more_values
-from archlint.checks.limits.hot_key_fixes import HotSpot, finer_key, raise_count, repair_hot_key, spread_routing
+from archlint.checks.limits.hot_key_fixes import Hotspot, finer_key, raise_count, repair_hot_key, spread_routing
 from archlint.checks.limits.limit_findings import key_of_setting
 from archlint.checks.limits.partition_size_fixes import repair_large_key
 from archlint.checks.limits.partitions.overloads import (
     NEAR,
+    ExceededLimit,
     HotPartition,
     HotRow,
     LargePartitions,
     Overload,
-    PassedLimit,
     SkewedKey,
     StickyPartition,
     TooFewPartitions,
     TooFewValues,
 )
 from archlint.checks.limits.partitions.rates import BOUGHT, OF_ONE_QUEUE
-from archlint.checks.limits.unit_limit_fixes import hot_spot_of, repair_of_unit
+from archlint.checks.limits.unit_limit_fixes import hotspot_of, repair_of_unit
 from archlint.fix import as_fix, in_lower_case, manual_step
 from archlint.plugin import NONE, Cache, Component, Fix, Remedy, Topic, edit, either, given, quoted_edit, stated
 from archlint.records import replace
@@ -60,11 +60,11 @@ def for_hot_partition(overload: HotPartition, analyses: Analyses) -> Remedy:
     surged = lane if lane.surge else lane.in_surge(*analyses.surges.highest(component))
     room = NEAR * surged.limit / surged.load
     more = partial(_advise_more_partitions, component, lane, analyses)
-    hotspot = HotSpot(component, analyses.load, busiest, room, lane.access == "reads", more)
+    hotspot = Hotspot(component, analyses.load, busiest, room, lane.access == "reads", more)
     return repair_hot_key(_within_all_limits(hotspot, analyses))
 
 
-def _within_all_limits(hotspot: HotSpot, analyses: Analyses) -> HotSpot:
+def _within_all_limits(hotspot: Hotspot, analyses: Analyses) -> Hotspot:
     """Lower a topic hotspot's `room` to fit its tightest limit: records, bytes, reads or a consumer."""
     if not isinstance(hotspot.component, Topic):
         return hotspot
@@ -83,7 +83,7 @@ def _advise_more_partitions(component: Component, lane: Lane, analyses: Analyses
 def for_hot_row(overload: HotRow, load: Load) -> Remedy:
     # Waits for a lock grow fast well before it is always held.
     room = _BUSY_LOCK * overload.limit / overload.lane.load
-    return repair_hot_key(HotSpot(overload.component, load, Busiest("row", overload.key), room))
+    return repair_hot_key(Hotspot(overload.component, load, BusiestUnit("row", overload.key), room))
 
 
 def for_sticky_partition(overload: StickyPartition) -> Remedy:
@@ -109,7 +109,7 @@ def for_skewed_key(overload: SkewedKey, load: Load) -> Remedy:
     fair_share = 1 / max(2, overload.count, nodes or 0)
     of_reads = load.access_at_least(component, "reads") > 0 and load.access_at_least(component, "writes") == 0
     is_copied = of_reads and isinstance(component, Cache)
-    return repair_hot_key(HotSpot(component, load, Busiest("key", overload.key), fair_share, is_copied))
+    return repair_hot_key(Hotspot(component, load, BusiestUnit("key", overload.key), fair_share, is_copied))
 
 
 def values_needed(overload: TooFewValues) -> int:
@@ -148,7 +148,7 @@ def _raise_partitions(topic: Component, needed: float, analyses: Analyses) -> Re
     key = hot_key(topic)
     room = share_that_fits(topic, analyses)
     if key is not None and not key.is_least and key.share > MAX_KEY_FILL * room:
-        return repair_hot_key(HotSpot(topic, analyses.load, Busiest("shard", key, partitions_of(topic) or 1), room))
+        return repair_hot_key(Hotspot(topic, analyses.load, BusiestUnit("shard", key, partitions_of(topic) or 1), room))
     return "Raise `partitions` to " + edit("partitions", enough) + "."
 
 
@@ -160,7 +160,7 @@ def for_flooded_shards(overload: TooFewPartitions) -> Remedy:
     return "Raise " + _shards_and_capacity(overload.component, overload.lane, shards) + "."
 
 
-def for_passed_rate(overload: PassedLimit, analyses: Analyses) -> Remedy:
+def for_exceeded_rate(overload: ExceededLimit, analyses: Analyses) -> Remedy:
     """Return the advice for an exceeded rate limit of a key, partition, queue or broker."""
     breach = overload.breach
     limit = breach.bound.limit
@@ -173,13 +173,13 @@ def for_passed_rate(overload: PassedLimit, analyses: Analyses) -> Remedy:
         needed = given(breach.measured.relation).at(NEAR * breach.bound.amount) if breach.bound.amount else 0.0
         return _raise_partitions(overload.component, needed, analyses)
     if limit.measure == "key_call_rate":
-        return either(_send_in_batches(overload.component), finer_key(hot_spot_of(worst)))
+        return either(_send_in_batches(overload.component), finer_key(hotspot_of(worst)))
     if worst.measured.busiest is not None and math.isfinite(worst.exposure):
-        return repair_hot_key(_within_all_limits(hot_spot_of(worst), analyses))
+        return repair_hot_key(_within_all_limits(hotspot_of(worst), analyses))
     return repair_of_unit(worst) or "Spread the load over more keys (`partition_key`)."
 
 
-def _worst_breach(overload: PassedLimit, analyses: Analyses) -> Breach:
+def _worst_breach(overload: ExceededLimit, analyses: Analyses) -> Breach:
     """Return the breach of the overload's cause that needs the largest change, at the load of a surge."""
     worst = max(overload.same_cause, key=lambda breach: breach.exposure)
     if overload.rise is not None:
@@ -255,7 +255,7 @@ def for_too_many_shards(overload: Overload) -> Remedy:
 
 def for_large_partitions(overload: Overload, load: Load) -> Remedy:
     """Return the advice for a wide-column store whose partitions hold too much."""
-    data = overload.breach.measured.data if isinstance(overload, PassedLimit) else None
+    data = overload.breach.measured.data if isinstance(overload, ExceededLimit) else None
     if isinstance(overload, LargePartitions):
         data = overload.data
     return repair_large_key(overload.component, load, given(data), overload.exposure / NEAR)

@@ -24,17 +24,17 @@ from archlint.analysis.protections.model import Shortfall
 from archlint.checks.findings.access_traits import access_traits
 from archlint.checks.findings.nominal_exposure import nominal_evidence
 from archlint.checks.fixes.split_keys import asking_for_split, with_shortfalls
-from archlint.checks.limits.limit_findings import bare_figure, breach_clears, figure_of, plain_finding_of, source_of
+from archlint.checks.limits.limit_findings import bare_value, breach_clears, figure_of, plain_finding_of, source_of
 from archlint.checks.limits.partitions import fixes
 from archlint.checks.limits.partitions.clearing_shares import cooler_key_clears
 from archlint.checks.limits.partitions.keys import FEW
 from archlint.checks.limits.partitions.overloads import (
     NEAR,
+    ExceededLimit,
     HotPartition,
     HotRow,
     LargePartitions,
     Overload,
-    PassedLimit,
     SkewedKey,
     StickyPartition,
     TooFewPartitions,
@@ -100,7 +100,7 @@ def _shortfalls(overload: Overload, analyses: Analyses) -> Iterator[Shortfall | 
             yield from shortfalls_of_key(component, overload.key)
         case TooFewValues():
             yield from shortfalls_of_key(component, hot_key(component, of_writes=False))
-        case PassedLimit(breach=breach) if (breach.measured.field or "").startswith(("partition_key", "indexes")):
+        case ExceededLimit(breach=breach) if (breach.measured.field or "").startswith(("partition_key", "indexes")):
             measure = breach.bound.limit.measure or ""
             yield from shortfalls_of_key(component, hot_key(component, of_writes="read" not in measure))
             if "read" in measure or "write" in measure:
@@ -123,7 +123,7 @@ def _finding_by_cause(overload: Overload, severity: Severity, analyses: Analyses
             return _too_few_partitions_finding(overload, analyses)
         case TooFewPartitions():
             return _flooded_shards_finding(overload)
-        case PassedLimit():
+        case ExceededLimit():
             return _exceeded_limit_finding(overload, analyses)
         case LargePartitions(what="records"):
             return _too_many_records_finding(overload, severity, analyses.load)
@@ -467,7 +467,7 @@ def _flooded_shards_finding(overload: TooFewPartitions) -> Finding:
     )
 
 
-def _exceeded_limit_finding(overload: PassedLimit, analyses: Analyses) -> Finding:
+def _exceeded_limit_finding(overload: ExceededLimit, analyses: Analyses) -> Finding:
     """Return the finding about an exceeded documented limit, with a summary and remedy that fit a partition."""
     breach = overload.breach
     name = overload.component.label
@@ -480,21 +480,21 @@ def _exceeded_limit_finding(overload: PassedLimit, analyses: Analyses) -> Findin
             summary = f"'{name}' has too many shards ({show(overload.demand)} per node)"
             return replace(finding, summary=summary, remedy=fixes.for_too_many_shards(overload), key="count")
         case "partition_size" | "records_per_partition":
-            limit = bare_figure(breach, overload.limit)
+            limit = bare_value(breach, overload.limit)
             summary = f"'{name}' has partitions of {figure_of(breach, overload.demand)} (limit {limit})"
             return replace(finding, summary=summary, remedy=fixes.for_large_partitions(overload, analyses.load), key="")
     return _adapt_for_exceeded_rate(finding, overload, analyses)
 
 
-def _adapt_for_exceeded_rate(finding: Finding, overload: PassedLimit, analyses: Analyses) -> Finding:
+def _adapt_for_exceeded_rate(finding: Finding, overload: ExceededLimit, analyses: Analyses) -> Finding:
     """Return the finding with the message, remedy and assumptions for an exceeded rate of a key, partition or queue."""
     breach = overload.breach
-    used = bare_figure(breach, overload.demand)
-    limit = bare_figure(breach, breach.bound.amount)
+    used = bare_value(breach, overload.demand)
+    limit = bare_value(breach, breach.bound.amount)
     part = _describe_full_part(overload)
     summary = f"{part} exceeds its rate limit ({used} > {limit})"
     message = finding.message
-    remedy = fixes.for_passed_rate(overload, analyses)
+    remedy = fixes.for_exceeded_rate(overload, analyses)
     if rise := overload.rise:
         message = f"During a {rise.name} to {show(rise.factor)}x the load, {message[:1].lower()}{message[1:]}"
         summary = f"{part} exceeds its {limit} rate limit in a {rise.name}"
@@ -506,7 +506,7 @@ def _adapt_for_exceeded_rate(finding: Finding, overload: PassedLimit, analyses: 
     return replace(finding, message=message, summary=summary, remedy=remedy, also_assumes=assumed, concerns=concerns)
 
 
-def _describe_full_part(overload: PassedLimit) -> str:
+def _describe_full_part(overload: ExceededLimit) -> str:
     """Return the part that is over its limit, such as "a key in 'orders'" or "a partition of 'orders'"."""
     name = overload.component.label
     limit = overload.breach.bound.limit

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from archlint.analysis.limits.comparison import Breach
     from archlint.analysis.load.overload.surges import Rise
     from archlint.analysis.load.partition_keys import HotKey
-    from archlint.analysis.load.partitions.busiest_units import Busiest
+    from archlint.analysis.load.partitions.busiest_units import BusiestUnit
     from archlint.analysis.load.partitions.key_data import KeyData
     from archlint.analysis.load.partitions.keyless_messages import StickyRun
     from archlint.analysis.load.partitions.lanes import Lane
@@ -120,7 +120,7 @@ class TooFewValues(Overload):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class PassedLimit(Overload):
+class ExceededLimit(Overload):
     """A limit of the catalogue is exceeded. One change removes all of `same_cause`, which includes the `breach`."""
 
     breach: Breach
@@ -137,7 +137,7 @@ class LargePartitions(Overload):
     what: Literal["bytes", "documents", "records"]
     total: float
     partitions: float
-    shard: Busiest | None = None
+    shard: BusiestUnit | None = None
     data: KeyData | None = None
 
 
@@ -149,9 +149,9 @@ class TooLittleHeap(Overload):
     per_gibibyte: float
 
 
-def passed_limit(breach: Breach, *same_cause: Breach, may_be_split: bool = False) -> PassedLimit:
+def exceeded_limit(breach: Breach, *same_cause: Breach, may_be_split: bool = False) -> ExceededLimit:
     """Return the overload that stands for an exceeded limit of the catalogue."""
-    return PassedLimit(
+    return ExceededLimit(
         component=breach.subject.component,
         demand=breach.measured.value,
         limit=breach.bound.usable,

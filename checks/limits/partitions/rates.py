@@ -14,7 +14,7 @@ from archlint.analysis.load.partitions.hot_keys import is_split_somehow, lacks_n
 from archlint.analysis.load.partitions.lanes import Lane, stated_throughput
 from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.requests.links import is_dead_letter
-from archlint.checks.limits.partitions.overloads import NEAR, PassedLimit, TooFewPartitions, passed_limit
+from archlint.checks.limits.partitions.overloads import NEAR, ExceededLimit, TooFewPartitions, exceeded_limit
 from archlint.plugin import Component, NotApplicable, Topic, Unknown, given
 from archlint.records import replace
 
@@ -82,7 +82,7 @@ def _throughput_lane(topic: Topic, analyses: Analyses) -> Lane:
     return lane
 
 
-def passed_rates(component: Component, analyses: Analyses) -> Iterator[PassedLimit]:
+def exceeded_rates(component: Component, analyses: Analyses) -> Iterator[ExceededLimit]:
     """Yield the rate limits that the peak or a surge exceeds: one for each cause, separately for reads and writes."""
     comparison = analyses.measures.compare_rates(component)
     if comparison is None:
@@ -106,7 +106,7 @@ def passed_rates(component: Component, analyses: Analyses) -> Iterator[PassedLim
     for (cause, _), breaches in at_peak.items():
         # The fix has to make room for both reads and writes.
         same_cause = [breach for breach in exceeded if _cause_key(breach) == cause]
-        passed = (passed_limit(breach, *same_cause, may_be_split=may_be_split) for breach in breaches)
+        passed = (exceeded_limit(breach, *same_cause, may_be_split=may_be_split) for breach in breaches)
         yield max(passed, key=_severity_key)
     for fault, breaches in _by_fault(compared).items():
         if fault not in at_peak:
@@ -115,7 +115,7 @@ def passed_rates(component: Component, analyses: Analyses) -> Iterator[PassedLim
         raise Unknown(*sorted(missing))
 
 
-def _exceeded_rates_of_log(log: Component, comparison: Comparison, analyses: Analyses) -> Iterator[PassedLimit]:
+def _exceeded_rates_of_log(log: Component, comparison: Comparison, analyses: Analyses) -> Iterator[ExceededLimit]:
     """Yield the limit of a log's hottest key or reads that a surge exceeds.
 
     LIM106 covers the other limits in a surge. At peak, LIM001 and LIM004 report these.
@@ -159,7 +159,7 @@ def _cause_key(breach: Breach) -> str:
     return "queue" if limit.measure in OF_ONE_QUEUE else str(breach.measured.field)
 
 
-def tightest_in_surge(overload: PassedLimit, analyses: Analyses) -> Breach:
+def tightest_in_surge(overload: ExceededLimit, analyses: Analyses) -> Breach:
     """Return the limit with the overload's cause that the highest surge exceeds most.
 
     Its `sole` is false if the surge also exceeds a limit other than the reported one.
@@ -179,7 +179,7 @@ def tightest_in_surge(overload: PassedLimit, analyses: Analyses) -> Breach:
     return tightest._replace(sole=reported.sole and not exceeded)
 
 
-def _severity_key(overload: PassedLimit) -> tuple[bool, bool, float]:
+def _severity_key(overload: ExceededLimit) -> tuple[bool, bool, float]:
     """Return a sort key that is largest for the overload that should be reported."""
     # Prefer a message limit to a call limit, because batching only helps with the latter.
     return overload.is_proven, overload.breach.bound.limit.measure not in OF_CALLS, overload.exposure
@@ -187,7 +187,7 @@ def _severity_key(overload: PassedLimit) -> tuple[bool, bool, float]:
 
 def _limits_exceeded_in_surge(
     component: Component, compared: list[Breach], analyses: Analyses
-) -> Iterator[PassedLimit]:
+) -> Iterator[ExceededLimit]:
     """Yield the limit that holds at peak, but that a surge or burst exceeds the most."""
     rise = analyses.surges.highest(component)
     worst = max(compared, key=lambda breach: breach.exposure, default=None)
@@ -200,5 +200,5 @@ def _limits_exceeded_in_surge(
     )
     if worst.level == "near":
         worst = worst._replace(level="hard" if worst.bound.limit.kind == "hard" else "quota")
-    passed = passed_limit(worst._replace(measured=surged), may_be_split=is_split_somehow(component))
+    passed = exceeded_limit(worst._replace(measured=surged), may_be_split=is_split_somehow(component))
     yield replace(passed, rise=rise)

@@ -12,7 +12,7 @@ from archlint.analysis.load.partition_keys import key_of
 from archlint.analysis.load.partitions.key_data import largest_shard, largest_values
 from archlint.analysis.settings.meanings import bytes_in, setting_for
 from archlint.analysis.technology import release_of, runs_on_one_of
-from archlint.checks.limits.partitions.overloads import LargePartitions, Overload, TooLittleHeap, passed_limit
+from archlint.checks.limits.partitions.overloads import LargePartitions, Overload, TooLittleHeap, exceeded_limit
 from archlint.plugin import Datastore, NotApplicable, Unknown, need, stated
 from archlint.records import replace
 
@@ -52,7 +52,7 @@ def beyond_documented_size(store: Datastore, analyses: Analyses) -> Overload | N
         raise NotApplicable
     measures = ("partition_size", "records_per_partition")
     breaches = [breach for breach in comparison.breaches if breach.bound.limit.measure in measures]
-    return passed_limit(max(breaches, key=lambda breach: breach.exposure), *breaches) if breaches else None
+    return exceeded_limit(max(breaches, key=lambda breach: breach.exposure), *breaches) if breaches else None
 
 
 def _oversized_partitions(
@@ -143,7 +143,7 @@ def _too_many_shards(store: Datastore, analyses: Analyses) -> Overload | None:
     comparison = analyses.measures.compare(store)
     for breach in comparison.breaches if comparison else ():
         if breach.bound.limit.measure == "shards_per_node" and breach.level == "quota":
-            return passed_limit(breach)
+            return exceeded_limit(breach)
     shards = next(iter(analyses.measures.of(store, "shards_per_node")), None)
     if isinstance(shards, Unknown):
         raise shards

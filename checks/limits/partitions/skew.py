@@ -11,7 +11,7 @@ from archlint.checks.limits.partitions.severities import severity_of
 from archlint.plugin import ERROR, INFO, WARNING, Component, Finding, Iterator, Rise, Trait, check, stated
 
 
-def may_have_hot_spot(component: Component) -> bool:
+def may_have_hotspot(component: Component) -> bool:
     """Return whether one key, one row or messages without a key can overload a part of the component."""
     has_rows = locks_rows(component) and stated(component.spec, "partition_key") is not None
     return can_have_hot_key(component) or has_rows or bool(sticky_publishes(component))
@@ -21,7 +21,7 @@ def may_have_hot_spot(component: Component) -> bool:
     "LAW080",
     "hot-partition",
     severity=ERROR,
-    applies=may_have_hot_spot,
+    applies=may_have_hotspot,
     mentions=("partition_key", "key", "indexes.keys"),
     harm=3,
     when=4,

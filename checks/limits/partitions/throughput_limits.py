@@ -124,10 +124,10 @@ def partition_rate(component: Component, analyses: Analyses) -> Iterator[Finding
             partition_key: {name: order, hottest: 1%}
     """
     # Import lazily, because every run loads this module and few need the analysis.
-    from archlint.checks.limits.partitions.rates import passed_rates
+    from archlint.checks.limits.partitions.rates import exceeded_rates
     from archlint.checks.limits.partitions.severities import severity_of
 
-    for overload in passed_rates(component, analyses):
+    for overload in exceeded_rates(component, analyses):
         from archlint.checks.limits.partitions.messages import finding_of
 
         yield finding_of(overload, severity_of(overload), analyses)

@@ -232,12 +232,12 @@ def etcd_database_size(store: Datastore, analyses: Analyses) -> Iterator[Finding
 
 def _database_size_finding(breach: Breach, analyses: Analyses) -> Finding:
     """Return the finding of LIM002 or LIM004 for this breach, with a remedy that is specific to etcd."""
-    from archlint.checks.limits.limit_findings import bare_figure, figure_of, finding_of
+    from archlint.checks.limits.limit_findings import bare_value, figure_of, finding_of
 
     rejects_writes = breach.level == "quota"
     finding = finding_of(breach, analyses.today)
     size = figure_of(breach, breach.measured.value)
-    limit = bare_figure(breach, breach.bound.amount)
+    limit = bare_value(breach, breach.bound.amount)
     return replace(
         finding,
         summary=f"'{breach.subject.component.label}' holds {size} (etcd limit {limit})",

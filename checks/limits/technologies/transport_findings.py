@@ -11,7 +11,7 @@ from archlint.checks.limits.limit_findings import (
     advise_larger_plan,
     allowed,
     assumed_default,
-    bare_figure,
+    bare_value,
     can_be_raised,
     clear_by_raising,
     describe_consequence,
@@ -39,7 +39,7 @@ def finding_of(breaches: Sequence[Breach]) -> Finding:
     severity = max(severity_of(other) for other in breaches)
     further_limits = "".join(f". In addition, {_describe_further_limit(other)}" for other in breaches[1:])
     size = figure_of(breach, breach.measured.value)
-    limit = bare_figure(breach, breach.bound.amount)
+    limit = bare_value(breach, breach.bound.amount)
     name = breach.subject.component.label
     are_defaults = all(map(assumed_default, breaches))
     return Finding(

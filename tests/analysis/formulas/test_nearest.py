@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from archlint.analysis.formulas.nearest import Nearest
+from archlint.analysis.formulas.nearest import NearestGoalSearch
 
 
 def nearest_goals(edges, passes, goals, start):
@@ -29,7 +29,7 @@ def test_random_graphs_with_cycles(seed):
     goals = set(draw.sample(nodes, 3))
     results = []
     for _ in range(2):
-        search = Nearest(edges.__getitem__, passes.__contains__, goals.__contains__)
+        search = NearestGoalSearch(edges.__getitem__, passes.__contains__, goals.__contains__)
         results.append({node: search.behind(node) for node in draw.sample(nodes, len(nodes))})
     assert results[0] == results[1]
     assert all(goal in nearest_goals(edges, passes, goals, node) for node, goal in results[0].items())

@@ -7,10 +7,10 @@ import pytest
 
 from archlint.analysis.cascades.occupancy import Demand, occupancy, occupancy_if_hanging
 from archlint.analysis.duplicates import harm
-from archlint.analysis.formulas.nearest import Nearest
+from archlint.analysis.formulas.nearest import NearestGoalSearch
 from archlint.analysis.memo import remembering
 from archlint.analysis.primitives import idempotency, unsafe_writes
-from archlint.analysis.primitives.repeats import Trail
+from archlint.analysis.primitives.repeats import DownstreamSearch
 from archlint.analysis.requests.kinds import first_with_same_causes, may_cause
 from archlint.analysis.requests.units import NO_FLOW, causes_of
 from archlint.engine.loading import load_workspace
@@ -21,7 +21,10 @@ from archlint.testing import TODAY, whole
 
 CHECKS = Path(__file__).parents[3] / "fixtures" / "checks"
 TRAILS = {
-    trail for module in (harm, idempotency, unsafe_writes) for trail in vars(module).values() if type(trail) is Trail
+    trail
+    for module in (harm, idempotency, unsafe_writes)
+    for trail in vars(module).values()
+    if type(trail) is DownstreamSearch
 }
 SERVICES = [f"s{number}" for number in range(5)]
 CHOICES = (
@@ -71,7 +74,7 @@ def search_behind(call, trail):
     def is_goal(sent):
         return isinstance(sent, Call) and trail.is_goal(sent) and (is_of_any_flow or flows & causes_of(sent).origins)
 
-    return Nearest(trail.following, trail.passes, is_goal).behind(call)
+    return NearestGoalSearch(trail.following, trail.passes, is_goal).behind(call)
 
 
 def goals_found(analyses):

@@ -14,7 +14,7 @@ import pytest
 
 from archlint.analysis.machines import is_managed
 from archlint.analysis.precautions.state import target_of
-from archlint.analysis.precautions.table import ANY, HARMLESS, KEY, UNSET, Row, Target, all_rows
+from archlint.analysis.precautions.table import ANY, HARMLESS, KEY, UNSET, PrecautionTarget, Row, all_rows
 from archlint.analysis.technology import is_home_made, running
 from archlint.editing.advice import quick_fixes
 from archlint.engine.live.instructions import format_fixes
@@ -320,4 +320,4 @@ def test_a_step_that_sets_a_replacing_attribute_has_a_precaution():
     for (_, _, resource_type, _), instruction in format_fixes().items():
         quoted = re.findall(r"(?<!remove )`(\w+)", instruction.text)
         if replacing.intersection(product([resource_type], [*quoted, *instruction.names])):
-            assert instruction.precautions(Target("db", frozenset([resource_type])), ""), instruction.text
+            assert instruction.precautions(PrecautionTarget("db", frozenset([resource_type])), ""), instruction.text

@@ -13,12 +13,12 @@ from archlint.engine.request import Imports, Request
 from archlint.engine.running.subjects import is_subject
 from archlint.engine.session import check_sources
 from archlint.files.discovery import Source
-from archlint.importers.drafting.data import Finished
-from archlint.importers.importing import Asked, import_sources
+from archlint.importers.drafting.data import FinishedDraft
+from archlint.importers.importing import SourceRequest, import_sources
 from archlint.importers.reading.files import ParsedFile
 from archlint.manifest.field_paths import item_name
 from archlint.manifest.loading import load
-from archlint.manifest.matching import Node, components_of
+from archlint.manifest.matching import DraftNode, components_of
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import NAMING
 from archlint.production.parts import Origin
@@ -108,8 +108,10 @@ def test_a_fixture_cut_in_two(case):
         draft.setdefault(section, {})[name] = files
         live[section] = live[section] | {name: own}
     file = ParsedFile("deploy.yaml", "name: all\n")
-    origins = {path: Origin(file, 0, 4) for path, _ in Node.of(draft).walk()}
-    imported = replace(NOTHING, finished=Finished(draft, origins), loaded=load(json.dumps(draft).encode(), "draft"))
+    origins = {path: Origin(file, 0, 4) for path, _ in DraftNode.of(draft).walk()}
+    imported = replace(
+        NOTHING, finished=FinishedDraft(draft, origins), loaded=load(json.dumps(draft).encode(), "draft")
+    )
     joined = findings(live, Imports(last={"archlint.yaml": imported}, may_read=False), today=case.today)
     differing = set(joined) ^ set(findings(whole, today=case.today))
     excused = {(code, route) for name, code, route in EXCEPTIONS if name == str(case)}
@@ -127,7 +129,7 @@ FOLDERS = [ROOT / "examples" / "bookshop", *(ROOT / "fixtures" / "imports" / nam
 @pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("folder", FOLDERS, ids=lambda path: f"{path.parent.name}/{path.name}")
 def test_real_files_with_the_load_and_some_of_their_fields_in_the_manifest(folder):
-    whole = read(import_sources([Asked("auto", (str(folder),))]).body.encode(), "whole").data
+    whole = read(import_sources([SourceRequest("auto", (str(folder),))]).body.encode(), "whole").data
     random = Random(folder.name)
     live = {"archlint": 1, "from": "auto", "system": {"name": whole["system"]["name"]}}
     for section, name, fields in components_of(whole):

@@ -12,7 +12,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from archlint.manifest.text.problems import Path, Place
-from archlint.manifest.text.toml_places import Spot, places_in
+from archlint.manifest.text.toml_places import EntryPlaces, places_in
 
 TEXT = '''\
 # archlint: a comment with [brackets] = "and more"
@@ -38,7 +38,7 @@ y = true
 '''
 
 
-def spot(path: Path) -> Spot:
+def spot(path: Path) -> EntryPlaces:
     return places_in(TEXT)[path]
 
 

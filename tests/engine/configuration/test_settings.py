@@ -348,4 +348,4 @@ def test_the_scope_of_a_run_is_of_each_system(registry: Registry) -> None:
         write(MANIFEST.format(name, "replicas: 1"), f"{name}/archlint.yaml")
     write('ignore = ["ACM"]', "b/archlint.toml")
     scope = check_all(registry).scope
-    assert (scope.judged("ACM001", "a"), scope.judged("ACM001", "b")) == (True, False)
+    assert (scope.has_checked("ACM001", "a"), scope.has_checked("ACM001", "b")) == (True, False)

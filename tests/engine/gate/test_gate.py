@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.gate.edits.lines import stated_on
+from archlint.engine.gate.edits.lines import assignments_on
 from tests.support.gate.repository import commit, edit, git, write
 from tests.support.gate.running import FILES, GATE, change, codes, edits_of, not_judged
 from tests.support.gate.shop import CHART, DATABASE, LIVE, POD, READS_KEY, SOUND, application, replicas, workload
@@ -769,7 +769,7 @@ def test_a_line_of_json_names_the_figure_that_differs(gate):
     ],
 )
 def test_a_value_has_the_name_that_people_know(lines, stated):
-    assert stated_on(lines, len(lines)) == stated
+    assert assignments_on(lines, len(lines)) == stated
 
 
 def test_a_queue_that_is_moved_keeps_its_findings(gate):

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.live.joining import Joined
-from archlint.importers.importing import Asked, import_sources
+from archlint.engine.live.joining import JoinedManifest
+from archlint.importers.importing import SourceRequest, import_sources
 from archlint.manifest.loading import load
 
 pytestmark = pytest.mark.tier("ci")
@@ -43,7 +43,7 @@ def joined(tmp_path, monkeypatch):
             Path(name).parent.mkdir(exist_ok=True)
             Path(name).write_text(text)
         document = load((HEAD + manifest).encode(), "archlint.yaml").document
-        return Joined(document, import_sources([Asked("auto", (".",))])).finished.data
+        return JoinedManifest(document, import_sources([SourceRequest("auto", (".",))])).finished.data
 
     return join
 

@@ -187,7 +187,7 @@ def test_files_that_are_not_read_keep_their_entries(registry: Registry) -> None:
     report = run(registry, "shop.archlint.yaml")
     compared = compare(before, report)
     assert [entry.system for entry in compared.stale] == ["shop", "shop"]
-    assert [entry.system for entry in compared.unjudged] == ["pay", "pay"]
+    assert [entry.system for entry in compared.unchecked] == ["pay", "pay"]
     assert rows(accept(registry, "shop.archlint.yaml")) == [("pay", "ACM001", 2.0), ("pay", "ACM002", None)]
 
 
@@ -226,7 +226,7 @@ def test_what_could_not_be_judged_is_not_stale(registry: Registry) -> None:
     before = accept(registry)
     write(shop=SHOP.replace("load: {peak: 130/s}, ", "").replace("[a, b]", "[a]") + "  api: {load: {peak: 1/s}}\n")
     compared = compare(before, run(registry))
-    assert [entry.route for entry in compared.unjudged] == ["services.web.load.peak"]
+    assert [entry.route for entry in compared.unchecked] == ["services.web.load.peak"]
     assert [entry.route for entry in compared.stale] == ["services.api.load.peak", "services.web.zones[1]"]
 
 

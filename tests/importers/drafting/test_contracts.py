@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.manifest.loading import load
 
 
@@ -18,7 +18,7 @@ def drafted(source: str, document: dict[str, Any], folder: Path, further: dict[s
         path = folder / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(json.dumps(content))
-    return import_sources([Asked(source, (str(folder / "document.json"),))])
+    return import_sources([SourceRequest(source, (str(folder / "document.json"),))])
 
 
 def messages(imported: Imported) -> list[str]:
@@ -40,7 +40,7 @@ def receive(channel: str = "c", **rest: Any) -> dict[str, Any]:
 
 def test_several_documents_of_one_system_have_the_counts_of_a_list_made_by_hand() -> None:
     shop = Path(__file__).parents[3] / "fixtures" / "imports" / "asyncapi" / "shop"
-    data = import_sources([Asked("asyncapi", (str(shop),))]).finished.data
+    data = import_sources([SourceRequest("asyncapi", (str(shop),))]).finished.data
     assert sorted(data["services"]) == ["billing", "orders", "shopfront"]
     assert {name: sorted(broker["topics"]) for name, broker in data["brokers"].items()} == {
         "rabbit.shop.example.net": ["orders-where-placed"]
@@ -72,7 +72,7 @@ def test_a_broker_that_another_source_knows_is_the_same(tmp_path: Path) -> None:
     compose.write_text("services:\n  kafka: {image: apache/kafka}\n  app: {image: app}\n")
     servers = {"production": {"host": "kafka:9092", "protocol": "kafka"}}
     (tmp_path / "app.json").write_text(json.dumps(third(CHANNEL, receive(), servers=servers)))
-    asked = [Asked("compose", (str(compose),)), Asked("asyncapi", (str(tmp_path / "app.json"),))]
+    asked = [SourceRequest("compose", (str(compose),)), SourceRequest("asyncapi", (str(tmp_path / "app.json"),))]
     data = import_sources(asked).finished.data
     assert list(data["brokers"]) == ["kafka"]
     assert data["services"]["app"]["consumes"] == [{"from": "kafka/orders"}]
@@ -199,7 +199,9 @@ def test_a_service_that_another_source_knows_gets_the_interface(tmp_path: Path) 
             "servers": [{"url": url}],
         }
         (tmp_path / f"{name}.json").write_text(json.dumps(document))
-    asked = [Asked("compose", (str(compose),))] + [Asked("openapi", (str(tmp_path / f"{one}.json"),)) for one in "ab"]
+    asked = [SourceRequest("compose", (str(compose),))] + [
+        SourceRequest("openapi", (str(tmp_path / f"{one}.json"),)) for one in "ab"
+    ]
     services = import_sources(asked).finished.data["services"]
     assert {name: service["api"] for name, service in services.items()} == {
         "prices": {"version": "2"},

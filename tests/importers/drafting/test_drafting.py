@@ -8,7 +8,7 @@ import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
-from archlint.importers.drafting.data import Finished
+from archlint.importers.drafting.data import FinishedDraft
 from archlint.importers.drafting.draft import INSTANCES, Draft
 from archlint.importers.drafting.finished import finish
 from archlint.importers.drafting.names import as_name
@@ -168,7 +168,7 @@ def test_words_that_yaml_reads_as_something_else_are_quoted(word: str) -> None:
 
 
 def test_an_empty_draft_is_valid() -> None:
-    assert finish(a_draft()) == Finished({"archlint": 1, "system": {"name": "shop"}})
+    assert finish(a_draft()) == FinishedDraft({"archlint": 1, "system": {"name": "shop"}})
     text_of(a_draft())
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from archlint.importers.importing import Asked, import_sources
+from archlint.importers.importing import SourceRequest, import_sources
 
 COMPOSE = """\
 services:
@@ -23,7 +23,7 @@ services:
 def drafted(tmp_path):
     def draft(text, **options):
         (tmp_path / "compose.yaml").write_text(text)
-        return import_sources([Asked("compose", (str(tmp_path),))], **options)
+        return import_sources([SourceRequest("compose", (str(tmp_path),))], **options)
 
     return draft
 
@@ -118,7 +118,7 @@ def test_controllers_whose_services_serve_metrics_alone_are_no_way_in(tmp_path):
     names = ("ui", "http"), ("controller", "http-metrics"), ("repo", "server")
     text = "".join(DEPLOYMENT % (name, name) + SERVICE % (name, name, port) for name, port in names)
     (tmp_path / "all.yaml").write_text(text)
-    data = import_sources([Asked("kubernetes", (str(tmp_path),))], objective="99%").finished.data
+    data = import_sources([SourceRequest("kubernetes", (str(tmp_path),))], objective="99%").finished.data
     assert list(data["flows"]) == ["use-ui"]
 
 
@@ -138,7 +138,7 @@ spec: {type: NodePort, selector: {app: NAME}, ports: [{port: 80}]}
 
 def of_containers(folder, **containers):
     (folder / "all.yaml").write_text("".join(EXPOSED.replace("NAME", name) % one for name, one in containers.items()))
-    return import_sources([Asked("kubernetes", (str(folder),))]).finished.data
+    return import_sources([SourceRequest("kubernetes", (str(folder),))]).finished.data
 
 
 def test_a_tool_is_known_by_its_image_and_is_an_entry_only_alone(tmp_path):
@@ -166,7 +166,7 @@ def test_a_renamed_store_is_no_service(tmp_path, container, section):
 
 def flows_of_cluster(folder, text):
     (folder / "all.yaml").write_text(text)
-    return sorted(import_sources([Asked("kubernetes", (str(folder),))], objective="99%").finished.data["flows"])
+    return sorted(import_sources([SourceRequest("kubernetes", (str(folder),))], objective="99%").finished.data["flows"])
 
 
 def test_an_agent_of_each_node_is_no_way_in(tmp_path):

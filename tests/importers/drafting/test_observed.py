@@ -10,7 +10,7 @@ import pytest
 
 from archlint.drift.run import find_drift
 from archlint.importers.drafting.observed import store_by_name
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.manifest.loading import load
 
 FIXTURES = Path(__file__).parents[3] / "fixtures" / "imports"
@@ -19,7 +19,7 @@ FIXTURES = Path(__file__).parents[3] / "fixtures" / "imports"
 def drafted(source: str, content: Any, folder: Path) -> Imported:
     path = folder / "seen.json"
     path.write_text(content if isinstance(content, str) else json.dumps(content))
-    return import_sources([Asked(source, (str(path),))])
+    return import_sources([SourceRequest(source, (str(path),))])
 
 
 def calls(imported: Imported) -> list[tuple[str, str]]:
@@ -280,13 +280,13 @@ def test_any_shape_is_read_without_a_fault(junk: Any, tmp_path: Path) -> None:
 )
 def test_what_only_looks_alike_is_not_recognised(content: Any, tmp_path: Path) -> None:
     (tmp_path / "seen.json").write_text(json.dumps(content))
-    sources = import_sources([Asked("auto", (str(tmp_path / "seen.json"),))]).sources
+    sources = import_sources([SourceRequest("auto", (str(tmp_path / "seen.json"),))]).sources
     assert not {"asyncapi", "openapi", "jaeger", "service-graph"} & set(sources)
 
 
 def test_a_file_of_another_ending_is_read_when_it_is_named(tmp_path: Path) -> None:
     (tmp_path / "graph.expected").write_text(json.dumps(graph([node("a"), node("b")], [edge("a", "b")])))
-    imported = import_sources([Asked("service-graph", (str(tmp_path / "graph.expected"),))])
+    imported = import_sources([SourceRequest("service-graph", (str(tmp_path / "graph.expected"),))])
     assert calls(imported) == [("a", "b")]
 
 
@@ -295,7 +295,7 @@ def test_what_was_not_seen_is_no_drift(tmp_path: Path) -> None:
         "archlint: 1\nsystem: {name: shop}\nservices:\n  a: {calls: [{to: c}]}\n  b: {}\n  c: {}\n"
     )
     (tmp_path / "seen.json").write_text(json.dumps(traces(span("a", "1"), span("b", "2", "1"))))
-    found = find_drift(str(tmp_path / "archlint.yaml"), [Asked("jaeger", (str(tmp_path / "seen.json"),))], {})
+    found = find_drift(str(tmp_path / "archlint.yaml"), [SourceRequest("jaeger", (str(tmp_path / "seen.json"),))], {})
     assert [(drift.kind, drift.message) for drift in found.drifts] == [
         ("only-in-source", "'a' depends on 'b' in the source files but not in the manifest")
     ]

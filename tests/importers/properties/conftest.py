@@ -8,7 +8,7 @@ import json
 import pytest
 
 from archlint.engine.session import Request
-from archlint.importers.importing import Asked, import_sources
+from archlint.importers.importing import SourceRequest, import_sources
 from archlint.queries.drafted import check_from
 
 
@@ -18,7 +18,7 @@ def draft(tmp_path):
         for name, content in files.items():
             (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / name).write_text(content if isinstance(content, str) else json.dumps(content))
-        imported = import_sources([Asked(source, (str(tmp_path),))], flows=False, **options)
+        imported = import_sources([SourceRequest(source, (str(tmp_path),))], flows=False, **options)
         assert not imported.errors
         return imported.finished.data
 
@@ -37,7 +37,7 @@ def judged(tmp_path, monkeypatch):
             (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / name).write_text(text)
         request = Request(paths=(".",), today=datetime.date(2026, 11, 20))
-        report, imported = check_from([Asked("auto", (".",))], request, objective="99.9%")
+        report, imported = check_from([SourceRequest("auto", (".",))], request, objective="99.9%")
         assert (imported.errors, report.faults) == ((), ())
         assert not [finding.message for finding in report.findings if finding.code.startswith("MAN00")]
         return [finding for finding in report.findings if finding.code in codes]

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from archlint.engine.session import Request, run
-from archlint.importers.importing import Asked, import_sources
+from archlint.importers.importing import SourceRequest, import_sources
 from archlint.manifest.loading import load
 from archlint.plugin import ERROR
 
@@ -34,7 +34,7 @@ def ident(path: Path) -> str:
 @pytest.mark.parametrize("path", CASES, ids=ident)
 def test_a_file_is_drafted_as_it_stands_beside_it(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(path.parent)
-    text = import_sources([Asked(path.parent.name, (path.name,))]).text()
+    text = import_sources([SourceRequest(path.parent.name, (path.name,))]).text()
     golden = path.parent / f"{path.stem}{SUFFIX}"
     if os.environ.get("UPDATE_GOLDEN"):
         golden.write_text(text, encoding="utf-8")
@@ -58,4 +58,4 @@ def test_a_draft_is_valid_and_fails_no_build(path: Path) -> None:
 @pytest.mark.parametrize("path", CASES, ids=ident)
 def test_auto_recognises_a_file_as_its_own_source_alone(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(path.parent)
-    assert list(import_sources([Asked("auto", (path.name,))]).sources) == [path.parent.name]
+    assert list(import_sources([SourceRequest("auto", (path.name,))]).sources) == [path.parent.name]

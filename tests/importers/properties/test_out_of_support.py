@@ -9,7 +9,7 @@ import pytest
 from archlint.analysis.operations.support import runtime_in
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.session import Request
-from archlint.importers.importing import Asked, import_sources
+from archlint.importers.importing import SourceRequest, import_sources
 from archlint.queries.drafted import check_from
 from archlint.report.findings.ranking import rank_findings
 
@@ -22,7 +22,9 @@ def check(tmp_path, monkeypatch):
         for name, text in files.items():
             (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / name).write_text(text)
-        report, imported = check_from([Asked("auto", (".",))], Request(paths=(".",), today=datetime.date(2026, 11, 20)))
+        report, imported = check_from(
+            [SourceRequest("auto", (".",))], Request(paths=(".",), today=datetime.date(2026, 11, 20))
+        )
         assert (imported.errors, report.faults) == ((), ())
         assert not [finding.message for finding in report.findings if finding.code.startswith("MAN00")]
         return report
@@ -254,5 +256,5 @@ def test_a_file_that_kubernetes_refuses_is_read(check):
 def test_a_function_without_a_runtime_has_that_of_the_framework(stated, runtime, tmp_path):
     text = f"service: thumbs\n{stated}\nprovider: {{name: aws}}\nfunctions: {{resize: {{handler: main.run}}}}\n"
     (tmp_path / "serverless.yml").write_text(text)
-    services = import_sources([Asked("auto", (str(tmp_path),))]).finished.data["services"]
+    services = import_sources([SourceRequest("auto", (str(tmp_path),))]).finished.data["services"]
     assert [service["settings"]["Runtime"] for service in services.values()] == [runtime]

@@ -23,7 +23,7 @@ def counts(imported):
 
 
 def unread(imported):
-    return [(entry.path, entry.reason, entry.is_refused) for entry in imported.inventory.of("unread")]
+    return [(entry.path, entry.reason, entry.is_rejected) for entry in imported.inventory.of("unread")]
 
 
 def test_a_link_that_was_checked_out_as_text_is_followed(searched):
@@ -33,8 +33,8 @@ def test_a_link_that_was_checked_out_as_text_is_followed(searched):
 
 def test_such_a_link_that_leads_nowhere_is_named(searched):
     files = {"prod/kustomization.yaml": "resources: [base]", "prod/base": "../base"}
-    [(path, _, is_refused)] = unread(searched(files))
-    assert (path, is_refused) == ("prod/kustomization.yaml", False)
+    [(path, _, is_rejected)] = unread(searched(files))
+    assert (path, is_rejected) == ("prod/kustomization.yaml", False)
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ import datetime
 
 import pytest
 
-from archlint.editing.questions import _route, _route_with_wildcards, ask, first_questions, judged
+from archlint.editing.questions import _route, _route_with_wildcards, ask, check_draft, first_questions
 
 TEXT = """\
 archlint: 1
@@ -51,7 +51,7 @@ def test_fields_of_several_components_are_one_question() -> None:
 
 
 def test_the_heading_of_a_draft_asks_in_words() -> None:
-    lines = first_questions(judged(TEXT, "archlint.yaml", datetime.date(2026, 1, 1)), limit=3)
+    lines = first_questions(check_draft(TEXT, "archlint.yaml", datetime.date(2026, 1, 1)), limit=3)
     assert lines[0].startswith(
         "  flows: Which user flows matter most, and what are their entry points and SLOs? Without an SLO, "
     )
@@ -60,7 +60,7 @@ def test_the_heading_of_a_draft_asks_in_words() -> None:
 
 
 def _asks_about_nodes(text: str) -> bool:
-    paths = {question.path for question in judged(text, "archlint.yaml", datetime.date(2026, 1, 1)).questions}
+    paths = {question.path for question in check_draft(text, "archlint.yaml", datetime.date(2026, 1, 1)).questions}
     return any(path.endswith(("db.nodes", "db.failover", "db.shards")) for path in paths)
 
 

@@ -13,7 +13,7 @@ from archlint.engine.session import Request, run
 from archlint.engine.suppression.admission import admit_all
 from archlint.engine.trials import link_files
 from archlint.importers import SOURCES
-from archlint.importers.importing import Asked, importer_of
+from archlint.importers.importing import SourceRequest, importer_of
 from archlint.importers.sources import compose
 from archlint.manifest.layers import Layers
 from archlint.manifest.loading import load_document
@@ -61,7 +61,7 @@ def judged(tmp_path, monkeypatch):
     def judge(objective="99.9%", **files):
         for name, text in files.items():
             (tmp_path / f"{name}.yaml").write_text(text)
-        return check_from([Asked("auto", (".",))], Request(today=TODAY), objective=objective)
+        return check_from([SourceRequest("auto", (".",))], Request(today=TODAY), objective=objective)
 
     return judge
 
@@ -86,7 +86,7 @@ def test_a_layer_leaves_nothing_out(judged):
 
 def test_compose_next_to_kubernetes_shows_connections_and_not_how_they_run(judged):
     judged(compose=BARE, cluster=workload() + PUBLIC)
-    asked = [Asked("kubernetes", (".",)), Asked("compose", (".",))]
+    asked = [SourceRequest("kubernetes", (".",)), SourceRequest("compose", (".",))]
     report, imported = check_from(asked, Request(today=TODAY), objective="99.9%")
     assert set(risks(report)) == {"LIM190"}
     assert {"on": "db"} in imported.finished.data["services"]["web"]["depends_on"]

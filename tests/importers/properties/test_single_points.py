@@ -3,7 +3,7 @@
 import pytest
 import yaml
 
-from archlint.importers.importing import Asked, import_sources
+from archlint.importers.importing import SourceRequest, import_sources
 
 
 def pod(name, image, replicas=1, container=None, namespace="shop", **more):
@@ -189,5 +189,5 @@ def test_cloud_sql_takes_no_backups_unless_it_is_told_to(searched, block, backup
 
 def test_where_no_file_shows_an_entry_the_objective_is_that_of_the_system(tmp_path):
     (tmp_path / "main.tf").write_text('resource "aws_db_instance" "db" {\n  engine = "postgres"\n}\n')
-    imported = import_sources([Asked("auto", (str(tmp_path),))], objective="99.9%")
+    imported = import_sources([SourceRequest("auto", (str(tmp_path),))], objective="99.9%")
     assert imported.finished.data["system"]["slo"] == {"availability": "99.9%"}

@@ -8,7 +8,7 @@ import json
 import pytest
 
 from archlint.engine.session import Request
-from archlint.importers.importing import Asked
+from archlint.importers.importing import SourceRequest
 from archlint.queries.drafted import check_from
 
 GEMS = {"Gemfile.lock": "GEM\n  specs:\n    rails (7.1.3)\n    puma (6.4.2)\n    sidekiq (7.2.0)\n"}
@@ -26,7 +26,9 @@ def warned(tmp_path, monkeypatch):
         for name, text in files.items():
             (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / name).write_text(text)
-        report, imported = check_from([Asked("auto", (".",))], Request(paths=(".",), today=datetime.date(2026, 11, 20)))
+        report, imported = check_from(
+            [SourceRequest("auto", (".",))], Request(paths=(".",), today=datetime.date(2026, 11, 20))
+        )
         assert (imported.errors, report.faults) == ((), ())
         assert not [finding.message for finding in report.findings if finding.code.startswith("MAN00")]
         return [finding for finding in report.findings if finding.code == code and finding.severity.label != "info"]

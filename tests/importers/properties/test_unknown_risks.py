@@ -7,7 +7,7 @@ import datetime
 import pytest
 
 from archlint.engine.session import Request
-from archlint.importers.importing import Asked
+from archlint.importers.importing import SourceRequest
 from archlint.queries.drafted import check_from
 
 pytestmark = pytest.mark.tier("ci")
@@ -22,7 +22,9 @@ def found(tmp_path, monkeypatch):
         for name, text in files.items():
             (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / name).write_text(text)
-        report, imported = check_from([Asked("auto", (".",))], Request(paths=(".",), today=datetime.date(2026, 11, 20)))
+        report, imported = check_from(
+            [SourceRequest("auto", (".",))], Request(paths=(".",), today=datetime.date(2026, 11, 20))
+        )
         assert (imported.errors, report.faults) == ((), ())
         assert not [finding.message for finding in report.findings if finding.code.startswith("MAN00")]
         return [
@@ -651,7 +653,7 @@ def test_a_withdrawn_image_changes_by_its_repository(found):
     needs = "[{name: redis, version: 23.1.0, repository: 'https://charts.bitnami.com/bitnami'}]"
     chart = f"apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies: {needs}\n"
     found({"shop/Chart.yaml": chart, "shop/values.yaml": "redis: {image: {tag: 7.2.4}}"}, "OPS105")
-    report, _ = check_from([Asked("auto", (".",))], Request(paths=(".",), today=datetime.date(2026, 11, 20)))
+    report, _ = check_from([SourceRequest("auto", (".",))], Request(paths=(".",), today=datetime.date(2026, 11, 20)))
     assert ["`redis.image.repository`" in own.remedy for own in report.findings if own.code == "OPS105"] == [True]
 
 

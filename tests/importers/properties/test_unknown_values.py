@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from archlint.engine.session import Request
-from archlint.importers.importing import Asked, import_sources
+from archlint.importers.importing import SourceRequest, import_sources
 from archlint.importers.reading.files import ParsedFile
 from archlint.plugin import ERROR, WARNING
 from archlint.queries.drafted import check_from
@@ -79,7 +79,7 @@ def values_of(fixture, folder):
 def severe(folder):
     """Counted by code, for a component may lose its name."""
     request = Request(paths=(str(folder),), today=datetime.date(2026, 11, 15), allow_empty=True)
-    report, _ = check_from([Asked("auto", (str(folder),))], request, objective="99.9%")
+    report, _ = check_from([SourceRequest("auto", (str(folder),))], request, objective="99.9%")
     assert not report.faults
     return Counter(
         (finding.code, level)
@@ -227,5 +227,5 @@ def test_an_unknown_action_of_a_stack_adds_no_warning(tmp_path):
 @pytest.mark.parametrize(("value", "expected"), [("var.unset", "unknown"), ("null", None)])
 def test_a_hidden_value_stops_the_default(tmp_path, text, name, key, value, expected):
     (tmp_path / "main.tf").write_text(text.replace("= X", f"= {value}") + '\nvariable "unset" {}\n')
-    data = import_sources([Asked("auto", (str(tmp_path),))]).finished.data
+    data = import_sources([SourceRequest("auto", (str(tmp_path),))]).finished.data
     assert (data.get("brokers", {}) | data.get("networks", {}))[name].get("settings", {}).get(key) == expected

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.importers.reading.files import ParsedFile
 from archlint.importers.sources.compose.volumes import Volume, volume_of
 
@@ -107,7 +107,7 @@ def imported(files: dict[str, str], separator: str = "\\") -> Imported:
     for name, text in files.items():
         Path(name).parent.mkdir(parents=True, exist_ok=True)
         Path(name).write_text(text.replace("|", separator), encoding="utf-8")
-    return import_sources([Asked("auto", (".",))], "shop")
+    return import_sources([SourceRequest("auto", (".",))], "shop")
 
 
 def facts(draft: Imported) -> str:
@@ -165,7 +165,7 @@ def test_a_drive_keeps_the_data_that_is_mounted_on_it(entry, is_lost):
 def test_a_module_on_a_drive_or_above_the_repository_is_outside(source):
     (unread,) = imported(module(source)).inventory.of("unread")
     assert "is missing or outside" in unread.reason
-    assert not unread.is_refused
+    assert not unread.is_rejected
 
 
 def test_a_note_says_that_kustomize_needs_windows():
@@ -180,5 +180,5 @@ def test_argo_cd_does_not_find_values_behind_a_backslash():
         "spec: {source: {path: charts/web, helm: {valueFiles: [a|b.yaml]}}}"
     )
     draft = imported(CHART | {"web.yaml": application, "charts/web/a/b.yaml": "replicas: 7"})
-    (refused,) = (unread for unread in draft.inventory.of("unread") if unread.is_refused)
+    (refused,) = (unread for unread in draft.inventory.of("unread") if unread.is_rejected)
     assert "has a backslash, which doesn't work on Linux" in refused.reason

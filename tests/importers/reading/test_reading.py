@@ -180,10 +180,10 @@ def _assert_placed(value: object) -> None:
 
 @pytest.mark.needs("symlinks")
 def test_what_programs_keep_beside_a_file_is_not_read(tmp_path):
-    from archlint.importers.importing import Asked, import_sources
+    from archlint.importers.importing import SourceRequest, import_sources
 
     (tmp_path / "compose.yaml").write_text("services: {web: {image: web}}\n")
     (tmp_path / "._compose.yaml").write_bytes(b"\x00\x05\x16\x07")
     (tmp_path / ".#compose.yaml").symlink_to("me@laptop.1234:1766066400")
-    imported = import_sources([Asked("auto", (str(tmp_path),))])
+    imported = import_sources([SourceRequest("auto", (str(tmp_path),))])
     assert (list(imported.finished.data["services"]), imported.errors) == (["web"], ())

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from archlint.importers.drafting.telemetry import is_telemetry
-from archlint.importers.importing import Asked, import_sources
+from archlint.importers.importing import SourceRequest, import_sources
 from tests.support.deployments.compose import DEPLOYMENT, FOR_DEVELOPERS, WHOLE, replicas
 
 BASE = "services:\n  app: {image: acme/app, ports: ['80:80']}\n"
@@ -114,7 +114,7 @@ def test_paths_of_a_layer_start_from_the_folder_of_the_first_file(searched):
     layer = "services:\n  app: {env_file: app.env, depends_on: ['${STORE:-db}']}\n"
     base = f"{BASE}  cache: {{image: redis}}\n  db: {{image: postgres}}\n"
     searched({"a/compose.yaml": base, "b/more.yaml": layer, "a/app.env": "CACHE=redis://cache\n"})
-    app = import_sources([Asked("compose", ("a/compose.yaml", "b/more.yaml"))]).finished.data["services"]["app"]
+    app = import_sources([SourceRequest("compose", ("a/compose.yaml", "b/more.yaml"))]).finished.data["services"]["app"]
     assert (app["calls"], app["depends_on"]) == ([{"to": "cache"}], [{"on": "db"}])
 
 

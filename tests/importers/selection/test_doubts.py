@@ -8,7 +8,7 @@ import pytest
 
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.session import Request
-from archlint.importers.importing import Asked
+from archlint.importers.importing import SourceRequest
 from archlint.plugin import INFO
 from archlint.queries.drafted import check_from
 
@@ -49,7 +49,7 @@ def checked(searched):
     def check(files, path="."):
         searched(files)
         request = Request(paths=(path,), today=datetime.date(2026, 1, 1))
-        return check_from([Asked("auto", (path,))], request)[0]
+        return check_from([SourceRequest("auto", (path,))], request)[0]
 
     return check
 
@@ -276,5 +276,5 @@ def test_a_file_of_a_root_module_that_is_named_for_a_stage(tmp_path, name, is_wa
     (tmp_path / "main.tf").write_text('provider "aws" {}\n' + database("orders"))
     (tmp_path / f"{name}.tf").write_text(database("trial"))
     request = Request(paths=(str(tmp_path),), today=datetime.date(2026, 11, 15), select=("OPS103",))
-    report, _ = check_from([Asked("auto", (str(tmp_path),))], request)
+    report, _ = check_from([SourceRequest("auto", (str(tmp_path),))], request)
     assert {own.component: own.severity > INFO for own in report.findings} == {"orders": True, "trial": is_warning}

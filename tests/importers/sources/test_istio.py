@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.importers.sources.envoy.words import retried_on
 from archlint.manifest.loading import load
 
@@ -37,10 +37,10 @@ def rule(kind: str, spec: str, name: str = "cart") -> str:
 
 
 def imported(folder: Path, text: str, objects: str = SHOP, istio_first: bool = False) -> Imported:
-    asked = [Asked("kubernetes", (str(folder / "shop.yaml"),))] if objects else []
+    asked = [SourceRequest("kubernetes", (str(folder / "shop.yaml"),))] if objects else []
     (folder / "shop.yaml").write_text(objects)
     (folder / "rules.yaml").write_text(text)
-    asked.insert(0 if istio_first else len(asked), Asked("istio", (str(folder / "rules.yaml"),)))
+    asked.insert(0 if istio_first else len(asked), SourceRequest("istio", (str(folder / "rules.yaml"),)))
     found = import_sources(asked, "test")
     if found.components:
         assert load(found.text().encode(), "draft").problems == ()

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.manifest.loading import load
 
 FIXTURES = Path(__file__).parents[3] / "fixtures" / "imports" / "score"
@@ -16,7 +16,7 @@ HEAD = "apiVersion: score.dev/v1b1\n"
 
 def imported(folder: Path, text: str) -> Imported:
     (folder / "score.yaml").write_text(text)
-    found = import_sources([Asked("score", (str(folder / "score.yaml"),))], "test")
+    found = import_sources([SourceRequest("score", (str(folder / "score.yaml"),))], "test")
     assert not found.components or load(found.text().encode(), "draft").problems == ()
     return found
 

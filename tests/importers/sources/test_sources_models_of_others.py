@@ -8,13 +8,13 @@ from typing import Any
 
 import pytest
 
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 
 
 def drafted(source: str, model: dict[str, Any], folder: Path) -> Imported:
     path = folder / "model.json"
     path.write_text(json.dumps(model))
-    return import_sources([Asked(source, (str(path),))])
+    return import_sources([SourceRequest(source, (str(path),))])
 
 
 def errors(imported: Imported) -> list[str]:

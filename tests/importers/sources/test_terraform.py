@@ -11,7 +11,7 @@ import pytest
 
 from archlint.engine.session import Request
 from archlint.files.errors import UsageError
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.queries.drafted import check_from
 
 FIXTURES = Path(__file__).parents[3] / "fixtures" / "imports" / "terraform"
@@ -29,7 +29,7 @@ def counts(imported: Imported) -> tuple[tuple[int, ...], int]:
 def imported_of(document: Any, folder: Path) -> Imported:
     path = folder / "plan.json"
     path.write_text(document if isinstance(document, str) else json.dumps(document))
-    return import_sources([Asked("terraform", (str(path),))])
+    return import_sources([SourceRequest("terraform", (str(path),))])
 
 
 def resource(type: str, name: str, values: dict[str, Any], index: int | str | None = None) -> dict[str, Any]:
@@ -58,7 +58,7 @@ def referring(*names: str) -> dict[str, Any]:
     ],
 )
 def test_components_and_edges_are_as_counted_by_hand(name: str, components: tuple[int, ...], edges: int) -> None:
-    assert counts(import_sources([Asked("terraform", (str(FIXTURES / name),))])) == (components, edges)
+    assert counts(import_sources([SourceRequest("terraform", (str(FIXTURES / name),))])) == (components, edges)
 
 
 @pytest.mark.tier("ci")
@@ -243,13 +243,13 @@ def test_what_terraform_has_to_print_first_is_answered_with_the_command(
     name: str, command: str, tmp_path: Path
 ) -> None:
     (tmp_path / name).write_bytes(b"PK\x03\x04")
-    (named,) = import_sources([Asked("terraform", (str(tmp_path / name),))]).errors
+    (named,) = import_sources([SourceRequest("terraform", (str(tmp_path / name),))]).errors
     assert command in named.message
-    (found,) = import_sources([Asked("terraform", (str(tmp_path),))]).remarks
+    (found,) = import_sources([SourceRequest("terraform", (str(tmp_path),))]).remarks
     assert command in found.message
     assert name in found.message
     with pytest.raises(UsageError, match=r"no components found in .*: .*show -json"):
-        check_from([Asked("terraform", (str(tmp_path),))], Request(today=datetime.date(2026, 11, 15)))
+        check_from([SourceRequest("terraform", (str(tmp_path),))], Request(today=datetime.date(2026, 11, 15)))
     (tmp_path / "plan.json").write_text(json.dumps(plan(resource("aws_sqs_queue", "mails", {}))), encoding="utf-8")
-    both = import_sources([Asked("terraform", (str(tmp_path),))])
+    both = import_sources([SourceRequest("terraform", (str(tmp_path),))])
     assert not [remark for remark in both.remarks if "show -json" in remark.message]

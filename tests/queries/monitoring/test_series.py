@@ -8,7 +8,7 @@ import yaml
 
 from archlint.cli.main import main
 from archlint.knowledge.catalogue import Catalogue
-from archlint.knowledge.metrics.figures import figure_rules
+from archlint.knowledge.metrics.figures import field_metric_rules
 from archlint.knowledge.metrics.mapping import built_in_mapping
 from archlint.manifest.loading import load
 from archlint.prometheus.exporters import database_of, longest_wait
@@ -123,7 +123,7 @@ def test_a_burst_that_leaves_before_the_next_scrape_is_no_standstill():
 
 def load_rules(queue):
     """Those of a queue of RabbitMQ whose series were recorded, each as its query and its `at_least`."""
-    rules = (rule for rule in figure_rules().figures if (rule.runs, rule.field) == (("rabbitmq",), "load.mean"))
+    rules = (rule for rule in field_metric_rules().figures if (rule.runs, rule.field) == (("rabbitmq",), "load.mean"))
     filled = ([text.replace("$topic", queue) for text in (rule.query, rule.at_least)] for rule in rules)
     return [queries for queries in filled if selected(STATIC, first_selector(queries[0]))]
 
@@ -182,7 +182,7 @@ def test_alerts_see_what_waits_in_a_consumer_and_miss_nothing_that_is_healthy(tm
 
 def test_each_built_in_query_has_names_and_labels_that_its_program_exports():
     mapping = built_in_mapping()
-    rules = figure_rules()
+    rules = field_metric_rules()
     catalogue = Catalogue()
     queries = [text for rule in rules.figures for text in (rule.query, rule.per, rule.unless, rule.at_least)]
     queries += [text for exporter in rules.exporters for text in (exporter.metric + "{}", *exporter.queues)]

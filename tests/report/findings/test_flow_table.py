@@ -3,14 +3,14 @@
 import pytest
 
 from archlint.queries.changes import FlowChange, FlowSummary
-from archlint.queries.slo import Promised
+from archlint.queries.slo import FlowSloResult
 from archlint.report.findings.flow_table import flow_table
 
 SLO = 0.999
 
 
 def summary(availability):
-    promised = Promised(
+    promised = FlowSloResult(
         flow="buy",
         availability=SLO,
         window=None,

@@ -23,7 +23,7 @@ from archlint.analysis.limits.measures.key_sizes import (
 )
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.partition_keys import key_of
-from archlint.analysis.load.partitions.busiest_units import Busiest, Unit, busiest_unit
+from archlint.analysis.load.partitions.busiest_units import BusiestUnit, Unit, busiest_unit
 from archlint.analysis.load.partitions.hot_keys import (
     NEAR_CACHE,
     SPLIT,
@@ -226,7 +226,7 @@ def hottest_key_read_rate(subject: Subject) -> Found:
 def key_write_rate(subject: Subject) -> Found:
     yield from _rates_of_unit(subject, "key", "writes")
     for key in cooler_write_keys(subject.component):
-        yield from _rates_of_key(_rate_per_shard(subject, "writes", 1), Busiest("key", key), "writes")
+        yield from _rates_of_key(_rate_per_shard(subject, "writes", 1), BusiestUnit("key", key), "writes")
 
 
 def key_read_rate(subject: Subject) -> Found:
@@ -236,7 +236,7 @@ def key_read_rate(subject: Subject) -> Found:
 def sequential_write_rate(subject: Subject) -> Found:
     """Yield the writes per second that go to the end of one range, because a key of the store or of an index rises."""
     for key in rising_keys(subject.component):
-        for rate in _rates_of_key(write_rate(subject), Busiest("range", key), "writes"):
+        for rate in _rates_of_key(write_rate(subject), BusiestUnit("range", key), "writes"):
             yield rate if isinstance(rate, Unknown) else rate._replace(field="load.writes", means="writes_to_range")
 
 
@@ -245,7 +245,7 @@ def _rates_of_unit(subject: Subject, unit: Unit, access: Access) -> Found:
     return _rates_of_key(_rate_per_shard(subject, access, 1), busiest, access)
 
 
-def _rates_of_key(rates: Found, busiest: Busiest, noun: str) -> Found:
+def _rates_of_key(rates: Found, busiest: BusiestUnit, noun: str) -> Found:
     """Yield the part of each rate that the key of the busiest unit gets; nothing if no hot key is known."""
     key = busiest.key
     if key is None:
@@ -269,18 +269,18 @@ def _rate_of_busiest_shard(subject: Subject, access: Access) -> Found:
     shards = shards_of(subject)
     busiest = busiest_unit(store, "prefix" if keeps_objects(store) else "shard", of_writes=access == "writes")
     if busiest.unit == "prefix" and shards == 1:
-        return _rate_of_uncounted_prefix(subject, access, Busiest("prefix", busiest.key))
+        return _rate_of_uncounted_prefix(subject, access, BusiestUnit("prefix", busiest.key))
     if shards > 1 and busiest.is_by_key:
         return _rates_of_key(_rate_per_shard(subject, access, 1), busiest, access)
     return _with_key_share(_rate_per_shard(subject, access, shards), busiest)
 
 
-def _with_key_share(even_shares: Found, busiest: Busiest) -> Found:
+def _with_key_share(even_shares: Found, busiest: BusiestUnit) -> Found:
     for measured in even_shares:
         yield measured if isinstance(measured, Unknown) else measured._replace(key_share=busiest.of_key)
 
 
-def _rate_of_uncounted_prefix(subject: Subject, access: Access, busiest: Busiest) -> Found:
+def _rate_of_uncounted_prefix(subject: Subject, access: Access, busiest: BusiestUnit) -> Found:
     """Yield the rate of a bucket's busiest prefix. Without a key distribution, assume that there is one prefix."""
     rates = _rate_per_shard(subject, access, 1)
     if busiest.key is not None:

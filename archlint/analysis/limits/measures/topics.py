@@ -18,7 +18,7 @@ from archlint.analysis.limits.figures import (
 from archlint.analysis.limits.partitioned_logs import is_compacted
 from archlint.analysis.limits.retention import retention_of
 from archlint.analysis.load.instances import copies_read, greatest
-from archlint.analysis.load.partitions.busiest_units import Busiest, busiest_unit
+from archlint.analysis.load.partitions.busiest_units import BusiestUnit, busiest_unit
 from archlint.analysis.load.topics.inflow import TopicInflow
 from archlint.analysis.requests.links import is_dead_letter
 from archlint.analysis.settings.configuration import flag, named_setting
@@ -200,15 +200,15 @@ def _inflow_share(subject: Subject, *, of_bytes: bool, scope: str) -> Found:
     yield measured.of_unit(busiest) if busiest.is_by_key else measured._replace(key_share=busiest.of_key)
 
 
-def _unit_of_scope(topic: Topic, scope: str) -> Busiest | None:
+def _unit_of_scope(topic: Topic, scope: str) -> BusiestUnit | None:
     """Return the busiest unit of a scope; None if only a key can fill it, and nothing describes the key."""
     if scope == "topic":
-        return Busiest("shard", None, 1)
+        return BusiestUnit("shard", None, 1)
     busiest = busiest_unit(topic, "key" if scope == "key" else "shard")
     if scope == "key" or mode_of(topic) == "on-demand":
         return None if busiest.key is None else busiest
     if busiest.count is None and len(topic.broker.topics) == 1:
-        return Busiest("shard", busiest.key, topic.broker.spec.shards)
+        return BusiestUnit("shard", busiest.key, topic.broker.spec.shards)
     return busiest
 
 

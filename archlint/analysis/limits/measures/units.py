@@ -17,7 +17,7 @@ from archlint.analysis.limits.measures.topics import as_topic
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.instances import replication_factor, zones
 from archlint.analysis.load.partition_keys import HotKey, keys_of
-from archlint.analysis.load.partitions.busiest_units import Busiest, busiest_unit
+from archlint.analysis.load.partitions.busiest_units import BusiestUnit, busiest_unit
 from archlint.analysis.load.partitions.hot_keys import cooler_write_keys, keys_of_unknown_spread
 from archlint.analysis.load.partitions.key_data import record_size
 from archlint.analysis.requests.links import is_dead_letter
@@ -302,7 +302,7 @@ def _units_of_key(store: Component, key: HotKey, loads: list[_AccessLoad], means
         terms=(*terms, Term("share of the hottest key", share, "fraction")),
         formula=f"({total_formula}) x hottest key share",
     )  # fmt: skip
-    return _with_whole_items(measured, loads).of_unit(Busiest("key", key._replace(share=share)))
+    return _with_whole_items(measured, loads).of_unit(BusiestUnit("key", key._replace(share=share)))
 
 
 def topic_call_rate(subject: Subject) -> Found:

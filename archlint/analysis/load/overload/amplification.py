@@ -28,7 +28,7 @@ from archlint.analysis.requests.links import is_cached
 from archlint.analysis.requests.units import causes_of, restriction_of
 from archlint.analysis.technology import stays_open
 from archlint.analysis.timing.balancers import ENDLESS as ENDLESS
-from archlint.analysis.timing.balancers import tries_on_the_path
+from archlint.analysis.timing.balancers import attempts_through_balancers
 from archlint.analysis.timing.proxies import passes_on
 from archlint.analysis.timing.retries import Retries
 from archlint.analysis.timing.retry_policy import (
@@ -203,7 +203,7 @@ class Amplification:
         caller_attempts, *lower_attempts = self._attempts_per_layer(call, failures)
         if caller_attempts == math.inf:
             caller_attempts = ENDLESS
-        total = caller_attempts * math.prod(lower_attempts) * tries_on_the_path(call, failures)
+        total = caller_attempts * math.prod(lower_attempts) * attempts_through_balancers(call, failures)
         if layers_below(call):
             total = min(total, MOST_TRIES)
         self._attempts_by_call[call, failures] = total
@@ -221,7 +221,7 @@ class Amplification:
     def _factors_of_call(self, call: Call, failures: frozenset[str]) -> Sequence[float]:
         """Return the attempt counts above 1 of the caller, its load balancer and the lower retry layers."""
         caller_attempts, *lower_attempts = self._attempts_per_layer(call, failures)
-        balancer_attempts: float = tries_on_the_path(call, failures)
+        balancer_attempts: float = attempts_through_balancers(call, failures)
         if balancer_attempts == ENDLESS:
             balancer_attempts = math.inf
         return [

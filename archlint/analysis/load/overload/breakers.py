@@ -9,7 +9,7 @@ from archlint.analysis.load.connections.callers import connections_of_one
 from archlint.analysis.load.instances import fewest
 from archlint.analysis.load.overload.mitigations import limits_calls
 from archlint.analysis.load.partition_keys import key_of
-from archlint.analysis.load.partitions.busiest_units import Busiest
+from archlint.analysis.load.partitions.busiest_units import BusiestUnit
 from archlint.analysis.technology import does
 from archlint.analysis.timing.retry_policy import attempts
 from archlint.analysis.values import Derived, Known, Unknown, combine
@@ -97,7 +97,7 @@ def largest_single_cause(target: Component) -> float:
     if not isinstance(shards, int) or shards < 2 or _asks_all_shards(target):
         return 1.0
     key = key_of(target).of_accesses()
-    return Busiest("shard", key, shards).least
+    return BusiestUnit("shard", key, shards).least
 
 
 def _asks_all_shards(store: Component) -> bool:

@@ -29,7 +29,7 @@ from archlint.system.elements import (
 LONGEST_WAIT = 60.0
 """The seconds after which no caller waits for an answer any more."""
 
-MOST_SLOTS = 10_000
+MAX_CONCURRENCY = 10_000
 """A number of requests in flight that hardly any instance reaches. A limit this high bounds nothing."""
 
 
@@ -67,7 +67,7 @@ def adapts(call: Call) -> bool:
         return False
     min_limit = stated(call.spec, "adaptive_concurrency.min")
     workers = stated(call.caller.spec, "capacity.concurrency")
-    return min_limit is None or bool(min_limit < (MOST_SLOTS if workers is None else workers))
+    return min_limit is None or bool(min_limit < (MAX_CONCURRENCY if workers is None else workers))
 
 
 def _concurrency_limits(call: Call) -> Iterator[float | None]:
@@ -92,7 +92,7 @@ def limits_calls(call: Call, below: float | None = None) -> bool:
     if not call.spec.bulkhead and not call.spec.adaptive_concurrency:
         return False
     threshold = stated(call.caller.spec, "capacity.concurrency") if below is None else below
-    threshold = MOST_SLOTS if threshold in (None, math.inf) else threshold
+    threshold = MAX_CONCURRENCY if threshold in (None, math.inf) else threshold
     return any(limit is None or limit < threshold for limit in _concurrency_limits(call))
 
 

@@ -37,7 +37,7 @@ class Relief:
 
 
 @dataclass(frozen=True, slots=True)
-class Busiest:
+class BusiestUnit:
     """The busiest unit, with its hot `key` if that is known. `count` is None if a hot key gets a unit of its own."""
 
     unit: Unit
@@ -107,16 +107,16 @@ def fewest_units(share: float, key_share: float) -> float:
     return (1 - key_share) / (share - key_share) if share > key_share else math.inf
 
 
-def busiest_unit(component: Component, unit: Unit, *, of_writes: bool = True) -> Busiest:
+def busiest_unit(component: Component, unit: Unit, *, of_writes: bool = True) -> BusiestUnit:
     """Return the unit of this kind that gets the largest share of the component's writes, or of its reads."""
     if unit == "row":
-        return Busiest(unit, None if is_keyed_by_prefix(component) else hot_key(component, of_writes=False))
+        return BusiestUnit(unit, None if is_keyed_by_prefix(component) else hot_key(component, of_writes=False))
     key = hot_key(component, of_writes=of_writes)
     # A stream on demand splits its shards until a hot key has its own.
     splits_itself = isinstance(component, Topic) and mode_of(component) == "on-demand"
     if unit in ("key", "range") or splits_itself:
-        return Busiest(unit, key)
-    return Busiest(unit, key, partitions_of(component) or None)
+        return BusiestUnit(unit, key)
+    return BusiestUnit(unit, key, partitions_of(component) or None)
 
 
 def is_keyed_by_prefix(store: Component) -> bool:

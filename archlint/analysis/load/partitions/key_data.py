@@ -10,7 +10,7 @@ from typing import Literal
 
 from archlint.analysis.load.connections.callers import calls_to
 from archlint.analysis.load.partition_keys import HotKey, Key, key_of, keys_of
-from archlint.analysis.load.partitions.busiest_units import Busiest, key_share_at
+from archlint.analysis.load.partitions.busiest_units import BusiestUnit, key_share_at
 from archlint.analysis.load.partitions.hot_keys import hot_value_of_writes, partitions_of
 from archlint.analysis.load.rates.offered_load import Load
 from archlint.analysis.settings.meanings import seconds_in, setting_for
@@ -150,16 +150,16 @@ def lacks_largest_value(store: Component, load: Load) -> bool:
     return hot.share > 0 and (key.grows != "each-period" or _accumulated_data(store, key, load) is None)
 
 
-def largest_shard(store: Component, load: Load) -> Busiest:
+def largest_shard(store: Component, load: Load) -> BusiestUnit:
     """Return the shard that holds the most, with its share of the store's data."""
     known = [data for data in largest_values(store, load) if data.origin != "inflow" and data.share is not None]
     largest = max(known, key=lambda data: data.share or 0.0, default=None)
     count = partitions_of(store) or 1
     if largest is None:
-        return Busiest("shard", None, count)
+        return BusiestUnit("shard", None, count)
     stated_by = {"largest": "largest", "mean": "cardinality"}.get(largest.origin, "hottest")
     key = HotKey(largest.share or 0.0, stated_by=stated_by, parts=key_of(store).split.figure, assumes=largest.assumes)
-    return Busiest("shard", key, count)
+    return BusiestUnit("shard", key, count)
 
 
 def record_size(store: Component) -> float | None:

@@ -14,10 +14,10 @@ from archlint.analysis.load.consumers import (
 )
 from archlint.analysis.load.instances import replication_factor
 from archlint.analysis.load.partition_keys import HotKey, splits_by_range
-from archlint.analysis.load.partitions.busiest_units import Busiest, with_other_keys
+from archlint.analysis.load.partitions.busiest_units import BusiestUnit, with_other_keys
 from archlint.analysis.load.partitions.hot_keys import assumed_shards, hot_key, partitions_of
 from archlint.analysis.load.plausibility import (
-    Believed,
+    EffectiveValue,
     Partitions,
     believe,
 )
@@ -82,14 +82,14 @@ class Lane:
         """Return the load on the partition of the hottest key: that key, and an even part of the others."""
         return self.load * with_other_keys(hottest, None if self.is_of_key else partitions)
 
-    def busiest(self, key: HotKey | None, partitions: int | None) -> Busiest:
+    def busiest(self, key: HotKey | None, partitions: int | None) -> BusiestUnit:
         """Return the unit that this limit applies to: the hot key alone, or its partition."""
         if self.is_of_key or not partitions:
-            return Busiest("key", key)
+            return BusiestUnit("key", key)
         # Several runs of a function can share one shard.
-        return Busiest("shard", key, max(partitions, self.consumers or 0) if partitions > 1 else 1)
+        return BusiestUnit("shard", key, max(partitions, self.consumers or 0) if partitions > 1 else 1)
 
-    def parts(self, partitions: int) -> Believed:
+    def parts(self, partitions: int) -> EffectiveValue:
         """Return how many partitions, or consumers if there are fewer, share the load of the other keys."""
         return believe(Partitions(partitions, self.consumers))
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from archlint.analysis.load.key_names import KeyPart, lists_its_parts
 from archlint.analysis.load.partition_keys import HotKey, Key
-from archlint.analysis.load.plausibility import Believed, GrowingKey, believe
+from archlint.analysis.load.plausibility import EffectiveValue, GrowingKey, believe
 from archlint.analysis.protections.ceilings import SPLIT_AFTER_RISING_PART
 
 
@@ -47,7 +47,7 @@ def may_be_hashed(key: Key) -> bool:
 
 def _newest_value(key: Key) -> HotKey | None:
     """Return the share of the newest value of a key that rises; None if another part spreads its writes."""
-    all_writes = key.after_split(Believed(1.0), "grows")
+    all_writes = key.after_split(EffectiveValue(1.0), "grows")
     if may_be_hashed(key):
         return all_writes.resting_on(f"'{key.name}' is stored in sorted order. If not, set `hashed`", 0.0)
     if key.hottest is not None and key.states_hottest:
@@ -68,7 +68,7 @@ def _is_spread_by(parts: list[KeyPart], key: Key) -> bool:
     return (has_period and any(part.kind != "salt" for part in parts)) or key.of_accesses() is not None
 
 
-def _despite_hottest(key: Key, hottest: Believed) -> HotKey | None:
+def _despite_hottest(key: Key, hottest: EffectiveValue) -> HotKey | None:
     """Override a single-field increasing key's `hottest` share with 100%. Return None if it is already about that."""
     newest = believe(GrowingKey(hottest.figure, key.name or key.field))
     if newest.shortfall is None:
@@ -86,6 +86,6 @@ def _last_range(key: Key) -> HotKey:
         shortfall = SPLIT_AFTER_RISING_PART.shortfall(first=first)
         return HotKey(1.0, key.field, "grows", shortfalls=(shortfall,)).resting_on(assumes, 0.0)
     if key.hottest is None:
-        return key.after_split(Believed(1.0), "grows")
+        return key.after_split(EffectiveValue(1.0), "grows")
     newest = believe(GrowingKey(key.hottest.figure, key.name or "", first))
     return key.after_split(newest, "grows").resting_on(assumes, key.hottest.figure)

@@ -167,14 +167,14 @@ def _rate_of_job(owner: Component, per_run: float | None) -> Known[float] | Unkn
     return Known(float(owner.spec.replicas or 1) * per_run / float(period), "derived")
 
 
-class Run(NamedTuple):
+class JobBurst(NamedTuple):
     """The calls or messages a second of a job while it runs, and for how many `seconds` it does."""
 
     rate: float
     seconds: float
 
 
-def run_of(item: Call | Publish) -> Run | None:
+def run_of(item: Call | Publish) -> JobBurst | None:
     """Return the minimum rate of a job's call or publish during a run.
 
     Return None if the item has its own rate, or if the run's duration is unknown.
@@ -193,7 +193,7 @@ def run_of(item: Call | Publish) -> Run | None:
     # Jitter spreads the starts of several instances. One instance only starts later.
     spread = job.spec.jitter if instances > 1 and isinstance(job.spec.jitter, float) else 0.0
     seconds = min(min(limits) + spread, usual_gap(job) or math.inf)
-    return Run(instances * per_run / seconds, seconds) if seconds < math.inf else None
+    return JobBurst(instances * per_run / seconds, seconds) if seconds < math.inf else None
 
 
 def _instances_with_timer(owner: Component) -> Known[float] | Unknown:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.load.rates.offered_load import Load
-from archlint.analysis.load.rates.pace import Run, periodic_rate, run_of
+from archlint.analysis.load.rates.pace import JobBurst, periodic_rate, run_of
 from archlint.analysis.load.topics.lag import seconds_of_allowed_lag
 from archlint.analysis.memo import once
 from archlint.analysis.values import Known
@@ -67,5 +67,5 @@ def peak_for_consumer(topic: Topic, load: Load, lag: float | None) -> float:
 
 
 @once
-def _runs_into(topic: Topic) -> list[Run]:
+def _runs_into(topic: Topic) -> list[JobBurst]:
     return [run for publish in topic.publishers if (run := run_of(publish)) is not None]

@@ -13,10 +13,10 @@ from archlint.phrases import counted
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.change import JudgedChange
+    from archlint.engine.gate.deciding.change import CheckedChange
 
 
-def open_questions(change: JudgedChange, other_parents: Sequence[JudgedChange]) -> tuple[FileVerdict, ...]:
+def open_questions(change: CheckedChange, other_parents: Sequence[CheckedChange]) -> tuple[FileVerdict, ...]:
     """Return a verdict for each file whose edits raise questions. In a merge, all parents must raise them."""
     asked = _ask(change)
     if not asked:
@@ -43,7 +43,7 @@ def _may_bring_back(question: Question, finding: ReportedFinding) -> bool:
     return finding.code in question.codes and question_part == part_at(finding.system, route_steps(finding.path))
 
 
-def _ask(change: JudgedChange) -> dict[tuple[str, str], tuple[str, Question]]:
+def _ask(change: CheckedChange) -> dict[tuple[str, str], tuple[str, Question]]:
     """Return the questions that the change raises, each with its edited file, keyed by system and path."""
     asked: dict[tuple[str, str], tuple[str, Question]] = {}
     for written in change.sides.edits.pairs:

@@ -13,12 +13,12 @@ from archlint.engine.questions.specific import flows_behind, is_risky_write
 from archlint.system.elements import Call, Component, Consume, Element, Flow, Path, Send, System
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.change import JudgedChange
+    from archlint.engine.gate.deciding.change import CheckedChange
     from archlint.engine.gate.edits.fields import ChangedField
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
 
 
-def production_edits(pair: Pair, change: JudgedChange) -> list[ChangedField]:
+def production_edits(pair: SystemPair, change: CheckedChange) -> list[ChangedField]:
     """Return a system's edits, except those that only document or reveal what production already had."""
     edits = change.edits(pair.name).fields.values()
     if not any(map(may_raise_questions, edits)):
@@ -27,7 +27,7 @@ def production_edits(pair: Pair, change: JudgedChange) -> list[ChangedField]:
     return [edit for edit in edits if edit.route not in blanks and not _is_newly_seen(edit, pair, change)]
 
 
-def _is_newly_seen(edit: ChangedField, pair: Pair, change: JudgedChange) -> bool:
+def _is_newly_seen(edit: ChangedField, pair: SystemPair, change: CheckedChange) -> bool:
     """Return whether a drafted value is of an imported resource, or was hidden or unread in the base revision."""
     new = edit.new
     if new is None or pair.revisions is None or pair.new_draft is None or not new.version.is_drafted(new.path):

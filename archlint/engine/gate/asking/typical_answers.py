@@ -20,8 +20,8 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Question
     from archlint.engine.findings.scope import Unevaluated
-    from archlint.engine.gate.deciding.change import JudgedChange
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.deciding.change import CheckedChange
+    from archlint.engine.gate.matching.systems import SystemPair
     from archlint.manifest.text.problems import Path
     from archlint.manifest.text.reader import Document
 
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 class TypicalAnswers:
     """Tries typical answers where the `edits` touch one system."""
 
-    def __init__(self, pair: Pair, edits: Sequence[ChangedField], change: JudgedChange) -> None:
+    def __init__(self, pair: SystemPair, edits: Sequence[ChangedField], change: CheckedChange) -> None:
         self._pair = pair
         self._edits = edits
         self._change = change

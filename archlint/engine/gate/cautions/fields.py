@@ -15,7 +15,7 @@ from archlint.manifest.field_paths import format_route
 from archlint.records import NamedTuple
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.loading.rewriting import Spot
+    from archlint.engine.gate.loading.rewriting import FieldLocation
     from archlint.fix import Precaution
     from archlint.system.elements import Component, Element
 
@@ -39,7 +39,7 @@ def field_precautions(changes: Sequence[ChangedField]) -> Iterator[tuple[Precaut
         yield from _precautions_of_owner(old, new, owner_changes)
 
 
-def _owner_at(location: Spot | None) -> _Owner | None:
+def _owner_at(location: FieldLocation | None) -> _Owner | None:
     if location is None or location.version.system is None:
         return None
     path = owner_of(location.path).path

@@ -16,7 +16,7 @@ from archlint.production.parts import Fields, Part
 from archlint.records import NamedTuple
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
     from archlint.fix import Precaution
     from archlint.production.identity import Address
     from archlint.production.parts import Origin
@@ -33,7 +33,7 @@ class ChangedKey(NamedTuple):
     is_removed: bool
 
 
-def key_precautions(pair: Pair) -> Iterator[ChangedKey]:
+def key_precautions(pair: SystemPair) -> Iterator[ChangedKey]:
     if not pair.revisions:
         return
     for change in pair.revisions.changes:
@@ -43,7 +43,7 @@ def key_precautions(pair: Pair) -> Iterator[ChangedKey]:
             yield from _changed_keys(change.before, change.after, pair)
 
 
-def _changed_keys(before: Object | Resource, after: Object | Resource, pair: Pair) -> Iterator[ChangedKey]:
+def _changed_keys(before: Object | Resource, after: Object | Resource, pair: SystemPair) -> Iterator[ChangedKey]:
     component = _old_component(before.address, pair)
     if component is None:
         return
@@ -66,7 +66,7 @@ def _changed_keys(before: Object | Resource, after: Object | Resource, pair: Pai
             yield ChangedKey(precaution, written, after.origin, is_removed=True)
 
 
-def _old_component(address: Address, pair: Pair) -> Component | None:
+def _old_component(address: Address, pair: SystemPair) -> Component | None:
     addresses = pair.old_draft.addresses if pair.old_draft else {}
     name = next((name for name, known in addresses.items() if known == address), None)
     return pair.old.system.components.get(name) if name and pair.old and pair.old.system else None

@@ -14,11 +14,11 @@ from archlint.knowledge.keys import plain
 from archlint.plugin import Trait
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.change import JudgedChange
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.deciding.change import CheckedChange
+    from archlint.engine.gate.matching.systems import SystemPair
 
 
-def cautions_of(change: JudgedChange) -> tuple[Caution, ...]:
+def cautions_of(change: CheckedChange) -> tuple[Caution, ...]:
     """Return a caution for each risky edit of an existing component, in file order."""
     cautions: list[Caution] = []
     for pair in change.sides.edits.pairs:
@@ -29,7 +29,7 @@ def cautions_of(change: JudgedChange) -> tuple[Caution, ...]:
     return tuple(sorted(cautions, key=lambda caution: (caution.file, caution.line)))
 
 
-def _cautions_on_fields(pair: Pair, change: JudgedChange) -> Iterator[Caution]:
+def _cautions_on_fields(pair: SystemPair, change: CheckedChange) -> Iterator[Caution]:
     edits = [edit.change for edit in change.sides.edits.of(pair) if not edit.former_owner]
     candidates = [edit for edit in edits if any(map(may_have_row, owner_of(edit.location.path).keys[:1]))]
     if not candidates:
@@ -43,7 +43,7 @@ def _cautions_on_fields(pair: Pair, change: JudgedChange) -> Iterator[Caution]:
         yield caution
 
 
-def _is_now_hidden(field: ChangedField, caution: Caution, change: JudgedChange) -> bool:
+def _is_now_hidden(field: ChangedField, caution: Caution, change: CheckedChange) -> bool:
     """Return whether a setting is no longer imported although its line still sets it, as with a variable."""
     if field.new is not None or SETTINGS not in field.route:
         return False
@@ -51,7 +51,7 @@ def _is_now_hidden(field: ChangedField, caution: Caution, change: JudgedChange) 
     return any(plain(field.route[-1]) in plain(line.partition("#")[0]) for line in lines)
 
 
-def _cautions_on_keys(pair: Pair, change: JudgedChange) -> Iterator[Caution]:
+def _cautions_on_keys(pair: SystemPair, change: CheckedChange) -> Iterator[Caution]:
     if pair.revisions is None or not pair.revisions.changes:
         return
     from archlint.engine.gate.cautions.keys import key_precautions
@@ -64,7 +64,7 @@ def _cautions_on_keys(pair: Pair, change: JudgedChange) -> Iterator[Caution]:
             yield Caution(key.precaution, key.new.file.name, key.new.place.line)
 
 
-def _unexplained(cautions: list[Caution], pair: Pair, change: JudgedChange) -> list[Caution]:
+def _unexplained(cautions: list[Caution], pair: SystemPair, change: CheckedChange) -> list[Caution]:
     """Return the first caution with each text, unless a finding on the change explains one of its edits."""
     by_text: dict[str, list[Caution]] = {}
     for caution in cautions:

@@ -6,20 +6,20 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.citations.citing import citation_for
-from archlint.citations.following import Followed
-from archlint.citations.locating import Written
+from archlint.citations.following import FollowedSpan
+from archlint.citations.locating import OriginalCode
 from archlint.citations.numbers import declared_numbers, shows
-from archlint.engine.gate.code.implied import Implied, implied_by
-from archlint.engine.gate.code.values import fields_citing, has_same_value, newer_field
+from archlint.engine.gate.code.implied import ImpliedValues, implied_by
+from archlint.engine.gate.code.values import field_in_head, fields_citing, has_same_value
 from archlint.manifest.origins import place_of_origin
 from archlint.manifest.pasted.origin_lines import origin_line
 from archlint.production.blind_spots import OriginsLine
 from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
-    from archlint.citations.change import Touched
+    from archlint.citations.change import EditedCitation
     from archlint.citations.spans import CodeSpan
-    from archlint.engine.gate.code.manifests import Citing, CitingManifests
+    from archlint.engine.gate.code.manifests import CitingManifest, CitingManifests
     from archlint.engine.gate.loading.values import Field
     from archlint.manifest.citations import CitedValue
 
@@ -34,9 +34,9 @@ class EditedValue:
     too, or that the code returns to it.
     """
 
-    touched: Touched
+    touched: EditedCitation
     field: Field
-    implied: Implied | None
+    implied: ImpliedValues | None
     is_updated: bool
     confirmation: CitedValue | None
     origin_line: OriginsLine
@@ -51,17 +51,19 @@ class NewPlace:
     is_added: bool = False
 
 
-def edited_values(all_touched: Sequence[Touched], base: Citing, manifests: CitingManifests) -> Iterator[EditedValue]:
+def edited_values(
+    all_touched: Sequence[EditedCitation], base: CitingManifest, manifests: CitingManifests
+) -> Iterator[EditedValue]:
     for touched in all_touched:
         yield from _values_citing(touched, _new_places(touched, all_touched), base, manifests)
 
 
 def _values_citing(
-    touched: Touched, places: Sequence[NewPlace], base: Citing, manifests: CitingManifests
+    touched: EditedCitation, places: Sequence[NewPlace], base: CitingManifest, manifests: CitingManifests
 ) -> Iterator[EditedValue]:
     """Yield each field that cited the edited code and still exists, even if the change deletes its origin."""
     for old in fields_citing(touched.value, base.version):
-        new = newer_field(old, manifests.comparison.sides.edits.pairing)
+        new = field_in_head(old, manifests.comparison.sides.edits.pairing)
         if new is None:
             continue
         head = manifests.head.get(new.version.name)
@@ -80,7 +82,7 @@ def _values_citing(
         )
 
 
-def _restores_number(touched: Touched, field: Field) -> bool:
+def _restores_number(touched: EditedCitation, field: Field) -> bool:
     """Return whether the code is again as it was cited, with the declared number."""
     span = touched.followed.new
     if span is None or span.signature != touched.cited.signature:
@@ -88,27 +90,27 @@ def _restores_number(touched: Touched, field: Field) -> bool:
     return any(shows(span, number) for number in declared_numbers(field.path, field.data))
 
 
-def _confirms(value: CitedValue, head: Citing, touched: Touched, *, is_recited: bool) -> bool:
+def _confirms(value: CitedValue, head: CitingManifest, touched: EditedCitation, *, is_recited: bool) -> bool:
     """Return whether a new citation points at the edited code, or replaces the old citation with another place.
 
     `is_recited` means that the field no longer has the old citation.
     """
     located = head.locator.locate(value)
-    if not isinstance(located, Followed) or not located.is_same or located.new is None:
+    if not isinstance(located, FollowedSpan) or not located.is_same or located.new is None:
         return False
     edited = touched.followed.new
     if edited is not None and located.new.overlaps(edited):
         return True
     # The fingerprint of deleted code may match identical code elsewhere, so also require history or the exact line.
     written = head.locator.written(value)
-    has_history = isinstance(written, Written) and bool(written.commit)
+    has_history = isinstance(written, OriginalCode) and bool(written.commit)
     is_same_code = located.new.signature == touched.followed.old.signature
     is_at_cited_line = value.citation.first - 1 in located.new.lines
     is_other_place = value.citation.place != touched.value.citation.place or not is_same_code
     return is_recited and is_other_place and (has_history or is_at_cited_line)
 
 
-def _new_places(touched: Touched, all_touched: Sequence[Touched]) -> list[NewPlace]:
+def _new_places(touched: EditedCitation, all_touched: Sequence[EditedCitation]) -> list[NewPlace]:
     """Return the edited places of one origin. A pasted line replaces the whole origin, so it has to cover them all."""
     same_origin = (other for other in all_touched if other.value.origin_path == touched.value.origin_path)
     return [
@@ -119,7 +121,7 @@ def _new_places(touched: Touched, all_touched: Sequence[Touched]) -> list[NewPla
 
 
 def confirming_line(
-    value: CitedValue, places: Sequence[NewPlace], field: Field, base: Citing, now_cited: Sequence[CitedValue]
+    value: CitedValue, places: Sequence[NewPlace], field: Field, base: CitingManifest, now_cited: Sequence[CitedValue]
 ) -> OriginsLine:
     """Return the `origins` line that points the origin of `value` at its new `places`.
 

@@ -11,20 +11,20 @@ from archlint.citations.signs import has_sign, signs_of
 from archlint.engine.gate.edits.effects import worst_value
 from archlint.engine.gate.edits.owners import owner_of
 from archlint.engine.gate.edits.secrets import secret_lines
-from archlint.engine.gate.loading.rewriting import Rewrite, Spot
+from archlint.engine.gate.loading.rewriting import FieldLocation, Rewrite
 from archlint.engine.gate.loading.values import Field, field_at
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
-    from archlint.citations.change import Touched
+    from archlint.citations.change import EditedCitation
     from archlint.production.cited_code import CodeEdit
 
 _CALLING = ("calls", "publishes")
 
 
 @dataclass(frozen=True, slots=True)
-class Implied:
+class ImpliedValues:
     """The `rewrites` that would make the manifest match an edit. `numbers` are empty if they may be a secret."""
 
     edit: CodeEdit
@@ -36,7 +36,7 @@ class Implied:
         return self.edit == "replaced" and not self.numbers
 
 
-def implied_by(touched: Touched, old: Field, new: Field) -> Implied | None:
+def implied_by(touched: EditedCitation, old: Field, new: Field) -> ImpliedValues | None:
     """Return what the manifest would have to say instead of `new`, or None if the edit doesn't show that."""
     if not touched.value.is_read or touched.is_one_of_several_uses:
         return None
@@ -49,7 +49,7 @@ def implied_by(touched: Touched, old: Field, new: Field) -> Implied | None:
     return replace(first, rewrites=tuple(reversed(rewrites.values())))
 
 
-def _cuts(touched: Touched, field: Field) -> Iterator[Implied]:
+def _cuts(touched: EditedCitation, field: Field) -> Iterator[ImpliedValues]:
     """Yield the worst value of each safeguard in `field` that the edit removes from the cited code."""
     owner = owner_of(field.path)
     # `idempotency.key` stands for its whole safeguard.
@@ -63,7 +63,7 @@ def _cuts(touched: Touched, field: Field) -> Iterator[Implied]:
         if is_count or not is_in_cited_code:
             continue
         if cut := cut_of(touched.followed, path, safeguard.data, is_on_call=owner.kind in _CALLING):
-            yield Implied(cut, (Rewrite(Spot(field.version, path), worst),))
+            yield ImpliedValues(cut, (Rewrite(FieldLocation(field.version, path), worst),))
 
 
 def _safeguards_in(field: Field) -> Iterator[tuple[Field, object]]:
@@ -76,7 +76,7 @@ def _safeguards_in(field: Field) -> Iterator[tuple[Field, object]]:
         yield from _safeguards_in(inner)
 
 
-def _replaced_numbers(touched: Touched, old: Field, new: Field) -> Iterator[Implied]:
+def _replaced_numbers(touched: EditedCitation, old: Field, new: Field) -> Iterator[ImpliedValues]:
     """Yield the new value of each declared number that the edit changes in the code but not in the manifest."""
     span = touched.followed.new
     if span is None:
@@ -88,5 +88,5 @@ def _replaced_numbers(touched: Touched, old: Field, new: Field) -> Iterator[Impl
         if declared is None or replaced is None or is_declared_as(replaced, declared):
             continue
         is_secret = any(map(names_a_secret, replaced.words)) or replaced.line + 1 in secret_lines(span.file.lines)
-        rewrite = Rewrite(Spot(new.version, declared.path), replaced.value)
-        yield Implied("replaced", (rewrite,), () if is_secret else (replaced.before, replaced.after))
+        rewrite = Rewrite(FieldLocation(new.version, declared.path), replaced.value)
+        yield ImpliedValues("replaced", (rewrite,), () if is_secret else (replaced.before, replaced.after))

@@ -16,14 +16,14 @@ from archlint.records import NamedTuple
 
 if TYPE_CHECKING:
     from archlint.engine.gate.deciding.new_findings import Comparison
-    from archlint.engine.gate.loading.sides import Side
+    from archlint.engine.gate.loading.sides import CheckedRevision
     from archlint.engine.gate.loading.values import Field
     from archlint.engine.gate.loading.versions import Version
     from archlint.manifest.citations import CitedValue
     from archlint.production.parts import Origin
 
 
-class Citing(NamedTuple):
+class CitingManifest(NamedTuple):
     """A valid manifest in one revision, and its citations."""
 
     version: Version
@@ -49,9 +49,12 @@ class CitingManifests:
         base_versions = (
             version for version in _citing_versions(comparison.before) if version.document.name not in outside
         )
-        self.base = [Citing(version, self.change.older(version.manifest)) for version in base_versions]
+        self.base = [CitingManifest(version, self.change.base_citations(version.manifest)) for version in base_versions]
         head_versions = _citing_versions(comparison.after)
-        self.head = {version.name: Citing(version, self.change.newer(version.manifest)) for version in head_versions}
+        self.head = {
+            version.name: CitingManifest(version, self.change.head_citations(version.manifest))
+            for version in head_versions
+        }
 
     @cached_property
     def _old_places(self) -> set[tuple[str, str]]:
@@ -88,6 +91,6 @@ def _field_and_place(value: CitedValue) -> tuple[str, str]:
     return value.route.rpartition("]")[2], value.citation.place
 
 
-def _citing_versions(side: Side) -> Iterator[Version]:
+def _citing_versions(side: CheckedRevision) -> Iterator[Version]:
     versions = map(side.version_of, filter(may_cite_code, side.written))
     return (version for version in versions if version.system is not None)

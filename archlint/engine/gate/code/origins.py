@@ -5,31 +5,33 @@ from __future__ import annotations
 from collections.abc import Container, Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.citations.locating import Lost
+from archlint.citations.locating import LostReason
 from archlint.citations.spans import cited_span
 from archlint.engine.findings.code_notes import CodeNote, CodeNoteKind
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.code.edited import NewPlace, confirming_line
-from archlint.engine.gate.code.values import citing_value, fields_citing, has_same_value, newer_field
+from archlint.engine.gate.code.values import citing_value, field_in_head, fields_citing, has_same_value
 from archlint.files.git import FETCH_ALL
 from archlint.production.blind_spots import OriginsLine, how_to_paste
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.citations.change import Unfollowed
-    from archlint.engine.gate.code.manifests import Citing, CitingManifests
+    from archlint.citations.change import UnlocatedCitation
+    from archlint.engine.gate.code.manifests import CitingManifest, CitingManifests
     from archlint.engine.gate.loading.values import Field
     from archlint.manifest.citations import CitedValue, CodeCitation
 
 _REASONS = {
-    Lost.NO_HISTORY: "its origin has no fingerprint, and this clone lacks the commit that wrote it",
-    Lost.NOT_IN_HISTORY: "its origin has no fingerprint, and git has no version of the file from when it was cited",
-    Lost.NO_MATCH: "no code has the fingerprint of its origin",
+    LostReason.NO_HISTORY: "its origin has no fingerprint, and this clone lacks the commit that wrote it",
+    LostReason.NOT_IN_HISTORY: (
+        "its origin has no fingerprint, and git has no version of the file from when it was cited"
+    ),
+    LostReason.NO_MATCH: "no code has the fingerprint of its origin",
 }
 
 
 def wrong_new_origins(
-    head: Citing, manifests: CitingManifests, confirming: Container[CitedValue]
+    head: CitingManifest, manifests: CitingManifests, confirming: Container[CitedValue]
 ) -> Iterator[CodeNote]:
     """Yield a note for each new citation that points at no code, or at code without the declared number."""
     for value in filter(manifests.is_new, head.locator.values):
@@ -42,18 +44,20 @@ def wrong_new_origins(
             )
 
 
-def _mistake_in(value: CitedValue, head: Citing) -> CodeNoteKind | None:
+def _mistake_in(value: CitedValue, head: CitingManifest) -> CodeNoteKind | None:
     """Return the kind of note that a new citation needs, or None if nothing is known to be wrong with it."""
     written = head.locator.written(value)
-    if not isinstance(written, Lost):
+    if not isinstance(written, LostReason):
         # `archlint import` writes comments for numbers that it has computed.
         return "no-number" if not value.comment_line and head.locator.lacks_number(value, written.span) else None
-    if written is Lost.UNREADABLE:
+    if written is LostReason.UNREADABLE:
         return "unreadable"
-    return "no-code" if written in (Lost.NO_CODE, Lost.NO_MATCH) else None
+    return "no-code" if written in (LostReason.NO_CODE, LostReason.NO_MATCH) else None
 
 
-def dropped_origins(base: Citing, manifests: CitingManifests, reported: Container[CitedValue]) -> Iterator[CodeNote]:
+def dropped_origins(
+    base: CitingManifest, manifests: CitingManifests, reported: Container[CitedValue]
+) -> Iterator[CodeNote]:
     """Yield a note for each value that stays, and no longer has an origin."""
     pairing = manifests.comparison.sides.edits.pairing
     values = base.locator.values if base.version.name in pairing.old else ()
@@ -61,7 +65,7 @@ def dropped_origins(base: Citing, manifests: CitingManifests, reported: Containe
         if value in reported:
             continue
         for old in fields_citing(value, base.version):
-            new = newer_field(old, pairing)
+            new = field_in_head(old, pairing)
             if new is None or not has_same_value(old, new) or new.version.is_drafted(new.path):
                 continue
             has_origin = new.origin is not None or any(leaf.origin for _, leaf in new.leaves())
@@ -71,19 +75,19 @@ def dropped_origins(base: Citing, manifests: CitingManifests, reported: Containe
 
 
 def report_unfollowed(
-    citations: Sequence[Unfollowed], base: Citing, manifests: CitingManifests
+    citations: Sequence[UnlocatedCitation], base: CitingManifest, manifests: CitingManifests
 ) -> Iterator[CodeNote | FileVerdict]:
     """Yield what to say about the citations whose file changes, unless the change removes or replaces them."""
-    lines_by_file: dict[tuple[str, Lost], list[OriginsLine]] = {}
+    lines_by_file: dict[tuple[str, LostReason], list[OriginsLine]] = {}
     for lost in citations:
         file = manifests.shown(lost.file.path)
         for old in fields_citing(lost.value, base.version):
-            new = newer_field(old, manifests.comparison.sides.edits.pairing)
+            new = field_in_head(old, manifests.comparison.sides.edits.pairing)
             if new is None:
                 continue
             if citation := _usable_new_citation(old, new, base, manifests):
                 yield CodeNote("confirmed", file, citation.first, (citing_value(new),))
-            elif lost.why is Lost.UNREADABLE:
+            elif lost.why is LostReason.UNREADABLE:
                 yield CodeNote("unreadable", file, 1, (citing_value(new),), lost.file.problem or "")
             else:
                 span = cited_span(manifests.change.after(lost.file.path), replace(lost.value.citation, fingerprint=""))
@@ -93,17 +97,19 @@ def report_unfollowed(
         yield FileVerdict(file, "not-judged", _REASONS[why], _how_to_follow(why, lines))
 
 
-def _usable_new_citation(old: Field, new: Field, base: Citing, manifests: CitingManifests) -> CodeCitation | None:
+def _usable_new_citation(
+    old: Field, new: Field, base: CitingManifest, manifests: CitingManifests
+) -> CodeCitation | None:
     """Return a citation that the change gives the field, and that points at code."""
     old_citations = {value.citation for value in base.values_covering(old)}
     for value in manifests.now_citing(new):
         locator = manifests.head[new.version.name].locator
-        if value.citation not in old_citations and not isinstance(locator.written(value), Lost):
+        if value.citation not in old_citations and not isinstance(locator.written(value), LostReason):
             return value.citation
     return None
 
 
-def _how_to_follow(why: Lost, lines: Sequence[OriginsLine]) -> str:
-    if why is Lost.NO_HISTORY:
+def _how_to_follow(why: LostReason, lines: Sequence[OriginsLine]) -> str:
+    if why is LostReason.NO_HISTORY:
         return f"{FETCH_ALL}. To keep using shallow clones, run `archlint check --fix` once in a full clone"
     return f"if the cited lines are still right, {how_to_paste(lines)}. Otherwise cite the right ones"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from archlint.citations.change import Touched, Unfollowed
+from archlint.citations.change import EditedCitation, UnlocatedCitation
 from archlint.engine.findings.code_notes import CodeNote, merged_notes
 from archlint.engine.findings.results import FileVerdict, ReportedFinding
 from archlint.engine.gate.code.cited import report_edits
@@ -36,8 +36,10 @@ def _results(manifests: CitingManifests) -> Iterator[_Result]:
     edited: list[EditedValue] = []
     for base, items in affected.items():
         if manifests.is_checked(ChangedCode, base.version):
-            edited += edited_values([item for item in items if isinstance(item, Touched)], base, manifests)
-            yield from report_unfollowed([item for item in items if isinstance(item, Unfollowed)], base, manifests)
+            edited += edited_values([item for item in items if isinstance(item, EditedCitation)], base, manifests)
+            yield from report_unfollowed(
+                [item for item in items if isinstance(item, UnlocatedCitation)], base, manifests
+            )
             yield from dropped_origins(base, manifests, {item.value for item in items})
     # 2. Try what each edit implies, unless the author has confirmed the code.
     yield from report_edits(edited, manifests)

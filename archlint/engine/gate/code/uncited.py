@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.citations.change import Touched, Unfollowed
+from archlint.citations.change import EditedCitation, UnlocatedCitation
 from archlint.citations.citing import path_from_manifest
-from archlint.citations.following import Followed
-from archlint.citations.new_work import Work, WorkKind
+from archlint.citations.following import FollowedSpan
+from archlint.citations.new_work import WorkInCode, WorkKind
 from archlint.engine.findings.code_notes import CodeNote
 from archlint.engine.gate.deciding.hidden_findings import findings_on
 from archlint.production.cited_code import UncitedPayment
@@ -16,11 +16,11 @@ from archlint.production.cited_code import UncitedPayment
 if TYPE_CHECKING:
     from archlint.citations.spans import CodeSpan
     from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.code.manifests import Citing, CitingManifests
+    from archlint.engine.gate.code.manifests import CitingManifest, CitingManifests
 
 
 def report_new_work(
-    head: Citing, manifests: CitingManifests, reported: Sequence[Touched | Unfollowed]
+    head: CitingManifest, manifests: CitingManifests, reported: Sequence[EditedCitation | UnlocatedCitation]
 ) -> Iterator[ReportedFinding | CodeNote]:
     """Yield a finding for each unsafe payment, and a note for other work. `reported` is the cited code that changes."""
     comparison = manifests.comparison
@@ -54,14 +54,14 @@ def _newly_cited_spans(manifests: CitingManifests) -> Iterator[CodeSpan]:
     """Yield the code of each added citation. An existing citation doesn't cover a new retry around its code."""
     for head in manifests.head.values():
         for located in map(head.locator.locate, filter(manifests.is_new, head.locator.values)):
-            if isinstance(located, Followed) and located.new is not None:
+            if isinstance(located, FollowedSpan) and located.new is not None:
                 yield located.new
 
 
-def _is_part_of(work: Work, reported: Touched | Unfollowed, works: Sequence[Work]) -> bool:
+def _is_part_of(work: WorkInCode, reported: EditedCitation | UnlocatedCitation, works: Sequence[WorkInCode]) -> bool:
     """Return whether the work is an edit of cited code, or may be one."""
     is_unsafe = work.kind is WorkKind.UNSAFE_PAYMENT
-    if isinstance(reported, Unfollowed):
+    if isinstance(reported, UnlocatedCitation):
         # Without any new work around it, the payment has lost its key. That may be the line which is cited.
         is_alone = all(other.kind is WorkKind.UNSAFE_PAYMENT for other in works if other.file is work.file)
         return is_unsafe and is_alone and reported.file.path == work.file.path
@@ -70,13 +70,13 @@ def _is_part_of(work: Work, reported: Touched | Unfollowed, works: Sequence[Work
     return edit.file.path == work.file.path and (is_in_edit or (is_unsafe and edit.line - 1 in work.lines))
 
 
-def _is_imported_schedule(work: Work, manifests: CitingManifests) -> bool:
+def _is_imported_schedule(work: WorkInCode, manifests: CitingManifests) -> bool:
     """Return whether the work is in a deployment file that a live manifest reads, like a CronJob."""
     drafts = manifests.comparison.after.drafts.values()
     return not work.file.language.is_source and any(manifests.shown(work.file.path) in draft.files for draft in drafts)
 
 
-def _is_covered(payment: Work, cited: Sequence[Work], manifests: CitingManifests) -> bool:
+def _is_covered(payment: WorkInCode, cited: Sequence[WorkInCode], manifests: CitingManifests) -> bool:
     """Return whether the manifest describes the payment's retry, or an importer has read the payment itself."""
     for work in cited:
         if work.kind is WorkKind.RETRY and work.file is payment.file and payment.line in work.lines:
@@ -85,5 +85,5 @@ def _is_covered(payment: Work, cited: Sequence[Work], manifests: CitingManifests
     payment_file = manifests.shown(payment.file.path)
     reported_lines = [(finding.file, finding.place.line) for finding in findings]
     reported_lines += ((related.file, related.place.line) for finding in findings for related in finding.related)
-    # Findings count lines from 1, and `Work` from 0.
+    # Findings count lines from 1, and `WorkInCode` from 0.
     return any(file == payment_file and line - 1 in payment.lines for file, line in reported_lines)

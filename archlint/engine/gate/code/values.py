@@ -26,7 +26,7 @@ def fields_citing(value: CitedValue, version: Version) -> list[Field]:
     return [field for field in fields if field.is_whole or not version.is_drafted(field.path)]
 
 
-def newer_field(old: Field, pairing: Pairing) -> Field | None:
+def field_in_head(old: Field, pairing: Pairing) -> Field | None:
     """Return what a base field is in the head revision, across renames and moves. None means that it is gone."""
     system = old.version.name
     part = part_at(system, route_steps(format_route(old.path, old.version.merged)))

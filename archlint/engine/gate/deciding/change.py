@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.gate.deciding.fixed_findings import Repairs
 from archlint.engine.gate.deciding.lost_parts import LostParts
-from archlint.engine.gate.edits.edited_sides import Sides
+from archlint.engine.gate.edits.edited_sides import BaseAndHead
 from archlint.engine.gate.edits.lines import ChangedFile
 from archlint.engine.gate.edits.listing import EditList
-from archlint.engine.gate.edits.stated_edits import JudgedEdit
-from archlint.engine.gate.loading.sides import Side
+from archlint.engine.gate.edits.stated_edits import ClassifiedEdit
+from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.gate.loading.values import as_text, long_form
 from archlint.engine.gate.matching.findings import Matching
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
@@ -25,13 +25,13 @@ from archlint.version import BUILT_IN
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.findings.other_systems import Unread
+    from archlint.engine.findings.other_systems import UnreadSystem
     from archlint.engine.findings.results import AdvisedValue, FileVerdict, Report, ReportedFinding
     from archlint.engine.gate.deciding.documented_risks import DocumentedRisks
     from archlint.engine.gate.edits.causes import Edits
     from archlint.engine.gate.edits.reverting import LinkWithOthers
-    from archlint.engine.gate.loading.rewriting import Spot
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.loading.rewriting import FieldLocation
+    from archlint.engine.gate.matching.systems import SystemPair
     from archlint.engine.request import Request
     from archlint.files.revision import Difference
     from archlint.manifest.text.problems import Path as FieldPath
@@ -40,15 +40,15 @@ _MOST_TRIED = 20
 
 
 @dataclass(frozen=True, slots=True)
-class Compared:
+class ComparedProduction:
     """One production before and after a change, and the report in which only what is new counts."""
 
     report: Report
-    before: Side
-    after: Side
-    systems: tuple[Pair, ...]
+    before: CheckedRevision
+    after: CheckedRevision
+    systems: tuple[SystemPair, ...]
     """The systems that the head revision drafts."""
-    needed: tuple[Unread, ...] = ()
+    needed: tuple[UnreadSystem, ...] = ()
     """The systems that were not read, and that the change may harm."""
     unfollowed: tuple[FileVerdict, ...] = ()
     """The manifests in which added load was not followed to its end, and the files whose citations were not."""
@@ -56,14 +56,14 @@ class Compared:
     """The files whose edits raise questions."""
 
 
-class JudgedChange:
+class CheckedChange:
     """Both checked sides of a change, with the matches, edits, lost parts and repairs between them.
 
-    `matching` compares the head revision with `before_with_new_facts` (see `Sides`), and `matching_as_written` with the
+    `matching` compares the head revision with `before_with_new_facts` (see `BaseAndHead`), and `matching_as_written` with the
     base revision as it was. `parts` and `edits` take the name of a system, and `file` takes the name of a file.
     """
 
-    def __init__(self, revision: Difference, sides: Sides, request: Request, settings_of: SettingsOf) -> None:
+    def __init__(self, revision: Difference, sides: BaseAndHead, request: Request, settings_of: SettingsOf) -> None:
         self.revision = revision
         self.sides = sides
         self.before = sides.before
@@ -126,7 +126,7 @@ class JudgedChange:
         rules = (rule for rule in self.after.report.rules if rule.definition.code == finding.code)
         return all(rule.distribution == BUILT_IN for rule in rules)
 
-    def edits_that_remove_finding(self, finding: ReportedFinding) -> list[JudgedEdit]:
+    def edits_that_remove_finding(self, finding: ReportedFinding) -> list[ClassifiedEdit]:
         """Return the edits that delete or ease a value, and without which the head revision would have this finding.
 
         If no single one removes it, or too many would have to be tried, return the nearest.
@@ -141,7 +141,7 @@ class JudgedChange:
         ]
         return removing or nearest[:1]
 
-    def is_advised(self, edit: JudgedEdit) -> bool:
+    def is_advised(self, edit: ClassifiedEdit) -> bool:
         """Return whether the edit applies the suggested fix of a warning or error that is now gone."""
         location = edit.change.old_location
         new = edit.change.new
@@ -159,7 +159,7 @@ class JudgedChange:
         return {(edit.pair.name, edit.component) for edit in edits}
 
 
-def _has_same_effect(advised: AdvisedValue, location: Spot, data: object) -> bool:
+def _has_same_effect(advised: AdvisedValue, location: FieldLocation, data: object) -> bool:
     """Return whether writing `data` at this base location sets any field to the value that the fix advised."""
     from archlint.engine.running.advised_values import UnfitValueError, fields_of
 
@@ -180,7 +180,7 @@ def _single_values(path: FieldPath, data: object) -> set[tuple[FieldPath, str]]:
     return {value for key, inner in fields.items() for value in _single_values((*path, key), inner)}
 
 
-def _distance(edit: JudgedEdit, route: Route) -> tuple[bool, bool]:
+def _distance(edit: ClassifiedEdit, route: Route) -> tuple[bool, bool]:
     """Return a sort key: edits of the route's part or of a flow that enters it first, with weakenings last on a tie."""
     entry = value_at(edit.change.location.version.merged, (*edit.change.location.path[:2], "entry"))
     is_near = edit.change.route[:2] == route[:2] or (entry,) == route[1:2]

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.edits.lines import ChangedFile
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
     from archlint.files.inventory import Entry
     from archlint.production.changes import Revisions
     from archlint.production.identity import Address
@@ -20,7 +20,7 @@ _PATH = re.compile(r"[\w./-]+")
 
 
 def is_copied_in(
-    finding: ReportedFinding, pair: Pair, unread: Sequence[Entry], file: Callable[[str], ChangedFile]
+    finding: ReportedFinding, pair: SystemPair, unread: Sequence[Entry], file: Callable[[str], ChangedFile]
 ) -> bool:
     """Return whether the finding is in a new local copy of a remote base, chart or module.
 
@@ -34,7 +34,7 @@ def is_copied_in(
     in_same_file = (item.address for item in pair.revisions.after.objects if item.file.name == finding.file)
     if any(_was_known_in_part(other, pair.revisions) for other in in_same_file):
         return True
-    remote = (entry for entry in unread if not entry.is_refused)
+    remote = (entry for entry in unread if not entry.is_rejected)
     return any(_takes_place_of(entry, file(entry.path), finding.file, address.name) for entry in remote)
 
 

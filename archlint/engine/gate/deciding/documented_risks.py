@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
-from archlint.engine.gate.edits.blanks import as_older_values, filled_blanks, newly_declared_links, newly_set_fields
+from archlint.engine.gate.edits.blanks import as_base_rewrites, filled_blanks, newly_declared_links, newly_set_fields
 from archlint.engine.gate.edits.fields import ChangedField
 from archlint.engine.gate.matching.findings import Matching
 from archlint.phrases import listed
@@ -15,8 +15,8 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.edits.edited_sides import Sides
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.edits.edited_sides import BaseAndHead
+    from archlint.engine.gate.matching.systems import SystemPair
     from archlint.engine.request import Request
     from archlint.files.revision import Difference
 
@@ -27,7 +27,11 @@ class DocumentedRisks:
     """The findings that follow from filled-in blanks. The `changes` start from `sides.before_with_new_facts`."""
 
     def __init__(
-        self, sides: Sides, changes: Mapping[Pair, Sequence[ChangedField]], request: Request, revision: Difference
+        self,
+        sides: BaseAndHead,
+        changes: Mapping[SystemPair, Sequence[ChangedField]],
+        request: Request,
+        revision: Difference,
     ) -> None:
         self._sides = sides
         self._revision = revision
@@ -38,7 +42,7 @@ class DocumentedRisks:
     def __contains__(self, finding: ReportedFinding) -> bool:
         return self._existed_with(self._blanks, finding)
 
-    def blanks_of(self, pair: Pair) -> list[ChangedField]:
+    def blanks_of(self, pair: SystemPair) -> list[ChangedField]:
         """Return the values that only describe a system, whether or not this run lets their findings pass."""
         return [blank for blank, file in self._filled.get(pair, {}).items() if not file]
 
@@ -75,11 +79,11 @@ class DocumentedRisks:
         return tuple(blank for pair in pairs for blank in (*self.blanks_of(pair), *newly_declared_links(pair)))
 
     @cached_property
-    def _filled(self) -> dict[Pair, dict[ChangedField, str]]:
+    def _filled(self) -> dict[SystemPair, dict[ChangedField, str]]:
         """Return each system's filled-in blanks, with the file that shows a change to production, or else ""."""
         return {pair: self._with_files(pair) for pair in self._changes}
 
-    def _with_files(self, pair: Pair) -> dict[ChangedField, str]:
+    def _with_files(self, pair: SystemPair) -> dict[ChangedField, str]:
         """Map each filled-in blank to the file in which its code or setting changes too, or to ""."""
         blanks = list(filled_blanks(self._changes[pair], pair.pairing))
         if not blanks or len(self._revision.changed) < 2:  # the manifest is one of them
@@ -89,7 +93,7 @@ class DocumentedRisks:
         edits = AccompanyingEdits(pair, self._revision)
         return {blank: edits.file_changed_with(blank.either) for blank in blanks}
 
-    def _may_document(self, pair: Pair) -> bool:
+    def _may_document(self, pair: SystemPair) -> bool:
         """Return whether blanks pass: in a live manifest, or if the author could suppress the finding anyway."""
         return pair.new_draft is not None or self._request.allow_new_ignores
 
@@ -106,7 +110,7 @@ class DocumentedRisks:
         return matching is not None and matching.existed_before(finding)
 
     def _match_with(self, values: tuple[ChangedField, ...]) -> Matching | None:
-        before = self._sides.before_with(list(as_older_values(values)))
+        before = self._sides.before_with(list(as_base_rewrites(values)))
         return Matching(before, self._sides.after) if before else None
 
 

@@ -125,7 +125,7 @@ def _adds_reason(change: Comparison, name: str, reason: str | None) -> bool:
     return count_after > count_before
 
 
-def follow_older_acceptances(comparison: Comparison) -> None:
+def follow_existing_suppressions(comparison: Comparison) -> None:
     """Keep moved ignores from counting as new, and downgrade findings on newly unused ignores and waivers to info."""
     matching = comparison.matching_as_written
     if comparison.after.report.newly_accepted:

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
     from archlint.engine.gate.deciding.lost_parts import LostParts
     from archlint.engine.gate.edits.causes import Edits
-    from archlint.engine.gate.edits.edited_sides import Sides
+    from archlint.engine.gate.edits.edited_sides import BaseAndHead
 
 
 class Repairs:
@@ -31,7 +31,7 @@ class Repairs:
 
     def __init__(
         self,
-        sides: Sides,
+        sides: BaseAndHead,
         matching: Matching,
         edits: Callable[[str], Edits],
         parts: Callable[[str], LostParts],

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import ReportedFinding
-from archlint.engine.gate.loading.sides import Side, system_of
+from archlint.engine.gate.loading.sides import CheckedRevision, system_of
 from archlint.engine.gate.matching.findings import Matching
 from archlint.engine.reporting.building import add_outcomes, report_file_finding
 from archlint.engine.reporting.causes import distinct_findings
@@ -27,7 +27,7 @@ class _UnparsedFile(SourceFile):
         return ()
 
 
-def add_blind_spots(comparison: Comparison) -> set[str]:
+def add_hidden_risks(comparison: Comparison) -> set[str]:
     """Run the checks of lost parts and of removed manifest facts, and add their findings to the comparison.
 
     Return the manifests whose removed facts hide a finding.
@@ -71,7 +71,7 @@ def _lost_parts(comparison: Comparison) -> Iterator[tuple[str, str, str, LostPar
         parts = comparison.parts(system_of(draft))
         for entry in {entry.path: entry for entry in parts.lost}.values():
             origin = _first_edit(comparison, _changed_file_in(entry.path, comparison.changed))
-            part = LostPart(origin, entry.path, entry.reason, entry.advice, entry.is_refused, tuple(parts.vanished))
+            part = LostPart(origin, entry.path, entry.reason, entry.advice, entry.is_rejected, tuple(parts.vanished))
             yield name, system_of(draft), entry.path, part
 
 
@@ -97,7 +97,7 @@ def _removed_facts(comparison: Comparison) -> Iterator[tuple[str, str, str, Less
             yield name, system, name, LessStated(_first_edit(comparison, name), messages)
 
 
-def _hidden_findings(comparison: Comparison, with_old_demands: Side) -> list[ReportedFinding]:
+def _hidden_findings(comparison: Comparison, with_old_demands: CheckedRevision) -> list[ReportedFinding]:
     """Return the warnings and errors that vanish, or become info, without the facts that the change removes."""
     # A rewritten manifest has lost its ignore comments, so take the suppressed findings from the base revision.
     accepted = {finding.fingerprint for finding in comparison.before.report.findings if finding.suppressed}

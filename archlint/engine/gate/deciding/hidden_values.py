@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from archlint.engine.findings.fingerprint import Route
     from archlint.engine.gate.edits.fields import ChangedField
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
     from archlint.production.parts import Origin
     from archlint.production.values import Value
 
 
-def newly_hidden_fields(pair: Pair, fields: Mapping[Route, ChangedField]) -> list[Route]:
+def newly_hidden_fields(pair: SystemPair, fields: Mapping[Route, ChangedField]) -> list[Route]:
     """Return the routes of the changed fields that were drafted from an attribute that is now hidden."""
     if pair.revisions is None or pair.old_draft is None:
         return []

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.fingerprint import COMPONENT, fingerprint, route_steps
 from archlint.engine.findings.places import route_of
 from archlint.engine.gate.deciding.hidden_findings import findings_on, line_origin
-from archlint.engine.gate.matching.parts import Part
+from archlint.engine.gate.matching.parts import SystemPart
 from archlint.production.edited_fields import EditedField
 from archlint.records import replace
 
@@ -16,12 +16,12 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.deciding.new_findings import Comparison
     from archlint.engine.gate.loading.versions import Version
-    from archlint.engine.gate.matching.systems import Pair
-    from archlint.engine.trials import Linked
+    from archlint.engine.gate.matching.systems import SystemPair
+    from archlint.engine.trials import LinkedManifests
     from archlint.system.elements import Component, Consume, Flow, Publish, System
 
 
-def systems_around(version: Version | None, joined: Linked | None) -> Mapping[str, System]:
+def systems_around(version: Version | None, joined: LinkedManifests | None) -> Mapping[str, System]:
     """Return the system of a version with those that references join with it, by name."""
     if version is None:
         return {}
@@ -30,20 +30,20 @@ def systems_around(version: Version | None, joined: Linked | None) -> Mapping[st
     return {version.name: version.system} if version.system else {}
 
 
-def name_in(part: Component | Flow, pair: Pair) -> str:
+def name_in(part: Component | Flow, pair: SystemPair) -> str:
     """Return the name of a component or flow, with that of its system if it is in another."""
     return part.name if part.system.name == pair.name else f"{part.system.name}/{part.name}"
 
 
-def component_now(old: Component, pair: Pair, systems: Mapping[str, System]) -> Component | None:
+def component_now(old: Component, pair: SystemPair, systems: Mapping[str, System]) -> Component | None:
     """Return what a base component or topic is among the head systems, or None if it is removed."""
-    part = pair.pairing.new_part(Part(old.system.name, COMPONENT, old.name))
+    part = pair.pairing.new_part(SystemPart(old.system.name, COMPONENT, old.name))
     system = systems.get(part.system)
     return system.components.get(part.name) if system else None
 
 
 def findings_at_link(
-    comparison: Comparison, pair: Pair, link: Publish | Consume, effect: str, topic: str, other_ends: str
+    comparison: Comparison, pair: SystemPair, link: Publish | Consume, effect: str, topic: str, other_ends: str
 ) -> Iterator[ReportedFinding]:
     """Yield the findings at the edit that ends a base link. `other_ends` names who still uses the topic."""
     manifest = (pair.new or link.system).document.name

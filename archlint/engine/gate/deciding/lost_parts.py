@@ -15,7 +15,7 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Edit
     from archlint.engine.gate.edits.lines import ChangedFile
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
     from archlint.production.identity import Address
 
 _HARMLESS_ROLES = ("deploys", "describes", "unread", "unused")
@@ -27,7 +27,7 @@ _MOVED_SHARE = 0.8
 class LostParts:
     """The parts of one system that only one revision can read. `changed` are the names of all changed files."""
 
-    def __init__(self, pair: Pair, file: Callable[[str], ChangedFile], changed: Sequence[str]) -> None:
+    def __init__(self, pair: SystemPair, file: Callable[[str], ChangedFile], changed: Sequence[str]) -> None:
         self._pair = pair
         self._file = file
         self._changed = changed
@@ -43,7 +43,7 @@ class LostParts:
         unread = [
             entry
             for entry in _unread_only_in(self._after, self._before)
-            if entry.is_refused or self._may_hold_vanished(entry)
+            if entry.is_rejected or self._may_hold_vanished(entry)
         ]
         if not self.vanished or self._loses_only_plain_objects:
             return unread
@@ -66,16 +66,16 @@ class LostParts:
         """Return whether a value differs because a part is no longer read, and not because its line was edited."""
         file = self._file(edit.file)
         if enclosing := _parts_around(edit.file, self.lost):
-            return edit.line not in file.replaced or any(part.is_refused for part in enclosing)
+            return edit.line not in file.replaced or any(part.is_rejected for part in enclosing)
         return not file.is_changed(edit.line)
 
     def follows_from_regained(self, edit: Edit) -> bool:
         """Return whether the edited value was the same before, but in a part that was not read."""
         file = self._file(edit.file)
         enclosing = _parts_around(edit.file, self.regained)
-        if any(part.is_refused for part in enclosing):
+        if any(part.is_rejected for part in enclosing):
             return not file.has_new_content(edit.line)
-        was_broken = any(part.is_refused for part in self.regained)  # defaults then took the place of its values
+        was_broken = any(part.is_rejected for part in self.regained)  # defaults then took the place of its values
         if not was_broken and (edit.before or all(map(self._is_retired, self.regained))):
             return False
         return edit.line not in file.replaced if enclosing else not file.is_changed(edit.line)
@@ -278,12 +278,12 @@ def _unread_only_in(side: Contents, other: Contents) -> list[Entry]:
     unread_in_other = set()
     possibly_moved = set()
     for entry in other.of("unread"):
-        unread_in_other.add((entry.path, entry.form, entry.is_refused))
+        unread_in_other.add((entry.path, entry.form, entry.is_rejected))
         if (entry.path, entry.reason) not in entries_in_side:
             possibly_moved.add(_key_without_path(entry))
     only_in_side = []
     for entry in side.of("unread"):
-        is_in_both = (entry.path, entry.form, entry.is_refused) in unread_in_other
+        is_in_both = (entry.path, entry.form, entry.is_rejected) in unread_in_other
         if not is_in_both and _key_without_path(entry) not in possibly_moved:
             only_in_side.append(entry)
     return only_in_side
@@ -292,4 +292,4 @@ def _unread_only_in(side: Contents, other: Contents) -> list[Entry]:
 def _key_without_path(entry: Entry) -> tuple[str, str]:
     """Return a key that finds an unread part again after a move: its reason, and the name of a broken file."""
     # The name is added because two files may be broken in the same way.
-    return entry.reason, basename(entry.path) if entry.is_refused else ""
+    return entry.reason, basename(entry.path) if entry.is_rejected else ""

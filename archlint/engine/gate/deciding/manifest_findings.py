@@ -22,9 +22,9 @@ if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import ListedEdit
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.deciding.new_findings import Comparison
-    from archlint.engine.gate.edits.stated_edits import JudgedEdit
+    from archlint.engine.gate.edits.stated_edits import ClassifiedEdit
 
-_Group = tuple["ListedEdit", list["JudgedEdit"]]
+_Group = tuple["ListedEdit", list["ClassifiedEdit"]]
 
 
 class ManifestFindings:
@@ -51,7 +51,7 @@ class ManifestFindings:
                 subject = self._subject(listed, edits[0], risk_messages.get(listed, ""))
                 yield from self._run_checks_on(listed, edits[0], subject, Revisions(Production(), Production()))
 
-    def _subject(self, listed: ListedEdit, edit: JudgedEdit, shown: str) -> EditedField:
+    def _subject(self, listed: ListedEdit, edit: ClassifiedEdit, shown: str) -> EditedField:
         assert edit.effect is not None
         worst = ", ".join(f"`{'.'.join((listed.field, *keys))}: {as_text(data)}`" for keys, data in edit.effect.worst)
         return EditedField(
@@ -91,7 +91,7 @@ class ManifestFindings:
         """Yield a finding for each edit that hides a risk which the same change adds."""
         comparison = self._comparison
         messages: dict[ListedEdit, list[str]] = {}
-        hiding: dict[ListedEdit, list[JudgedEdit]] = {}
+        hiding: dict[ListedEdit, list[ClassifiedEdit]] = {}
         with_old_values = comparison.sides.after_with_old_values
         if not with_old_values:
             return
@@ -109,7 +109,7 @@ class ManifestFindings:
                 yield from self._run_checks_on(listed, hiding[listed][0], subject)
 
     def _origin_lines(
-        self, hiding: Mapping[ListedEdit, Sequence[JudgedEdit]]
+        self, hiding: Mapping[ListedEdit, Sequence[ClassifiedEdit]]
     ) -> Iterator[tuple[ListedEdit, tuple[OriginsLine, ...]]]:
         """Yield each reported edit with the `origins` lines that unblock it, if it can be a measurement."""
         from archlint.engine.gate.edits.origin_lines import measurable_values, measured_origin_lines
@@ -124,11 +124,11 @@ class ManifestFindings:
             values = measurable_values(*edits, *unblamed) if measurable_values(edits[0]) else []
             yield listed, measured_origin_lines(values, self._comparison.request.today)
 
-    def _hide_a_risk(self, edits: Sequence[JudgedEdit]) -> bool:
+    def _hide_a_risk(self, edits: Sequence[ClassifiedEdit]) -> bool:
         reverted = self._comparison.sides.after_with([rollback_of(edit.change, edit.pair) for edit in edits])
         return reverted is not None and bool(self._comparison.new_only_in(reverted))
 
-    def _run_checks_on(self, listed: ListedEdit, edit: JudgedEdit, *arguments: object) -> Iterator[ReportedFinding]:
+    def _run_checks_on(self, listed: ListedEdit, edit: ClassifiedEdit, *arguments: object) -> Iterator[ReportedFinding]:
         """Yield the findings on a subject, each at the field of its edit."""
         version = edit.change.location.version
         document = version.document
@@ -148,7 +148,7 @@ class ManifestFindings:
             )
 
 
-def _nearness(edit: JudgedEdit, finding: ReportedFinding) -> int:
+def _nearness(edit: ClassifiedEdit, finding: ReportedFinding) -> int:
     """Return how many steps the route of an edit shares with the nearest field that the finding or its Fix names."""
     routes = (finding.path, *(value.path for value in finding.advised))
     return max(common_prefix_length(edit.change.route, route_steps(route)) for route in routes)

@@ -8,10 +8,10 @@ from archlint.analysis.requests.units import starts_of, units_of
 
 if TYPE_CHECKING:
     from archlint.engine.gate.loading.versions import Version
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
 
 
-def behind_moved_entries(pair: Pair) -> set[str]:
+def behind_moved_entries(pair: SystemPair) -> set[str]:
     """Return the names of the components at and behind the entry points that replace others."""
     if pair.old is None or pair.new is None or (system := pair.new.system) is None:
         return set()

@@ -18,18 +18,18 @@ from archlint.engine.findings.results import (
     ReportedFinding,
     Since,
     Suppressed,
-    UnjudgedFinding,
+    UncheckedFinding,
 )
-from archlint.engine.gate.deciding.change import JudgedChange
+from archlint.engine.gate.deciding.change import CheckedChange
 from archlint.engine.gate.deciding.reasons import Reason, why_not_new
 from archlint.engine.gate.deciding.waiver_dates import WaiverDates
-from archlint.engine.gate.edits.edited_sides import Sides
-from archlint.engine.gate.loading.sides import Side
+from archlint.engine.gate.edits.edited_sides import BaseAndHead
+from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.gate.matching.findings import Matching
 from archlint.engine.gate.matching.risks import is_worse_for_gate
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.running.subjects import CODE_SUBJECTS
-from archlint.engine.suppression.worsened_findings import Accepted
+from archlint.engine.suppression.worsened_findings import AcceptedLevel
 from archlint.notes import Note
 from archlint.plugin import ERROR, WARNING
 from archlint.records import replace
@@ -45,10 +45,10 @@ SUPPRESSOR_NAME = "new-since"
 _MAX_HIDING_EDITS = 2
 
 
-class Comparison(JudgedChange):
+class Comparison(CheckedChange):
     """Suppresses each finding that is not new for one of the `REASONS`."""
 
-    def __init__(self, revision: Difference, sides: Sides, request: Request, settings_of: SettingsOf) -> None:
+    def __init__(self, revision: Difference, sides: BaseAndHead, request: Request, settings_of: SettingsOf) -> None:
         super().__init__(revision, sides, request, settings_of)
         self._reasons: dict[str, Reason | None] = {}
         self.code_notes: tuple[CodeNote, ...] = ()
@@ -98,11 +98,11 @@ class Comparison(JudgedChange):
             findings.append(replace(finding, earlier=(*finding.earlier, old.fingerprint)) if old else finding)
         return replace(report, findings=tuple(findings))
 
-    def with_other_after(self, trial: Side) -> Comparison:
+    def with_other_after(self, trial: CheckedRevision) -> Comparison:
         """Return the comparison of a change that leads to this trial instead."""
         return Comparison(self.revision, self.sides.with_other_after(trial), self.request, self.settings_of)
 
-    def new_only_in(self, trial: Side) -> list[ReportedFinding]:
+    def new_only_in(self, trial: CheckedRevision) -> list[ReportedFinding]:
         """Return a trial's new warnings and errors, except those that the real change reports or suppresses too."""
         trial_to_head = Matching(trial, self.after)
         known = set()
@@ -116,7 +116,7 @@ class Comparison(JudgedChange):
         only_in_trial = [finding for finding in risks if finding.fingerprint not in known]
         return sorted(distinct_findings(only_in_trial), key=by_urgency)
 
-    def new_in(self, trial: Side) -> list[ReportedFinding]:
+    def new_in(self, trial: CheckedRevision) -> list[ReportedFinding]:
         """Return the findings that would be new if the head revision were this trial."""
         comparison = self.with_other_after(trial)
         # A trial has lost the comments of its manifests, so the base revision says what these accept.
@@ -150,7 +150,7 @@ class Comparison(JudgedChange):
         """Yield evidence rows with the finding's exposure and severity at the base revision, if they have risen."""
         if before := self.matching.old.get(finding.fingerprint):
             name = self.revision.revision
-            yield from Accepted.of(before).rows(finding, f"exposure at {name}", f"severity at {name}")
+            yield from AcceptedLevel.of(before).rows(finding, f"exposure at {name}", f"severity at {name}")
 
     def add_edits_and_summary(self, report: Report, cautions: tuple[Caution, ...]) -> Report:
         """Return the report with the edits of each new finding, and with `since`: what is worse, fixed or revealed.
@@ -218,7 +218,7 @@ class Comparison(JudgedChange):
         edits = self.with_edits(replace(finding, suppressed=None)).edits
         return replace(finding, remarks=(*remarks, *finding.remarks), edits=edits)
 
-    def _unchecked_findings(self) -> Iterator[UnjudgedFinding]:
+    def _unchecked_findings(self) -> Iterator[UncheckedFinding]:
         """Yield the base warnings and errors that are only gone because a value was removed or relaxed."""
         hidden = self.repairs.gone_with_deleted_or_eased
         missing_a_value = {old.fingerprint for old in self.repairs.no_longer_checked}
@@ -230,7 +230,7 @@ class Comparison(JudgedChange):
             if edits and not old.harm:
                 continue
             listed = tuple(edit for edit, _ in self.edit_list.grouped(edits))
-            yield UnjudgedFinding(old, listed[:_MAX_HIDING_EDITS], old.fingerprint in missing_a_value)
+            yield UncheckedFinding(old, listed[:_MAX_HIDING_EDITS], old.fingerprint in missing_a_value)
 
     def _callers_of_lost_hosts(self) -> Iterator[tuple[str, str]]:
         """Yield the system and name of each component that calls a host which the change removes."""

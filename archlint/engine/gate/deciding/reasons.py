@@ -34,7 +34,7 @@ from archlint.system.elements import Component
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.deciding.change import JudgedChange
+    from archlint.engine.gate.deciding.change import CheckedChange
     from archlint.engine.gate.edits.fields import ChangedField
     from archlint.production.changes import Revisions
     from archlint.production.identity import Address
@@ -48,7 +48,7 @@ class Reason:
     """One reason why a finding is not new. `sentence` is what reports say."""
 
     sentence: str
-    applies: Callable[[ReportedFinding, JudgedChange], bool]
+    applies: Callable[[ReportedFinding, CheckedChange], bool]
     is_listed: bool = True
     """Whether reports list it as "Not new". Then only more severe findings of its component count as fixed."""
     is_rest_of_fixed: bool = False
@@ -59,32 +59,32 @@ class Reason:
     """Whether the verdict counts the finding, and a reviewer is asked to confirm it."""
 
 
-def _existed_before(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _existed_before(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the base revision, as it was written, had the finding and it is no worse now."""
     return change.matching_as_written.existed_before(finding) and not change.matching.newly_affected(finding)
 
 
-def _only_reaches_more_flows(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _only_reaches_more_flows(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the finding is no worse, except that it reaches more flows in a way that doesn't block."""
     return change.matching_as_written.existed_before(finding)
 
 
-def _has_same_facts(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _has_same_facts(finding: ReportedFinding, change: CheckedChange) -> bool:
     return change.differs_only_by_form(finding)
 
 
-def _is_merged(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _is_merged(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the finding is not new for another parent of the merge."""
     return finding.fingerprint in change.in_other_parents
 
 
-def _is_in_first_manifest(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _is_in_first_manifest(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the change adds the first manifest, and the finding harms only its system, which has no draft."""
     is_plain = change.matching.pair(finding.system).new_draft is None
     return change.adds_first_manifest and is_plain and not _is_harm_of_new_system(finding, change)
 
 
-def _follows_from_new_facts(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _follows_from_new_facts(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the base files would have had the finding with the facts that the change adds."""
     is_adopted = change.matching_as_written.pair(finding.system).old_draft is None
     # A mistake in the manifest itself is new, unless the whole manifest is.
@@ -92,12 +92,12 @@ def _follows_from_new_facts(finding: ReportedFinding, change: JudgedChange) -> b
     return (is_old or _follows_from_blanks(finding, change)) and not _is_harm_of_new_system(finding, change)
 
 
-def _follows_from_blanks(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _follows_from_blanks(finding: ReportedFinding, change: CheckedChange) -> bool:
     # A new safeguard fills in a blank too, but what remains after it is a partial fix.
     return finding in (change.documented_risks or ()) and not _is_left_by_repair(finding, change)
 
 
-def _is_harm_of_new_system(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _is_harm_of_new_system(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the change adds a system, and another system suffers from the finding."""
     pairs = {pair.name: pair for pair in change.sides.edits.pairs} if change.request.others.joined else {}
     if change.sides.joined is None or not any(pair.old is None for pair in pairs.values()):
@@ -115,13 +115,13 @@ def _is_harm_of_new_system(finding: ReportedFinding, change: JudgedChange) -> bo
     return any(related.file in other_files for related in finding.related)
 
 
-def _follows_from_other_guess(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _follows_from_other_guess(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the base has the finding too when it is given the entry points guessed for the head."""
     matching = change.matching_with_new_entries
     return matching is not None and matching.existed_before(finding)
 
 
-def _is_left_by_repair(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _is_left_by_repair(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the finding is the remainder of a worse one on its component that the change partly fixed."""
     if change.matching.has_blocking_new_harm(finding):
         return False
@@ -145,7 +145,7 @@ def _is_left_by_repair(finding: ReportedFinding, change: JudgedChange) -> bool:
     return any(_was_masked_by(before, finding, change) for before in base_findings if change.repairs.is_cleared(before))
 
 
-def _was_masked_by(fixed: ReportedFinding, finding: ReportedFinding, change: JudgedChange) -> bool:
+def _was_masked_by(fixed: ReportedFinding, finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether a fixed, worse finding was hiding this finding.
 
     Either both have the same cause, or the new finding has no exposure and its field is unchanged.
@@ -161,7 +161,7 @@ def _was_masked_by(fixed: ReportedFinding, finding: ReportedFinding, change: Jud
     )
 
 
-def _is_imported(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _is_imported(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the finding is about a resource that the change only imports, so that it ran before."""
     pair = change.matching.pair(finding.system)
     if pair.revisions is None or pair.new_draft is None:
@@ -174,7 +174,7 @@ def _is_imported(finding: ReportedFinding, change: JudgedChange) -> bool:
     return any(pair.revisions.is_imported(address) for address in addresses if address)
 
 
-def _was_undecided(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _was_undecided(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the base revision had the finding on a resource that may or may not have been deployed."""
     pair = change.matching.pair(finding.system)
     if (stand_in := pair.decided.get(finding.component)) is None:
@@ -186,7 +186,7 @@ def _was_undecided(finding: ReportedFinding, change: JudgedChange) -> bool:
     )
 
 
-def _follows_from_lost_part(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _follows_from_lost_part(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the finding appears only because a part of production is no longer read."""
     parts = change.parts(finding.system)
     if finding.code in change.codes_of_changes:
@@ -194,7 +194,7 @@ def _follows_from_lost_part(finding: ReportedFinding, change: JudgedChange) -> b
     return bool(parts.lost) and all(map(parts.follows_from_lost, change.edits(finding.system).suspects(finding)))
 
 
-def _was_unread(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _was_unread(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the finding comes only from values in a part that the base revision could not read."""
     parts = change.parts(finding.system)
     if not parts.regained:
@@ -207,7 +207,7 @@ def _was_unread(finding: ReportedFinding, change: JudgedChange) -> bool:
     return all(map(parts.follows_from_regained, edits))
 
 
-def _was_unknown(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _was_unknown(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the finding comes only from values that a variable or a function hid before."""
     pair = change.matching.pair(finding.system)
     if pair.revisions is None:
@@ -215,7 +215,7 @@ def _was_unknown(finding: ReportedFinding, change: JudgedChange) -> bool:
     return change.edits(finding.system).only_become_known(finding)
 
 
-def _follows_from_first_alarms(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _follows_from_first_alarms(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether a missing alarm of an unchanged resource shows only because the change adds the first alarms."""
     # A missing alarm can be seen only in files that hold the monitoring.
     pair = change.matching.pair(finding.system)
@@ -243,7 +243,7 @@ def _is_unchanged(address: Address | None, revisions: Revisions) -> bool:
     return False
 
 
-def _is_unused(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _is_unused(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the finding says that nothing uses a component, or is on an unchanged one that nothing uses now.
 
     An added component isn't excused, because its risks would no longer count as new when it is first used.
@@ -254,7 +254,7 @@ def _is_unused(finding: ReportedFinding, change: JudgedChange) -> bool:
     return is_unused and not change.edits(finding.system).touches((COMPONENT, finding.component.partition("/")[0]))
 
 
-def _only_has_new_caller(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _only_has_new_caller(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether a missing practice got more severe only because its unchanged component has new users."""
     # A missing practice is info until a flow needs its component, and a draft finds flows automatically.
     before = change.matching.old.get(finding.fingerprint)
@@ -274,7 +274,7 @@ def _only_has_new_caller(finding: ReportedFinding, change: JudgedChange) -> bool
     return is_old and finding.component in behind_moved_entries(pair)
 
 
-def _already_lacked_practice(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _already_lacked_practice(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether a workload always lacked this practice, and only more instances or a declared use expose that."""
     pair = change.matching.pair(finding.system)
     route = route_steps(finding.path)
@@ -309,7 +309,7 @@ def _declares_use(field: ChangedField) -> bool:
     return new.path[-2] in ("flows", *EDGE_KEYS)
 
 
-def _is_like_siblings(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _is_like_siblings(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether an added component only skips a practice that at least two existing ones of its kind skip too."""
     pair = change.matching.pair(finding.system)
     if Trait.WHOLE_HOST in finding.traits and (before := change.matching.old.get(finding.fingerprint)):
@@ -362,7 +362,7 @@ REASONS = (
 )
 
 
-def why_not_new(finding: ReportedFinding, change: JudgedChange) -> Reason | None:
+def why_not_new(finding: ReportedFinding, change: CheckedChange) -> Reason | None:
     """Return the first reason why the finding is not new, or None if it is new."""
     is_of_change = finding.code in change.codes_of_changes
     for reason in REASONS:

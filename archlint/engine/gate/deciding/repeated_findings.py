@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Edit, ReportedFinding
     from archlint.engine.gate.deciding.new_findings import Comparison
     from archlint.engine.gate.matching.findings import Matching
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
     from archlint.production.identity import Address
 
 _CLAIM = "PersistentVolumeClaim"
@@ -120,7 +120,7 @@ def _is_deleted_claim(finding: ReportedFinding) -> bool:
     return finding.is_removed and finding.address is not None and finding.address.type == _CLAIM
 
 
-def _workload_of_volume(finding: ReportedFinding, pair: Pair) -> Address | None:
+def _workload_of_volume(finding: ReportedFinding, pair: SystemPair) -> Address | None:
     """Return the address of the workload that had the finding's volume, or None if that is not known."""
     address = pair.address_of(finding)
     if address is None or pair.revisions is None:

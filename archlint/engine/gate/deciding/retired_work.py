@@ -14,7 +14,7 @@ from archlint.manifest.field_paths import split_route
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
     from archlint.production.identity import Address
 
 _COUNT_FIELDS = (("replicas",), ("nodes",), ("replicas", "max"), ("nodes", "max"))
@@ -27,7 +27,7 @@ _ENTRY_SECTIONS = ("clients", "networks")
 class Retirement:
     """The work that a change deletes or switches off in one system. `fields` are the edited fields."""
 
-    def __init__(self, pair: Pair, fields: Mapping[Route, ChangedField]) -> None:
+    def __init__(self, pair: SystemPair, fields: Mapping[Route, ChangedField]) -> None:
         self._pair = pair
         self._fields = fields
 

@@ -21,7 +21,7 @@ from archlint.system.elements import Component, Dependency, Flow, System
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.deciding.new_findings import Comparison
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
     from archlint.production.traffic import Backend
 
 _MAX_NAMED = 4
@@ -77,7 +77,7 @@ def _flows_taken_down(service: Component, lost: Sequence[Component], flows: Sequ
 
 
 def _findings_at_replicas(
-    comparison: Comparison, pair: Pair, service: Component, backend: Backend, flows: Sequence[Flow]
+    comparison: Comparison, pair: SystemPair, service: Component, backend: Backend, flows: Sequence[Flow]
 ) -> Iterator[ReportedFinding]:
     assert pair.new is not None
     manifest = pair.new.document.name
@@ -110,7 +110,7 @@ def _findings_at_replicas(
         yield replace(placed, edits=edits)
 
 
-def _line_of_replicas(pair: Pair, service: Component, backend: Backend) -> tuple[str, int] | None:
+def _line_of_replicas(pair: SystemPair, service: Component, backend: Backend) -> tuple[str, int] | None:
     assert pair.new is not None
     workload = pair.new_draft.production.workload_at(backend.address) if pair.new_draft else None
     if workload is not None and backend.replicas == 0:  # the service's count may be the total of several versions

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.edits.causes import Edits
     from archlint.engine.gate.edits.fields import ChangedField
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
 
 _OF_CAPACITY = frozenset(
     {Trait.GROWS_WITH_LOAD, Trait.MARGIN, Trait.OVERLOAD, Trait.PARTITION_LOAD, Trait.SHARED_BUDGET}
@@ -35,7 +35,7 @@ class Strain:
         self._added = added
         self._fields = [field for field in edits.fields.values() if strain_of(field)]
 
-    def hides(self, old: ReportedFinding, pair: Pair) -> bool:
+    def hides(self, old: ReportedFinding, pair: SystemPair) -> bool:
         """Return whether the old finding would remain without the strain. A harmless cut may be a real repair."""
         if old.address is not None:  # a draft's fields don't show what was edited in an object
             return False

@@ -18,17 +18,17 @@ from archlint.system.build import COMPONENT_SECTIONS
 if TYPE_CHECKING:
     from archlint.engine.gate.loading.values import Field
     from archlint.engine.gate.loading.versions import Version
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
     from archlint.files.revision import Difference
 
 
 class AccompanyingEdits:
     """The edits outside the manifest of one system."""
 
-    def __init__(self, pair: Pair, revision: Difference) -> None:
+    def __init__(self, pair: SystemPair, revision: Difference) -> None:
         self._pair = pair
         self._code = CodeChange(revision)
-        self._citations = cache(lambda version: self._code.newer(version.manifest))
+        self._citations = cache(lambda version: self._code.head_citations(version.manifest))
         self._settings_of = cache(self._find_settings)
 
     def file_changed_with(self, blank: Field) -> str:

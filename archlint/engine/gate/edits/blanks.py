@@ -11,21 +11,21 @@ from archlint.engine.gate.edits.classification import parts_near
 from archlint.engine.gate.edits.effects import is_never_a_blank
 from archlint.engine.gate.edits.fields import ChangedField
 from archlint.engine.gate.edits.owners import owner_of
-from archlint.engine.gate.loading.rewriting import NEW_ITEM, Rewrite, Spot
+from archlint.engine.gate.loading.rewriting import NEW_ITEM, FieldLocation, Rewrite
 from archlint.engine.gate.loading.values import element_at, field_at
 from archlint.engine.gate.loading.versions import Version
 from archlint.engine.gate.matching.parts import references_in
 from archlint.manifest.field_paths import targets_of_link
 from archlint.manifest.layering import is_guessed_call_field
 from archlint.manifest.models import EDGE_KEYS
-from archlint.manifest.origins import FigureOrigin
+from archlint.manifest.origins import ValueOrigin
 from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
 from archlint.system.elements import Component, Element, Item, stated
 
 if TYPE_CHECKING:
     from archlint.engine.gate.loading.values import Field
     from archlint.engine.gate.matching.pairing import Pairing
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
 
 _IDENTITY_KEYS = frozenset({"technology", "name", "to", "any_of", "from", "on", "entry"})
 """If one of these changes, the fields beside it describe something new."""
@@ -44,7 +44,7 @@ def filled_blanks(changes: Sequence[ChangedField], pairing: Pairing) -> Iterator
         yield from _blanks_in(link)
 
 
-def newly_declared_links(pair: Pair) -> Iterator[ChangedField]:
+def newly_declared_links(pair: SystemPair) -> Iterator[ChangedField]:
     """Yield the target of each link that only the files showed, and that the manifest now declares too.
 
     No value differs, but a declared link is checked more strictly.
@@ -60,7 +60,9 @@ def newly_declared_links(pair: Pair) -> Iterator[ChangedField]:
         if route in base_links:
             for key, old in field_at(pair.old, base_links[route].path).inner.items():
                 if key in _IDENTITY_KEYS:
-                    yield ChangedField((*route, key), old, None, Spot(pair.old, old.path), None, has_other_value=False)
+                    yield ChangedField(
+                        (*route, key), old, None, FieldLocation(pair.old, old.path), None, has_other_value=False
+                    )
 
 
 def _links_of(version: Version) -> list[Element]:
@@ -68,7 +70,7 @@ def _links_of(version: Version) -> list[Element]:
     return [item for item in dict.fromkeys(items) if isinstance(item, Item)]
 
 
-def as_older_values(blanks: Sequence[ChangedField]) -> Iterator[Rewrite]:
+def as_base_rewrites(blanks: Sequence[ChangedField]) -> Iterator[Rewrite]:
     """Yield the rewrites that fill in these blanks in the base revision. A link only gets its target and blanks."""
     for blank in blanks:
         location = blank.old_location
@@ -151,7 +153,7 @@ def _is_assumed_by_importer(field: Field) -> bool:
     draft = field.version.draft
     if draft is None or not field.version.is_drafted(field.path):
         return False
-    origins = (FigureOrigin(leaf.path, draft.layers.origins.get(leaf.path, "")) for _, leaf in field.leaves())
+    origins = (ValueOrigin(leaf.path, draft.layers.origins.get(leaf.path, "")) for _, leaf in field.leaves())
     return is_guessed_call_field(field.path) or all(origin.is_assumed for origin in origins)
 
 
@@ -186,7 +188,7 @@ def _replaces_a_number(change: ChangedField) -> bool:
     return any(old[key].is_number for key in old.keys() - _fields_beside(change.location).keys())
 
 
-def _fields_beside(location: Spot) -> dict[str, Field]:
+def _fields_beside(location: FieldLocation) -> dict[str, Field]:
     parent = location.path[:-1]
     return {} if value_at(location.version.merged, parent) is ABSENT else field_at(location.version, parent).inner
 

@@ -22,9 +22,9 @@ from archlint.engine.gate.edits.lines import (
     HEADING,
     ChangedFile,
     ChangedValue,
+    assignments_on,
     common_prefix_length,
     safe_to_show,
-    stated_on,
 )
 from archlint.engine.gate.edits.secrets import open_values
 from archlint.manifest.text.credentials import names_a_secret
@@ -33,7 +33,7 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.gate.edits.revealed_values import RevealedValues
     from archlint.engine.gate.edits.reverting import RevertTrials
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
 
 _MAX_SHOWN = 3
 _MAX_TRIED = 50
@@ -46,7 +46,7 @@ class Edits:
     """The edits of one system. `file` returns a ChangedFile by name; `changed` are the changed files that were read."""
 
     def __init__(
-        self, pair: Pair, file: Callable[[str], ChangedFile], changed: Sequence[str], reverting: RevertTrials
+        self, pair: SystemPair, file: Callable[[str], ChangedFile], changed: Sequence[str], reverting: RevertTrials
     ) -> None:
         self._pair = pair
         self._file = file
@@ -370,7 +370,7 @@ class Edits:
         if old_place:
             old_file, old_line = old_place
             if old_line not in self._file(old_file).old_secrets:
-                old_values = stated_on(self._file(old_file).old, old_line)
+                old_values = assignments_on(self._file(old_file).old, old_line)
         # Find the edit's line in the head, and the keys on it whose values were changed or deleted.
         is_written = new_place is not None and new_place[1] in self._file(new_place[0]).replaced
         if not is_written and (deletion := line_of_deletion(field, self._file)):
@@ -381,7 +381,7 @@ class Edits:
         elif new_place is None:
             return None
         else:
-            new_values = stated_on(self._file(new_place[0]).new, new_place[1])
+            new_values = assignments_on(self._file(new_place[0]).new, new_place[1])
             changed_keys = [
                 key for key, text in old_values.items() if key != HEADING and new_values.get(key, text) != text
             ]

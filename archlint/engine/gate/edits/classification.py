@@ -10,10 +10,10 @@ from archlint.engine.findings.fingerprint import COMPONENT, Route
 from archlint.engine.gate.edits.effects import MEASURABLE, Effect, effect_of, safeguards_in
 from archlint.engine.gate.edits.fields import ChangedField
 from archlint.engine.gate.edits.owners import owner_of
-from archlint.engine.gate.loading.rewriting import Spot
+from archlint.engine.gate.loading.rewriting import FieldLocation
 from archlint.engine.gate.loading.values import element_at
 from archlint.engine.gate.loading.versions import canonical_technology
-from archlint.engine.gate.matching.parts import Part, references_in
+from archlint.engine.gate.matching.parts import SystemPart, references_in
 from archlint.manifest.field_paths import key_route
 from archlint.manifest.text.tree import value_at
 from archlint.system.elements import Component, stated
@@ -65,7 +65,7 @@ def _is_newly_doubted(change: ChangedField) -> bool:
     return is_assumed and not was_assumed
 
 
-class ChangeJudge:
+class EditClassifier:
     def __init__(self, changes: Sequence[ChangedField]) -> None:
         self._changes = {change.route: change for change in changes}
 
@@ -120,11 +120,11 @@ def parts_near(change: ChangedField) -> list[Route]:
     """Return the route of the edited component, or for an edited link, the routes of its targets."""
     if not owner_of(change.location.path).is_link:
         return [change.route[:2]]
-    location = Spot(change.either.version, change.either.path) if change.either.is_whole else change.location
+    location = FieldLocation(change.either.version, change.either.path) if change.either.is_whole else change.location
     return [target.route[:2] for target in _targets_at(location)]
 
 
-def _targets_at(location: Spot) -> list[Part]:
+def _targets_at(location: FieldLocation) -> list[SystemPart]:
     """Return the targets of the link that a location is in."""
     references = references_in(value_at(location.version.merged, owner_of(location.path).path), location.version)
     return [target for key, target in references if key in ("to", "from")]
@@ -144,7 +144,7 @@ def _with_other_technology(change: ChangedField) -> Component | None:
     return new if canonical_technology(old) != canonical_technology(new) else None
 
 
-def _component_behind(location: Spot) -> Component | None:
+def _component_behind(location: FieldLocation) -> Component | None:
     """Return the component that a location is in. For a topic or a link to one, that is the broker."""
     name = str(location.path[1]) if location.path[1:] else ""
     if owner_of(location.path).is_link:

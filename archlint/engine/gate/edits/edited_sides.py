@@ -6,10 +6,10 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
-from archlint.engine.gate.edits.stated_edits import StatedEdits
+from archlint.engine.gate.edits.stated_edits import ClassifiedEdits
 from archlint.engine.gate.loading.manifest_facts import ManifestChanges
 from archlint.engine.gate.loading.rewriting import Rewrite, rewritten_sources
-from archlint.engine.gate.loading.sides import Side
+from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.gate.matching.pairing import Pairing
 from archlint.engine.suppression.admission import Admission, Admits, admit_all
 from archlint.files.discovery import Source
@@ -20,51 +20,51 @@ if TYPE_CHECKING:
     from archlint.engine.gate.loading.added_loads import JoinedSystems
     from archlint.engine.request import Request
 
-SideChecker = Callable[[Sequence[Source], "Request", Admits], Side]
+SideChecker = Callable[[Sequence[Source], "Request", Admits], CheckedRevision]
 SideInput = tuple["Request", Sequence[Source]]
 
 
 @dataclass(frozen=True, slots=True)
-class Sides:
+class BaseAndHead:
     """The base and head of a change, the edits between them, and edited copies. A copy is None if it isn't needed.
 
     Copies of the base get the facts that the change only documents, because production already had those risks.
     Copies of the head get back the values that the change removes, because that hides a risk without fixing it.
     """
 
-    before: Side
-    after: Side
-    edits: StatedEdits
-    after_with: Callable[[Sequence[Rewrite]], Side | None]
+    before: CheckedRevision
+    after: CheckedRevision
+    edits: ClassifiedEdits
+    after_with: Callable[[Sequence[Rewrite]], CheckedRevision | None]
     """Checks the head revision with any other edits."""
-    before_with: Callable[[Sequence[Rewrite]], Side | None]
+    before_with: Callable[[Sequence[Rewrite]], CheckedRevision | None]
     """Checks `before_with_new_facts` with further values."""
-    before_with_new_facts: Side
+    before_with_new_facts: CheckedRevision
     """With a first live manifest, a new `from` and newly measured values. Without any, it is `before`."""
-    before_with_new_entries: Side | None = None
+    before_with_new_entries: CheckedRevision | None = None
     """With those facts, and with the entries of flows that the head revision guesses."""
-    after_with_old_demands: Side | None = None
+    after_with_old_demands: CheckedRevision | None = None
     """With the loads, objectives and limits that the change removes from a live manifest."""
-    after_with_old_values: Side | None = None
+    after_with_old_values: CheckedRevision | None = None
     """The head with the base value of each manifest field that the change deletes or eases."""
     joined: JoinedSystems | None = None
     """The systems that references join with the changed ones, if the run has several."""
 
-    def with_other_after(self, after: Side) -> Sides:
+    def with_other_after(self, after: CheckedRevision) -> BaseAndHead:
         """Return the sides of a change that leads to this side instead."""
-        edits = StatedEdits(Pairing(self.before, after), is_first=False)
-        return Sides(self.before, after, edits, self.after_with, self.before_with, self.before_with_new_facts)
+        edits = ClassifiedEdits(Pairing(self.before, after), is_first=False)
+        return BaseAndHead(self.before, after, edits, self.after_with, self.before_with, self.before_with_new_facts)
 
 
-def check_sides(base_input: SideInput, head_input: SideInput, check_side: SideChecker) -> Sides:
-    """Check the base and the head, list the edits between them, and check the edited copies that `Sides` describes."""
+def check_sides(base_input: SideInput, head_input: SideInput, check_side: SideChecker) -> BaseAndHead:
+    """Check the base and the head, list the edits between them, and check the edited copies that `BaseAndHead` describes."""
     base_request, base_sources = base_input
     head_request, head_sources = head_input
     trial_request = replace(head_request, before=None, allow_empty=True)
     admission = Admission(head_request.allow_new_ignores)
     manifests = ManifestChanges(base_sources, head_sources)
 
-    def check_copy(sources: Sequence[Source] | None, request: Request) -> Side | None:
+    def check_copy(sources: Sequence[Source] | None, request: Request) -> CheckedRevision | None:
         return check_side(sources, request, admit_all) if sources else None
 
     # 1. Check the base, which records its ignores and waivers. Check it again with any new live manifest or `from`.
@@ -78,7 +78,7 @@ def check_sides(base_input: SideInput, head_input: SideInput, check_side: SideCh
     load_base = (base_request, load_sources)
     joined = _joined_systems(load_base, head_input)
 
-    def check_head_with(rewrites: Sequence[Rewrite]) -> Side | None:
+    def check_head_with(rewrites: Sequence[Rewrite]) -> CheckedRevision | None:
         sources = rewritten_sources(head_sources, rewrites)
         if not sources:
             return None
@@ -93,7 +93,7 @@ def check_sides(base_input: SideInput, head_input: SideInput, check_side: SideCh
         head = _check_with_added_loads((head_request, list(head_sources)), joined, check_side, admission.classify)
         pairing = Pairing(base, head)
     is_first_production = all(pair.is_first for pair in head_request.productions)
-    edits = StatedEdits(pairing, is_first=is_first_production)
+    edits = ClassifiedEdits(pairing, is_first=is_first_production)
 
     # 4. The head shows which components and links are really new, so remove those from the documented base.
     added_components = documented_base.orphans - base.orphans - head.orphans
@@ -113,7 +113,7 @@ def check_sides(base_input: SideInput, head_input: SideInput, check_side: SideCh
         base_with_new_entries = check_copy(documented_base.sources, replace(base_request, entries=entries))
     head_with_old_demands = check_copy(manifests.new_with_old_demands(head_request.tree), trial_request)
     head_with_old_values = check_head_with(edits.old_values())
-    return Sides(
+    return BaseAndHead(
         before=base,
         after=head,
         edits=edits,
@@ -141,7 +141,7 @@ def _joined_systems(base_input: SideInput, head_input: SideInput) -> JoinedSyste
 
 def _check_with_added_loads(
     side_input: SideInput, joined: JoinedSystems | None, check_side: SideChecker, admits: Admits
-) -> Side:
+) -> CheckedRevision:
     """Check a revision after raising other systems' declared loads by what the change adds to them."""
     request, sources = side_input
     if joined is None or not joined.added_loads:
@@ -155,8 +155,8 @@ def _check_with_added_loads(
 
 
 def _check_base_with(
-    base: Side, load_base: SideInput, check_side: SideChecker, rewrites: Sequence[Rewrite]
-) -> Side | None:
+    base: CheckedRevision, load_base: SideInput, check_side: SideChecker, rewrites: Sequence[Rewrite]
+) -> CheckedRevision | None:
     """Check the base revision with these values, and the load they add to other systems. Return None without values."""
     sources = rewritten_sources(base.sources, rewrites)
     if sources is None:
@@ -169,7 +169,7 @@ def _check_base_with(
     return side
 
 
-def _guessed_entries(before: Side, after: Side) -> tuple[tuple[str, tuple[str, ...]], ...]:
+def _guessed_entries(before: CheckedRevision, after: CheckedRevision) -> tuple[tuple[str, tuple[str, ...]], ...]:
     """Return each manifest's guessed entry points in the head, if they differ from those in the base."""
     guessed = []
     for name, draft in after.drafts.items():

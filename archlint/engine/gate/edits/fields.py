@@ -6,9 +6,9 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import Route
-from archlint.engine.gate.loading.rewriting import NEW_ITEM, Rewrite, Spot
+from archlint.engine.gate.loading.rewriting import NEW_ITEM, FieldLocation, Rewrite
 from archlint.engine.gate.loading.values import Field, as_text, element_at, field_at
-from archlint.engine.gate.matching.parts import NAMESPACES, TOPICS, Part
+from archlint.engine.gate.matching.parts import NAMESPACES, TOPICS, SystemPart
 from archlint.manifest.field_paths import item_name
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.text.tree import ABSENT, value_at
@@ -17,7 +17,7 @@ from archlint.records import dataclass
 if TYPE_CHECKING:
     from archlint.engine.gate.edits.lines import ChangedFile
     from archlint.engine.gate.loading.versions import Version
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
     from archlint.engine.gate.matching.takeovers import Takeover
     from archlint.manifest.text.problems import Path
 
@@ -39,8 +39,8 @@ class ChangedField:
     route: Route
     old: Field | None
     new: Field | None
-    old_location: Spot | None
-    new_location: Spot | None
+    old_location: FieldLocation | None
+    new_location: FieldLocation | None
     has_other_value: bool = True
     """False if only the origin of the value has changed."""
 
@@ -52,7 +52,7 @@ class ChangedField:
         return field
 
     @property
-    def location(self) -> Spot:
+    def location(self) -> FieldLocation:
         """Return the value's location in the head, or in the base if its system is gone."""
         location = self.new_location or self.old_location
         assert location is not None
@@ -78,37 +78,39 @@ class ChangedField:
             yield from self.inside(key, old.get(key), new.get(key)).leaves()
 
 
-def _location_below(outer: Spot | None, field: Field | None, key: str | int) -> Spot | None:
+def _location_below(outer: FieldLocation | None, field: Field | None, key: str | int) -> FieldLocation | None:
     if outer is None:
         return None
     # The single value of `replicas: 3` stands for each key of its long form.
     has_own_path = field is not None and len(field.path) > len(outer.path)
-    return Spot(outer.version, field.path if field and has_own_path else (*outer.path, key))
+    return FieldLocation(outer.version, field.path if field and has_own_path else (*outer.path, key))
 
 
-def _location_of_item(items: Spot | None, item: Field | None) -> Spot | None:
+def _location_of_item(items: FieldLocation | None, item: Field | None) -> FieldLocation | None:
     if items is None:
         return None
-    return Spot(items.version, item.path if item else (*items.path, NEW_ITEM))
+    return FieldLocation(items.version, item.path if item else (*items.path, NEW_ITEM))
 
 
-def differences(pair: Pair) -> list[ChangedField]:
+def differences(pair: SystemPair) -> list[ChangedField]:
     """Return what differs in a system, each at the outermost place. A part that comes or goes is one change."""
     walk = _SystemDiffer(pair)
     return [*walk.sections(), *walk.parts(), *walk.removed_parts()]
 
 
-def differences_from(takeover: Takeover, pair: Pair) -> list[ChangedField]:
+def differences_from(takeover: Takeover, pair: SystemPair) -> list[ChangedField]:
     """Return the fields, apart from links, in which a component or link differs from the one whose work it takes."""
     old = takeover.old
     new = takeover.new
-    whole = ChangedField(takeover.route, old, new, Spot(old.version, old.path), Spot(new.version, new.path))
+    whole = ChangedField(
+        takeover.route, old, new, FieldLocation(old.version, old.path), FieldLocation(new.version, new.path)
+    )
     keys = (takeover.only_keys or frozenset(old.inner | new.inner)) - LINKING_KEYS
     changes = _SystemDiffer(pair).compare_mappings(whole, old, new)
     return [change for change in changes if change.route[len(takeover.route)] in keys]
 
 
-def single_values(pair: Pair, changes: Iterable[ChangedField]) -> dict[Route, ChangedField]:
+def single_values(pair: SystemPair, changes: Iterable[ChangedField]) -> dict[Route, ChangedField]:
     """Split the changes into single values, and return those by route."""
     leaves: list[ChangedField] = []
     for change in changes:
@@ -129,7 +131,7 @@ def single_values(pair: Pair, changes: Iterable[ChangedField]) -> dict[Route, Ch
     return {leaf.route: leaf for leaf in outermost}
 
 
-def rollback_of(change: ChangedField, pair: Pair) -> Rewrite:
+def rollback_of(change: ChangedField, pair: SystemPair) -> Rewrite:
     """Return the rewrite that restores the base value in the head, with its references updated for renames."""
     old = change.old
     new = change.new
@@ -172,7 +174,7 @@ def overlap(route: Route, other: Route) -> bool:
 class _SystemDiffer:
     """Walks both versions of a system in parallel."""
 
-    def __init__(self, pair: Pair) -> None:
+    def __init__(self, pair: SystemPair) -> None:
         self._pair = pair
         self._pairing = pair.pairing
         self._old = self._pairing.old.get(pair.old_name)
@@ -185,7 +187,7 @@ class _SystemDiffer:
             sides = (self._old, self._new)
             old, new = (field_at(side, (section,)) if side.merged.get(section, []) != [] else None for side in sides)
             if old or new:
-                locations = Spot(self._old, (section,)), Spot(self._new, (section,))
+                locations = FieldLocation(self._old, (section,)), FieldLocation(self._new, (section,))
                 changes = self._compare(ChangedField((section,), old, new, *locations))
                 yield from (change for change in changes if change.route != ("system", "name"))
 
@@ -196,12 +198,14 @@ class _SystemDiffer:
                 continue
             former = pairing.former.get(part)
             if former is None:
-                old_location = Spot(self._old, path) if self._old else None
-                yield ChangedField(part.route, None, pairing.new_field(part), old_location, Spot(version, path))
+                old_location = FieldLocation(self._old, path) if self._old else None
+                yield ChangedField(
+                    part.route, None, pairing.new_field(part), old_location, FieldLocation(version, path)
+                )
             elif not pairing.is_unchanged(former, part):
                 old = pairing.old_field(former)
                 new = pairing.new_field(part)
-                locations = Spot(old.version, old.path), Spot(version, path)
+                locations = FieldLocation(old.version, old.path), FieldLocation(version, path)
                 yield from self.compare_mappings(ChangedField(part.route, old, new, *locations), old, new)
 
     def removed_parts(self) -> Iterator[ChangedField]:
@@ -209,12 +213,16 @@ class _SystemDiffer:
         for part, (version, path) in pairing.old_parts.items():
             if version is self._old and (now := pairing.new_part(part)) not in pairing.new_parts:
                 yield ChangedField(
-                    now.route, pairing.old_field(part), None, Spot(version, path), self._location_of_removed(now, path)
+                    now.route,
+                    pairing.old_field(part),
+                    None,
+                    FieldLocation(version, path),
+                    self._location_of_removed(now, path),
                 )
 
-    def _location_of_removed(self, removed: Part, old_path: Path) -> Spot | None:
+    def _location_of_removed(self, removed: SystemPart, old_path: Path) -> FieldLocation | None:
         """Return where a removed part would be now."""
-        return Spot(self._new, (old_path[0], *removed.route[1:])) if self._new else None
+        return FieldLocation(self._new, (old_path[0], *removed.route[1:])) if self._new else None
 
     def _compare(self, change: ChangedField) -> Iterator[ChangedField]:
         """Yield the differences between an old and a new value, descending into mappings and lists."""

@@ -11,7 +11,7 @@ from operator import eq
 from typing import TYPE_CHECKING
 
 from archlint.engine.gate.edits.secrets import secret_lines
-from archlint.files.boundary import refuse_link_out
+from archlint.files.boundary import reject_link_out
 from archlint.files.errors import UsageError
 from archlint.knowledge.words import word_set
 from archlint.manifest.text.credentials import names_a_secret
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from archlint.files.tree import Tree
 
 HEADING = ""
-"""The key under which `stated_on` returns the name of the mapping or block that a line opens."""
+"""The key under which `assignments_on` returns the name of the mapping or block that a line opens."""
 _MAX_FILE_BYTES = 16 * 1024 * 1024
 _MAX_HUNK_LINES = 40
 """In a longer hunk, a key does not tell which old line a new line replaces."""
@@ -88,7 +88,7 @@ class ChangedFile:
         """Return the changed values, by their line in the new file."""
         by_line: dict[int, list[ChangedValue]] = {}
         for old, new in self._hunks:
-            secret_keys = {key for line in self.old_secrets.intersection(old) for key in stated_on(self.old, line)}
+            secret_keys = {key for line in self.old_secrets.intersection(old) for key in assignments_on(self.old, line)}
             for value in self._values_in_hunk(old, new):
                 was_secret = value.old is not None and value.key in secret_keys
                 is_secret = value.new is not None and value.line in self._new_secrets
@@ -135,7 +135,7 @@ class ChangedFile:
             text = self.old[line - 1]
             if text.strip() and _indentation(text) < depth:
                 depth = _indentation(text)
-                headings.append(stated_on(self.old, line).get(HEADING, ""))
+                headings.append(assignments_on(self.old, line).get(HEADING, ""))
         return headings
 
     def block_at(self, line: int) -> range:
@@ -146,8 +146,8 @@ class ChangedFile:
 
     def _values_in_hunk(self, old: range, new: range) -> Iterator[ChangedValue]:
         """Yield the values that differ in one hunk. Any other difference outside comments counts as one value."""
-        before = [(key, value) for number in old for key, value in stated_on(self.old, number).items()]
-        after = [(number, key, value) for number in new for key, value in stated_on(self.new, number).items()]
+        before = [(key, value) for number in old for key, value in assignments_on(self.old, number).items()]
+        after = [(number, key, value) for number in new for key, value in assignments_on(self.new, number).items()]
         new_pairs = {(key, value) for _, key, value in after}
         unchanged = new_pairs.intersection(before)
         removed: dict[str, list[str]] = {}
@@ -188,7 +188,7 @@ class ChangedFile:
         ]
 
 
-def stated_on(lines: list[str], line: int) -> dict[str, str]:
+def assignments_on(lines: list[str], line: int) -> dict[str, str]:
     """Return each `key: value` or `key = value` on a line, also in braces, and the block that it opens as HEADING."""
     text = without_comment(lines[line - 1]) if line <= len(lines) else ""
     values: dict[str, str] = {}
@@ -236,7 +236,7 @@ def common_prefix_length(old: Sequence[str], new: Sequence[str]) -> int:
 def _read_lines(name: str, tree: Tree) -> list[str]:
     """Return the lines of a file in a tree, or [] if it is absent or cannot be read."""
     try:
-        refuse_link_out(name, tree)
+        reject_link_out(name, tree)
         text = decode_text(tree.content(name, _MAX_FILE_BYTES))[0] if tree.is_file(name) else ""
     except (OSError, UsageError):  # git may lack an object that no reader needs
         return []

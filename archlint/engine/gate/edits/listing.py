@@ -13,10 +13,10 @@ from archlint.engine.gate.edits.effects import effect_of, safeguards_in
 from archlint.engine.gate.edits.fields import LINKING_KEYS, SETTINGS, ChangedField, line_of_deletion
 from archlint.engine.gate.edits.lines import ChangedFile, safe_to_show
 from archlint.engine.gate.edits.owners import Owner, ends_of, label_of, names_of, owner_of
-from archlint.engine.gate.edits.stated_edits import JudgedEdit, StatedEdits
-from archlint.engine.gate.loading.rewriting import Spot
+from archlint.engine.gate.edits.stated_edits import ClassifiedEdit, ClassifiedEdits
+from archlint.engine.gate.loading.rewriting import FieldLocation
 from archlint.engine.gate.loading.values import Field, as_text, field_at
-from archlint.engine.gate.matching.parts import TOPICS, Part
+from archlint.engine.gate.matching.parts import TOPICS, SystemPart
 from archlint.files.discovery import repository_root
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.layers import FROM
@@ -26,7 +26,7 @@ from archlint.manifest.text.credentials import HIDDEN, names_a_secret, without_c
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
     from archlint.files.revision import Difference
 
 _MAX_VALUE_LENGTH = 160
@@ -38,7 +38,7 @@ _ONLY_FOR_CHECKS = frozenset({SETTINGS, "billing", "no_effect"})
 class EditList:
     """Lists the edits of a change. `file` returns a changed file by its name."""
 
-    def __init__(self, edits: StatedEdits, revision: Difference, file: Callable[[str], ChangedFile]) -> None:
+    def __init__(self, edits: ClassifiedEdits, revision: Difference, file: Callable[[str], ChangedFile]) -> None:
         self._edits = edits
         self._pairing = edits.pairing
         self._revision = revision
@@ -70,9 +70,9 @@ class EditList:
     def _edits_of_from_field(self) -> list[ListedEdit]:
         return [edit for pair in self._edits.edited_pairs if (edit := _edit_of_from_field(pair))]
 
-    def grouped(self, edits: Iterable[JudgedEdit]) -> list[tuple[ListedEdit, list[JudgedEdit]]]:
+    def grouped(self, edits: Iterable[ClassifiedEdit]) -> list[tuple[ListedEdit, list[ClassifiedEdit]]]:
         """Return each list entry with the edits behind it. The edits from one line of `defaults` share an entry."""
-        groups: dict[object, list[tuple[ListedEdit, JudgedEdit]]] = {}
+        groups: dict[object, list[tuple[ListedEdit, ClassifiedEdit]]] = {}
         for number, edit in enumerate(edits):
             listed = self._listed(edit)
             default = _default_behind(edit.change)
@@ -86,7 +86,7 @@ class EditList:
             listed_groups.append((merged, [edit, *(other for _, other in others)]))
         return listed_groups
 
-    def _listed(self, edit: JudgedEdit) -> ListedEdit:
+    def _listed(self, edit: ClassifiedEdit) -> ListedEdit:
         change = edit.change
         owner = edit.owner
         version = edit.shown_at.version
@@ -131,7 +131,7 @@ class EditList:
             return deletion
         return new or old or (change.either.version.document.name, 1)
 
-    def _system_edits(self, pair: Pair) -> Iterator[ListedEdit]:
+    def _system_edits(self, pair: SystemPair) -> Iterator[ListedEdit]:
         """Yield the edit that adds, removes or renames the system itself, if there is one."""
         version = pair.new or pair.old
         if version is None or not version.is_written:
@@ -145,7 +145,7 @@ class EditList:
         file, line = name_place or (version.document.name, 1)
         yield ListedEdit(kind, pair.name, "system", "system", pair.name, "", before, after, file, line)
 
-    def _paired_part_edits(self, pair: Pair) -> Iterator[ListedEdit]:
+    def _paired_part_edits(self, pair: SystemPair) -> Iterator[ListedEdit]:
         """Yield an edit for each part that gets another name, manifest or section. A topic follows its broker."""
         pairing = self._pairing
         for new, old in pairing.former.items():
@@ -172,7 +172,7 @@ class EditList:
             listed = ListedEdit(kind, pair.name, route, owner.noun, new.name, "", before, after, file, line)
             yield replace(listed, has_moved=has_moved and kind == "renamed", is_stated=not version.is_drafted(path))
 
-    def _moved_work_edits(self, pair: Pair) -> Iterator[ListedEdit]:
+    def _moved_work_edits(self, pair: SystemPair) -> Iterator[ListedEdit]:
         """Yield an edit for each component whose work all moves to one it isn't paired with, as in a merge."""
         moved_work = self._edits.moved_work
         if not moved_work:
@@ -189,7 +189,7 @@ class EditList:
             route = format_route(field.path, version.merged)
             yield ListedEdit("replaced", pair.name, route, noun, after, "", before, after, file, line)
 
-    def _unchanged_source(self, edit: JudgedEdit) -> str:
+    def _unchanged_source(self, edit: ClassifiedEdit) -> str:
         """Return the file that the origin of a new safeguard names, if the change does not touch it; else ""."""
         new = edit.change.new
         if new is None or not new.version.origins or edit.effect or not edit.change.has_other_value:
@@ -206,11 +206,11 @@ class EditList:
         return without_credentials(cited_files[0])
 
 
-def _name_in(system: str, part: Part) -> str:
+def _name_in(system: str, part: SystemPart) -> str:
     return part.name if part.system == system else f"{part.system}/{part.name}"
 
 
-def _edit_of_from_field(pair: Pair) -> ListedEdit | None:
+def _edit_of_from_field(pair: SystemPair) -> ListedEdit | None:
     """Return the edit that removes `from`, or changes it to or from `none`, if there is one."""
     assert pair.new is not None
     manifest = pair.new.manifest
@@ -227,7 +227,7 @@ def _edit_of_from_field(pair: Pair) -> ListedEdit | None:
     return edit if is_detached(old) else replace(edit, effect="eased", effect_name="coverage")
 
 
-def _with_inner_edits(edits: Iterable[JudgedEdit]) -> Iterator[JudgedEdit]:
+def _with_inner_edits(edits: Iterable[ClassifiedEdit]) -> Iterator[ClassifiedEdit]:
     """Yield the edits. Follow each added or removed element with its links and its fields that ease a check."""
     for edit in edits:
         keys = edit.owner.keys
@@ -243,7 +243,7 @@ def _links_of(whole: ChangedField) -> Iterator[ChangedField]:
     """Yield a change for each link and each operation of a thing that comes or goes."""
     for key, field in whole.either.inner.items():
         for member in _members_of(key, field):
-            location = Spot(member.version, member.path)
+            location = FieldLocation(member.version, member.path)
             route = (*whole.route, key, "")
             if whole.new:
                 yield ChangedField(route, None, member, None, location)
@@ -260,12 +260,12 @@ def _members_of(key: str, field: Field) -> Iterable[Field]:
     return ()
 
 
-def _excuses_of(added: JudgedEdit) -> Iterator[JudgedEdit]:
+def _excuses_of(added: ClassifiedEdit) -> Iterator[ClassifiedEdit]:
     """Yield an edit for each field of a new thing that eases a check, such as `duplicates: harmless`."""
     if not added.change.new or not added.is_declared:
         return
     for key, field in added.change.new.inner.items():
-        change = ChangedField((*added.change.route, key), None, field, None, Spot(field.version, field.path))
+        change = ChangedField((*added.change.route, key), None, field, None, FieldLocation(field.version, field.path))
         effect = effect_of(change)
         if effect is not None and effect.name != "load":  # a new call has no previous load to ease
             yield replace(added, change=change, effect=effect)

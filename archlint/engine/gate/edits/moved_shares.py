@@ -14,7 +14,7 @@ from archlint.system.elements import Call, Caller, Send
 
 if TYPE_CHECKING:
     from archlint.engine.gate.edits.fields import ChangedField
-    from archlint.engine.gate.loading.rewriting import Spot
+    from archlint.engine.gate.loading.rewriting import FieldLocation
 
 
 def is_moved_share(change: ChangedField) -> bool:
@@ -32,7 +32,7 @@ def is_moved_share(change: ChangedField) -> bool:
     return len(after) > len(before) and math.isclose(_total(before), _total(after))
 
 
-def _send_at(location: Spot | None) -> Send | None:
+def _send_at(location: FieldLocation | None) -> Send | None:
     if location is None or location.version.system is None:
         return None
     path = owner_of(location.path).path

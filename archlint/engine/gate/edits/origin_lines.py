@@ -14,10 +14,10 @@ from archlint.production.blind_spots import OriginsLine
 
 if TYPE_CHECKING:
     from archlint.engine.gate.edits.fields import ChangedField
-    from archlint.engine.gate.edits.stated_edits import JudgedEdit
+    from archlint.engine.gate.edits.stated_edits import ClassifiedEdit
 
 
-def measurable_values(*edits: JudgedEdit) -> list[ChangedField]:
+def measurable_values(*edits: ClassifiedEdit) -> list[ChangedField]:
     """Return the eased values that a new `measured` origin would justify."""
     eased = (edit for edit in edits if edit.effect and edit.effect.name in MEASURABLE)
     return [value for edit in eased for value in edit.change.leaves() if is_measurable(value)]

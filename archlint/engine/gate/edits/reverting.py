@@ -13,10 +13,10 @@ from archlint.engine.gate.edits.fields import ChangedField, rollback_of
 from archlint.engine.gate.loading.rewriting import rewritten
 from archlint.engine.gate.matching.risks import Risk, risk_of
 from archlint.engine.linting import load_catalogue
-from archlint.engine.reporting.building import Checked, build_report
+from archlint.engine.reporting.building import RunInput, build_report
 from archlint.engine.running.trial_budget import FOR_JOINT_ROLLBACKS, FOR_ROLLBACKS, TrialBudget
 from archlint.engine.running.worse import is_worse
-from archlint.engine.trials import Linked, Trials, link_files, run_named_checks
+from archlint.engine.trials import LinkedManifests, Trials, link_files, run_named_checks
 from archlint.manifest.loading import Loaded, load_document
 from archlint.records import replace
 from archlint.system.elements import Item
@@ -33,7 +33,7 @@ _is_worse = partial(is_worse, tolerance=1)
 """No tolerance: each of several small edits is a cause."""
 _ROUTING_FIELDS = ("to", "any_of", "required", "async", "in", "fallback")
 
-LinkWithOthers = Callable[[Loaded], Linked]
+LinkWithOthers = Callable[[Loaded], LinkedManifests]
 """Links a changed manifest with the other systems of the run."""
 
 
@@ -67,7 +67,7 @@ class RevertTrials:
             return True
         return self._trials(finding.code).try_change(fields).is_gone_or_milder(_risk_without_field(finding))
 
-    def _affects_less(self, reverted: Linked, finding: ReportedFinding) -> bool:
+    def _affects_less(self, reverted: LinkedManifests, finding: ReportedFinding) -> bool:
         """Return whether the rollback spares a flow or write that the finding newly affects."""
         # Compare two trials, because a trial may lack the other systems and their flows.
         unchanged = self._linked(()) or reverted
@@ -110,9 +110,9 @@ class RevertTrials:
         assert self._pair.new is not None
         checks = [check for check in self._settings_of(self._pair.new.document.name).checks if check.code == code]
         outcomes = run_named_checks(linked, checks, self._settings_of, self._request.check_timeout)
-        return build_report(Checked(linked.files, linked.workspace, checks, self._request.today), outcomes).findings
+        return build_report(RunInput(linked.files, linked.workspace, checks, self._request.today), outcomes).findings
 
-    def _link_reverted(self, fields: tuple[ChangedField, ...]) -> Linked | None:
+    def _link_reverted(self, fields: tuple[ChangedField, ...]) -> LinkedManifests | None:
         """Link the head system with these fields rolled back. Return None if it is invalid or the budget is spent."""
         new = self._pair.new
         if self._pair.old is None or new is None:
@@ -134,7 +134,7 @@ class RevertTrials:
             return linked
         return linked if self._has_no_new_problem(linked, new.document.name) else None
 
-    def _has_no_new_problem(self, linked: Linked, file: str) -> bool:
+    def _has_no_new_problem(self, linked: LinkedManifests, file: str) -> bool:
         problems = linked.workspace.problems[file]
         unchanged = self._linked(()) if problems and self._link else None
         return len(problems) <= (len(unchanged.workspace.problems[file]) if unchanged else 0)

@@ -6,22 +6,22 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence, Set
 
-from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.deciding.change import ComparedProduction
 from archlint.engine.gate.edits.lines import ChangedFile, without_comment
-from archlint.engine.gate.loading.sides import Side
+from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.files.inventory import UnreadInput
 
 _SWITCHED_OFF = re.compile(r"""(?i)[:=]\s*["']?(?:false|0|null|\[\]|\{\})["']?\s*(?:[,}]|$)""")
 
 
-def lost_parts(comparisons: Iterable[Compared]) -> set[str]:
+def lost_parts(comparisons: Iterable[ComparedProduction]) -> set[str]:
     """Return the names of the auxiliary parts that a production loses, and of the secrets that it newly lacks."""
     names: set[str] = set()
     for comparison in comparisons:
         old = list(_auxiliary_inputs(comparison.before))
         new = list(_auxiliary_inputs(comparison.after))
         names.update(_count_by_name(old) - _count_by_name(new))
-        names.update(_count_by_name(unread for unread in new if unread.is_refused) - _count_by_name(old))
+        names.update(_count_by_name(unread for unread in new if unread.is_rejected) - _count_by_name(old))
     return names
 
 
@@ -45,11 +45,11 @@ def _count_switched_off(lines: Iterable[str]) -> int:
     return sum(len(_SWITCHED_OFF.findall(without_comment(line))) for line in lines)
 
 
-def _auxiliary_inputs(side: Side) -> Iterator[UnreadInput]:
+def _auxiliary_inputs(side: CheckedRevision) -> Iterator[UnreadInput]:
     return (unread for unread in (*side.inventory.unread_inputs, *inputs_of_named_sources(side)) if unread.is_auxiliary)
 
 
-def inputs_of_named_sources(side: Side) -> Iterator[UnreadInput]:
+def inputs_of_named_sources(side: CheckedRevision) -> Iterator[UnreadInput]:
     """Yield the unread inputs of the sources that choose nothing, and so have no inventory."""
     for draft in side.drafts.values():
         if draft.inventory is None:

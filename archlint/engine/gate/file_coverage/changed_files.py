@@ -11,7 +11,7 @@ from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from functools import cache, cached_property
 
 from archlint.engine.findings.results import FileVerdict
-from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.deciding.change import ComparedProduction
 from archlint.engine.gate.edits.comments import changes_only_comments
 from archlint.engine.gate.edits.lines import ChangedFile
 from archlint.engine.gate.file_coverage.auxiliary_parts import inputs_of_named_sources, lost_parts, reduced_parts
@@ -24,7 +24,7 @@ from archlint.engine.gate.file_coverage.unused_files import (
     UnusedFiles,
     with_folders,
 )
-from archlint.engine.gate.loading.sides import Side
+from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.live.choice import configured_choice
 from archlint.engine.request import Request
 from archlint.files.discovery import is_discovered, shown_path
@@ -46,7 +46,9 @@ _ENCRYPTED = re.compile(r"\$ANSIBLE_VAULT;|\bENC\[")
 class ChangedFileVerdicts:
     """Gives verdicts on the changed files, from the comparisons of all productions. Paths are real and absolute."""
 
-    def __init__(self, revision: Revision, usual: Compared, comparisons: Sequence[Compared], request: Request) -> None:
+    def __init__(
+        self, revision: Revision, usual: ComparedProduction, comparisons: Sequence[ComparedProduction], request: Request
+    ) -> None:
         base_sides = [comparison.before for comparison in comparisons]
         head_sides = [comparison.after for comparison in comparisons]
         self._revision = revision
@@ -148,7 +150,7 @@ class ChangedFileVerdicts:
         if (not written and not deleted) or changes_only_comments(path, self._revision):
             return []
         touched = [unread for unread in head_parts if unread.has_any(written)]
-        touched += [unread for unread in base_parts if unread.has_any(deleted) and not unread.is_refused]
+        touched += [unread for unread in base_parts if unread.has_any(deleted) and not unread.is_rejected]
         if changes_only_image_tags(file):
             touched = [unread for unread in touched if unread.is_other_version or unread not in base_parts]
         reduced = set(reduced_parts(base_parts, head_parts, deleted, written, file))
@@ -206,7 +208,7 @@ class ChangedFileVerdicts:
             path = os.path.realpath(inputs.origin.file.name)
             in_file = (unread for unread in side.unread_inputs if unread.path == path and self._counts(unread))
             unread = next((unread for unread in in_file if unread.has_any({inputs.origin.place.line})), None)
-            if unread is None or unread.is_refused:
+            if unread is None or unread.is_rejected:
                 continue
             is_file_reported = path in verdicts and verdicts[path].status == "not-judged"
             if not is_file_reported and unread.part_id not in reported_parts:
@@ -224,7 +226,7 @@ class ChangedFileVerdicts:
             known = {*changed, *other_side.inputs, *(unread.path for unread in other_side.unread_inputs)}
             switched: dict[str, list[UnreadInput]] = {}
             for unread in side.unread_inputs:
-                if unread.path in known or unread.is_refused or unread.form or not self._revision.holds(unread.path):
+                if unread.path in known or unread.is_rejected or unread.form or not self._revision.holds(unread.path):
                     continue
                 if self._counts(unread):
                     switched.setdefault(unread.path, []).append(unread)
@@ -234,7 +236,7 @@ class ChangedFileVerdicts:
                 yield path, replace(verdict, reason=reason, has_old_state=True)
 
 
-def _configured_roles(sides: Iterable[Side], request: Request) -> list[StatedRole]:
+def _configured_roles(sides: Iterable[CheckedRevision], request: Request) -> list[StatedRole]:
     """Return the `roles` from the configurations of all manifests of these sides."""
     if (configurations := request.configurations) is None:
         return []
@@ -242,7 +244,7 @@ def _configured_roles(sides: Iterable[Side], request: Request) -> list[StatedRol
     return [role for name in manifests for role in configured_choice(configurations.of_manifest(name)).roles]
 
 
-def _changed_inputs(comparisons: Iterable[Compared]) -> Iterator[tuple[Inputs, bool]]:
+def _changed_inputs(comparisons: Iterable[ComparedProduction]) -> Iterator[tuple[Inputs, bool]]:
     """Yield the changed inputs of each unread Terraform module and resource, and whether the change removes it."""
     for comparison in comparisons:
         if not comparison.before.drafts:
@@ -254,7 +256,7 @@ def _changed_inputs(comparisons: Iterable[Compared]) -> Iterator[tuple[Inputs, b
                 yield inputs, address not in new
 
 
-def _inputs_by_address(side: Side) -> dict[Address, Inputs]:
+def _inputs_by_address(side: CheckedRevision) -> dict[Address, Inputs]:
     """Return the inputs of a side's unread Terraform modules and resources, by address."""
     all_inputs = (inputs for draft in side.drafts.values() for inputs in draft.production.inputs)
     return {inputs.address: inputs for inputs in all_inputs if inputs.address.format == TERRAFORM}
@@ -263,7 +265,7 @@ def _inputs_by_address(side: Side) -> dict[Address, Inputs]:
 def _unchecked_verdict(path: str, parts: Sequence[UnreadInput]) -> FileVerdict:
     """Return the verdict "not checked" for a file, with the reason and advice of one of its unread parts."""
     unread = max(parts, key=lambda part: part.is_other_version)
-    advice = unread.advice or ("fix the file and run the check again" if unread.is_refused else REVIEW_ADVICE)
+    advice = unread.advice or ("fix the file and run the check again" if unread.is_rejected else REVIEW_ADVICE)
     ids = tuple(dict.fromkeys(part.part_id for part in parts))
     return FileVerdict(
         shown_path(path), "not-judged", unread.reason, advice, has_old_state=not unread.is_other_version, parts=ids
@@ -276,7 +278,7 @@ def _lines_with_code(numbers: Iterable[int], lines: Sequence[str]) -> set[int]:
     return {number for number, text in texts if text.startswith("#@") or (text and not text.startswith(("#", "//")))}
 
 
-def _merge_inventories(sides: Sequence[Side], revision: Revision) -> Contents:
+def _merge_inventories(sides: Sequence[CheckedRevision], revision: Revision) -> Contents:
     """Return one inventory for the sides of all productions.
 
     If a file is named after a production that reads it, only that production decides what in it is unread.

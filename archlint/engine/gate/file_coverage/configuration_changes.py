@@ -11,7 +11,7 @@ from archlint.engine.findings.priority import priority
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Suppressed
 from archlint.engine.gate.deciding.existing_suppressions import accepted_name
 from archlint.engine.gate.edits.lines import ChangedFile
-from archlint.engine.gate.file_coverage.disabled_checks import Easing, find_easings
+from archlint.engine.gate.file_coverage.disabled_checks import RelaxedCheck, find_easings
 from archlint.engine.gate.file_coverage.dropped_plugins import dropped_plugins, edited_configurations
 from archlint.engine.gate.suppression.new_ignores import added_waivers
 from archlint.engine.registry.plugins import find_entry_points
@@ -26,12 +26,12 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.gate.deciding.change import Compared
+    from archlint.engine.gate.deciding.change import ComparedProduction
     from archlint.engine.request import Request
 
 
 def with_policy_changes(
-    report: Report, changed: Sequence[str], compared: Compared, request: Request, settings_of: SettingsOf
+    report: Report, changed: Sequence[str], compared: ComparedProduction, request: Request, settings_of: SettingsOf
 ) -> Report:
     """Return the report with a list of the relaxed checks, and a warning for each one that is mandatory.
 
@@ -59,7 +59,7 @@ def with_policy_changes(
     return replace(with_findings(report, (*remaining_findings, *warnings)), since=since)
 
 
-def _is_required(easing: Easing) -> bool:
+def _is_required(easing: RelaxedCheck) -> bool:
     """Return whether the check may not be ignored, and could stop a change."""
     check = easing.check
     if check is None or easing.is_adopted:
@@ -74,7 +74,7 @@ def _is_about_unused_waiver(finding: ReportedFinding, checks: Container[str]) ->
     return is_of_waiver and accepted_name(finding) in checks
 
 
-def _sentences(easings: Sequence[Easing]) -> Iterator[str]:
+def _sentences(easings: Sequence[RelaxedCheck]) -> Iterator[str]:
     """Yield one sentence without a period for each action, with all its checks."""
     selectors: dict[str, dict[str, None]] = {}
     for easing in easings:
@@ -84,15 +84,17 @@ def _sentences(easings: Sequence[Easing]) -> Iterator[str]:
         yield "This change " + action.replace("{}", listed(list(names), most=len(names)))
 
 
-def _easings_of_plugin(plugin: str, report: Report) -> Iterator[Easing]:
+def _easings_of_plugin(plugin: str, report: Report) -> Iterator[RelaxedCheck]:
     """Yield the easing for a plugin that is no longer required, and one for each of its checks."""
-    yield Easing(f"no longer requires the plugin '{plugin}'")
+    yield RelaxedCheck(f"no longer requires the plugin '{plugin}'")
     for rule in report.rules:
         if rule.distribution == plugin and isinstance(check := rule.definition, Check):
-            yield Easing("no longer requires the plugin that provides {}", check, check.code, is_listed=False)
+            yield RelaxedCheck("no longer requires the plugin that provides {}", check, check.code, is_listed=False)
 
 
-def _warning(easing: Easing, changed: Sequence[str], compared: Compared, request: Request) -> ReportedFinding:
+def _warning(
+    easing: RelaxedCheck, changed: Sequence[str], compared: ComparedProduction, request: Request
+) -> ReportedFinding:
     """Return the finding on a required check that is eased. It has the code of that check, so it always runs."""
     check = easing.check
     assert check is not None
@@ -133,7 +135,7 @@ def _edited_line(paths: Sequence[str], check: Check, request: Request) -> tuple[
     return name, line
 
 
-def _new_waiver(check: Check, compared: Compared, request: Request) -> Suppressed | None:
+def _new_waiver(check: Check, compared: ComparedProduction, request: Request) -> Suppressed | None:
     """Return the suppression by a waiver of the whole check that the change adds, or None."""
     if not request.allow_new_ignores:
         return None

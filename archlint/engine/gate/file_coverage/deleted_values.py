@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
 from archlint.engine.findings.results import THERE, Edit, Report
-from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.deciding.change import ComparedProduction
 from archlint.engine.gate.edits.fields import differences, single_values
-from archlint.engine.gate.edits.lines import HEADING, ChangedFile, safe_to_show, stated_on
+from archlint.engine.gate.edits.lines import HEADING, ChangedFile, assignments_on, safe_to_show
 from archlint.engine.gate.edits.secrets import open_values
-from archlint.engine.gate.matching.systems import Pair
+from archlint.engine.gate.matching.systems import SystemPair
 from archlint.files.revision import Revision
 from archlint.knowledge.words import word_set
 from archlint.plugin import WARNING
@@ -36,7 +36,7 @@ class _DeletedValue:
     text: str
 
 
-def unread_deletions(comparisons: Sequence[Compared], report: Report, revision: Revision) -> tuple[Edit, ...]:
+def unread_deletions(comparisons: Sequence[ComparedProduction], report: Report, revision: Revision) -> tuple[Edit, ...]:
     """Return one edit for each deleted block in a compared file that no check has evaluated."""
     files = {name: ChangedFile(name, revision) for name in _passing_files(report)}
     candidates = list(_deleted_values(files))
@@ -77,17 +77,17 @@ def _deleted_values(files: Mapping[str, ChangedFile]) -> Iterator[_DeletedValue]
         assignment
         for file in files.values()
         for line in file.replaced
-        for assignment in stated_on(file.new, line).items()
+        for assignment in assignments_on(file.new, line).items()
     }
     for name, file in files.items():
         new_texts_by_hunk: dict[range, set[str]] = {}
         for line, hunk in file.replaced.items():
-            new_texts_by_hunk.setdefault(hunk, set()).update(*stated_on(file.new, line).items())
+            new_texts_by_hunk.setdefault(hunk, set()).update(*assignments_on(file.new, line).items())
         if not file.new:  # the whole file is deleted
             continue
         for line in file.deleted:
             new_texts = new_texts_by_hunk.get(file.hunk_at(line), set())
-            for key, text in stated_on(file.old, line).items():
+            for key, text in assignments_on(file.old, line).items():
                 is_kept = (key, text) in written or key in new_texts or text in new_texts
                 if (
                     not is_kept
@@ -102,7 +102,7 @@ def _affects_deployment(key: str, headings: Sequence[str]) -> bool:
     return word_set("key that changes nothing").isdisjoint(name.lower() for name in (key, *headings))
 
 
-def _public_values(pairs: Sequence[Pair]) -> set[str]:
+def _public_values(pairs: Sequence[SystemPair]) -> set[str]:
     """Return the values that the base revision deploys outside of secrets, split at commas."""
     values = (value for pair in pairs if pair.revisions for value in open_values(pair.revisions.before))
     return {item for value in values for item in value.split(",")}
@@ -116,7 +116,7 @@ def _safe_key_and_value(value: _DeletedValue, file: ChangedFile, public: Contain
     return value.key, quoted or THERE
 
 
-def _origins_of_deleted_subjects(pair: Pair) -> Iterator[Origin]:
+def _origins_of_deleted_subjects(pair: SystemPair) -> Iterator[Origin]:
     """Yield the old places of the objects, resources and components that are deleted as a whole."""
     assert pair.revisions is not None
     assert pair.old_draft is not None
@@ -128,7 +128,7 @@ def _origins_of_deleted_subjects(pair: Pair) -> Iterator[Origin]:
             yield origin
 
 
-def _origins_of_evaluated_values(pair: Pair, files: Container[str]) -> Iterator[Origin]:
+def _origins_of_evaluated_values(pair: SystemPair, files: Container[str]) -> Iterator[Origin]:
     """Yield the places of the old values whose deletion checks can evaluate.
 
     That is so if the field gets another value, if its default is known, or if it is a store's safeguard or forces its

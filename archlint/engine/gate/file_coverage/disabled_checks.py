@@ -24,7 +24,7 @@ _OTHER_OPTIONS = "modifies the options of {}"
 
 
 @dataclass(frozen=True, slots=True)
-class Easing:
+class RelaxedCheck:
     """One way in which later changes are checked less. `action` continues "This change", with {} for the checks.
 
     `check` is None if the action says all. `selector` names the check, or one of its rules. Without `is_listed`,
@@ -42,11 +42,11 @@ class Easing:
         return self.action.replace("{}", self.selector)
 
 
-def find_easings(manifests: Sequence[str], request: Request, settings_of: SettingsOf) -> Iterator[Easing]:
+def find_easings(manifests: Sequence[str], request: Request, settings_of: SettingsOf) -> Iterator[RelaxedCheck]:
     """Yield each way in which the head's configuration and rules are less strict than the base's `settings_of`."""
     assert request.revision is not None
     assert isinstance(settings_of, SettingsFinder)
-    head_files = request.revision.newer.with_untracked
+    head_files = request.revision.head.with_untracked
     head_configurations = request.configurations.at(head_files) if request.configurations else None
     rules: Sequence[str] = request.rules
     if head_configurations and request.configurations and list(rules) == request.configurations.of_run().paths("rules"):
@@ -61,7 +61,7 @@ def find_easings(manifests: Sequence[str], request: Request, settings_of: Settin
             continue
         base_run = request.configurations.of_run()
         easings += _easings_of_run(base_run, head_configurations.of_run(), name, before)
-        adopted: list[Easing] = []
+        adopted: list[RelaxedCheck] = []
         if (
             policy := _adopted_policy(request.configurations.of_manifest(name), head_configurations.of_manifest(name))
         ) is not None:
@@ -79,36 +79,36 @@ def _adopted_policy(before: Configuration, after: Configuration) -> Configuratio
     return Configuration(shipped) if shipped and not any(file.plugin for file in before.files) else None
 
 
-def _easings_of_settings(before: Settings, after: Settings) -> Iterator[Easing]:
+def _easings_of_settings(before: Settings, after: Settings) -> Iterator[RelaxedCheck]:
     checks = {check.code: check for check in after.checks}
     for check in before.checks:
         if check.code not in checks:
-            yield Easing("disables {}", check, check.code)
+            yield RelaxedCheck("disables {}", check, check.code)
         else:
             yield from _easings_of_check(check, checks[check.code], before, after)
     if PROFILES.index(after.profile) < PROFILES.index(before.profile):
-        yield Easing(f"lowers `profile` from {before.profile} to {after.profile}")
+        yield RelaxedCheck(f"lowers `profile` from {before.profile} to {after.profile}")
 
 
-def _easings_of_check(old: Check, new: Check, before: Settings, after: Settings) -> Iterator[Easing]:
+def _easings_of_check(old: Check, new: Check, before: Settings, after: Settings) -> Iterator[RelaxedCheck]:
     code = old.code
     lowered = _lowered_severity(old, new, "", before, after)
     if lowered is not None:
-        yield Easing(f"downgrades {{}} to {lowered.label}", old, code)
+        yield RelaxedCheck(f"downgrades {{}} to {lowered.label}", old, code)
     for rule in old.rules:
         if not before.selects(code, rule):
             continue
         if not after.selects(code, rule):
-            yield Easing("disables {}", old, f"{code}/{rule}")
+            yield RelaxedCheck("disables {}", old, f"{code}/{rule}")
             continue
         severity = _lowered_severity(old, new, rule, before, after)
         if severity is not None and severity != lowered:
-            yield Easing(f"downgrades {{}} to {severity.label}", old, f"{code}/{rule}")
+            yield RelaxedCheck(f"downgrades {{}} to {severity.label}", old, f"{code}/{rule}")
     # It is unknown whether a different option or condition is less strict, so every change is reported.
     if (code in before.options or code in after.options) and _options(old, before) != _options(new, after):
-        yield Easing(_OTHER_OPTIONS, old, code)
+        yield RelaxedCheck(_OTHER_OPTIONS, old, code)
     elif old.definition != new.definition:
-        yield Easing("modifies the rule {}", old, code)
+        yield RelaxedCheck("modifies the rule {}", old, code)
 
 
 def _lowered_severity(old: Check, new: Check, rule: str, before: Settings, after: Settings) -> Severity | None:
@@ -121,7 +121,9 @@ def _options(check: Check, settings: Settings) -> str:
     return repr(settings.options.get(check.code) or load_check(check).options())
 
 
-def _easings_of_run(before: Configuration, after: Configuration, manifest: str, settings: Settings) -> Iterator[Easing]:
+def _easings_of_run(
+    before: Configuration, after: Configuration, manifest: str, settings: Settings
+) -> Iterator[RelaxedCheck]:
     """Yield the easings by keys that act on all checks of a run."""
     old_fail_on = before.stated("fail-on")
     new_fail_on = after.stated("fail-on")
@@ -129,20 +131,22 @@ def _easings_of_run(before: Configuration, after: Configuration, manifest: str, 
     new_level = new_fail_on.value if new_fail_on else "error"
     passing = set(_FAILING[old_level]) - set(_FAILING[new_level])
     if passing:
-        yield Easing(f"raises `fail-on` from {old_level} to {new_level}")
+        yield RelaxedCheck(f"raises `fail-on` from {old_level} to {new_level}")
     if _is_switched_on(before, "fail-on-not-judged") and not _is_switched_on(after, "fail-on-not-judged"):
-        yield Easing("disables `fail-on-not-judged`")
+        yield RelaxedCheck("disables `fail-on-not-judged`")
     if _is_switched_on(before, "others") and not _is_switched_on(after, "others"):
-        yield Easing("no longer reads other teams' systems (`others`)")
+        yield RelaxedCheck("no longer reads other teams' systems (`others`)")
     old_patterns = {pattern for exclude in before.lists("exclude") for pattern in exclude.value}
     added = [pattern for exclude in after.lists("exclude") for pattern in exclude.value if pattern not in old_patterns]
-    yield from (Easing(f"excludes `{pattern}` from all checks") for pattern in added if not pattern.startswith("!"))
+    yield from (
+        RelaxedCheck(f"excludes `{pattern}` from all checks") for pattern in added if not pattern.startswith("!")
+    )
     is_excluded = added and TrackedExclusion(after.exclusion()).leaves_out_path_or_parent(os.path.abspath(manifest))
     for check in settings.checks:
         if is_excluded:
-            yield Easing(f"excludes {manifest} from {{}}", check, check.code, is_listed=False)
+            yield RelaxedCheck(f"excludes {manifest} from {{}}", check, check.code, is_listed=False)
         elif settings.severities.get((check.code, ""), check.severity) in passing:
-            yield Easing("stops failing the run on {}", check, check.code, is_listed=False)
+            yield RelaxedCheck("stops failing the run on {}", check, check.code, is_listed=False)
 
 
 def _is_switched_on(configuration: Configuration, key: str) -> bool:

@@ -24,7 +24,7 @@ def edited_configurations(revision: Revision) -> list[str]:
 
 def dropped_plugins(revision: Revision, base: Configurations) -> list[str]:
     """Return the names of the plugins that only the base revision requires or extends."""
-    head_files = revision.newer.with_untracked
+    head_files = revision.head.with_untracked
     edited = edited_configurations(revision)
     before = _plugins_of([*base.of_run().files, *_read_alone(edited, revision)])
     after = _plugins_of([*base.at(head_files).of_run().files, *_read_alone(edited, head_files)])

@@ -10,7 +10,7 @@ from glob import escape as escape_wildcards
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from archlint.engine.configuration.search import NO_CONFIGURATION, Configuration, Stated
+from archlint.engine.configuration.search import NO_CONFIGURATION, Configuration, ConfiguredValue
 from archlint.engine.findings.scope import includes_folder
 from archlint.files.discovery import is_manifest, shown_path
 from archlint.files.gitignore import TrackedExclusion
@@ -67,7 +67,7 @@ def _current_configuration(request: Request) -> Configuration:
         return NO_CONFIGURATION
     if request.revision is None:
         return request.configurations.of_run()
-    return request.configurations.at(request.revision.newer.with_untracked).of_run()
+    return request.configurations.at(request.revision.head.with_untracked).of_run()
 
 
 def _file_or_folder(path: str, in_use: set[str]) -> str:
@@ -116,7 +116,7 @@ def _contains_all(folder: str, targets: Iterable[str]) -> bool:
     return all(includes_folder([folder], os.path.dirname(target)) for target in targets)
 
 
-def _rebased(exclude: Stated, folder: str) -> list[str]:
+def _rebased(exclude: ConfiguredValue, folder: str) -> list[str]:
     """Return the patterns of a configuration in or below a folder, rewritten to start at that folder."""
     if exclude.file.folder == folder:
         return exclude.texts

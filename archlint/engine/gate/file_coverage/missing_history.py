@@ -9,7 +9,7 @@ from pathlib import Path
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Suppressed
 from archlint.engine.gate.file_coverage.uncompared import moved_submodule_verdict
 from archlint.engine.gate.file_coverage.unused_files import holds_secrets
-from archlint.engine.gate.loading.sides import Side
+from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.files.discovery import shown_path
 from archlint.files.gitignore import Rules
 from archlint.files.inventory import is_excluded_part, part_id
@@ -23,7 +23,7 @@ _FILTER_ADVICE = f"move what isn't secret to a file without a filter, or {_AUDIT
 
 
 def verdicts_without_old_state(
-    revision: Revision, base_sides: Sequence[Side], verdicts: Mapping[str, FileVerdict]
+    revision: Revision, base_sides: Sequence[CheckedRevision], verdicts: Mapping[str, FileVerdict]
 ) -> Iterator[tuple[str, FileVerdict]]:
     """Yield the path and "not checked" for each deployment file that has no base version in git.
 
@@ -47,13 +47,13 @@ def verdicts_without_old_state(
                 )
 
 
-def notes_on_private_inputs(revision: Revision, base_sides: Iterable[Side]) -> Iterator[str]:
+def notes_on_private_inputs(revision: Revision, base_sides: Iterable[CheckedRevision]) -> Iterator[str]:
     """Yield a note for each variable or secret file that is read, but that git ignores."""
     for path in filter(_is_private_input, _ignored_files(revision, base_sides)):
         yield f"git ignores {shown_path(path)}, so changes to it aren't detected"
 
 
-def _ignored_files(revision: Revision, base_sides: Iterable[Side]) -> list[str]:
+def _ignored_files(revision: Revision, base_sides: Iterable[CheckedRevision]) -> list[str]:
     """Return the files that the base revision had to read from today's disk, because git does not have them."""
     drawn = {
         os.path.realpath(path) for side in base_sides for draft in side.drafts.values() for path in draft.drawn_from
@@ -95,7 +95,7 @@ def without_excluded_files(report: Report, exclude: Sequence[Rules]) -> Report:
     return replace(report, since=replace(report.since, files=files))
 
 
-def _may_deploy(path: str, revision: Revision, base_sides: Iterable[Side]) -> bool:
+def _may_deploy(path: str, revision: Revision, base_sides: Iterable[CheckedRevision]) -> bool:
     """Return whether a missing path may hold deployment files: it is in a searched folder, or a part is unread."""
     if purpose_of(revision.from_root(path)) in ("examples", "tests", "development"):
         return False

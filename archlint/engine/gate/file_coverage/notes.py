@@ -20,7 +20,7 @@ from archlint.notes import Note
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.change import JudgedChange
+    from archlint.engine.gate.deciding.change import CheckedChange
 
 
 def gate_notes(
@@ -45,7 +45,7 @@ def changed_policy(since: Revision, sources: Sequence[Source], request: Request)
     """Return the paths of the configurations and rule files that differ. Their old versions check the change."""
     changed: list[str] = []
     if (base := request.configurations) is not None:
-        today = base.at(since.newer.with_untracked)
+        today = base.at(since.head.with_untracked)
         manifests = (source.name for source in sources if not source.is_other)
         pairs = [(today.of_run(), base.of_run())]
         pairs += ((today.of_manifest(name), base.of_manifest(name)) for name in manifests)
@@ -55,7 +55,7 @@ def changed_policy(since: Revision, sources: Sequence[Source], request: Request)
 
 
 def _changed_files(since: Revision, paths: Iterable[str]) -> list[str]:
-    return [path for path in paths if _content(path, since.newer.with_untracked) != _content(path, since)]
+    return [path for path in paths if _content(path, since.head.with_untracked) != _content(path, since)]
 
 
 def _is_installed(path: str, since: Revision, request: Request) -> bool:
@@ -111,8 +111,8 @@ def _content(path: str, files: Files) -> bytes | None:
         return None
 
 
-def mark_older_notes(report: Report, change: JudgedChange) -> Report:
-    """Return the report with `since.older_notes` set to the notes that the base revision had too.
+def mark_existing_notes(report: Report, change: CheckedChange) -> Report:
+    """Return the report with `since.base_notes` set to the notes that the base revision had too.
 
     A note counts as the same even if its line, its count, its file or the name of its component has changed.
     """
@@ -128,7 +128,7 @@ def mark_older_notes(report: Report, change: JudgedChange) -> Report:
     repeated = frozenset(
         note for note in report.note_records if _identity_in_file(note) in old or _identity(note) in moved
     )
-    return replace(report, since=replace(report.since, older_notes=repeated))
+    return replace(report, since=replace(report.since, base_notes=repeated))
 
 
 def _identity(note: Note) -> Hashable:

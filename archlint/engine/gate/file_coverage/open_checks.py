@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
-from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.deciding.change import ComparedProduction
 from archlint.engine.gate.suppression.new_ignores import subject_name
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.files.gitignore import Rules
@@ -19,7 +19,7 @@ from archlint.records import replace
 
 
 def undecided_files(
-    comparisons: Iterable[Compared], verdicts: Mapping[str, FileVerdict], exclude: Sequence[Rules]
+    comparisons: Iterable[ComparedProduction], verdicts: Mapping[str, FileVerdict], exclude: Sequence[Rules]
 ) -> dict[str, FileVerdict]:
     """Return "not checked", by path, for each compared file on which a check has no verdict.
 
@@ -50,7 +50,7 @@ def _ignores_for(finding: ReportedFinding) -> tuple[NeededIgnore]:
     return (NeededIgnore((finding.selector,), subject=subject_name(finding)),)
 
 
-def doubts_of(comparison: Compared) -> Iterator[FileVerdict]:
+def doubts_of(comparison: ComparedProduction) -> Iterator[FileVerdict]:
     """Yield "not checked" for each value on which a check has no verdict, with the file that sets it."""
     yield from _lost_verdicts(comparison.report)
     yield from _unknown_values(comparison.after.report)
@@ -93,7 +93,7 @@ def _unevaluated_cuts(report: Report) -> Iterator[FileVerdict]:
             yield FileVerdict(file, "not-judged", reason, advice, ignores=_ignores_for(finding))
 
 
-def _changes_of_undecided_resources(comparison: Compared) -> Iterator[FileVerdict]:
+def _changes_of_undecided_resources(comparison: ComparedProduction) -> Iterator[FileVerdict]:
     """Yield "not checked" for each risky change that is only information because its resource may not be deployed."""
     report = comparison.report
     codes = report.codes_visiting(*CHANGE_SUBJECTS)

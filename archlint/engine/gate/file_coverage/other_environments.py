@@ -10,7 +10,7 @@ from archlint.engine.findings.results import FileVerdict
 from archlint.engine.gate.edits.lines import ChangedFile, without_comment
 from archlint.files.inventory import Contents
 from archlint.files.revision import Revision
-from archlint.importers.selection.environments import PRODUCTION, Label, read_path
+from archlint.importers.selection.environments import PRODUCTION, EnvironmentLabel, read_path
 
 _PATH = re.compile(r"[\w.-]{0,200}[./][\w./-]{1,400}")
 _ADVICE = "if production should use it, rename it so that its path doesn't name another environment"
@@ -52,7 +52,7 @@ def _paths_in(lines: Iterable[str]) -> list[str]:
     return [name for line in lines for name in _PATH.findall(without_comment(line))]
 
 
-def _other_environment(name: str) -> Label | None:
+def _other_environment(name: str) -> EnvironmentLabel | None:
     """Return the label of the environment that a path clearly names, or None if that is production or unclear."""
     label = read_path(name).label
     return label if label and label.is_usual and label.is_certain and label.kind != PRODUCTION else None

@@ -9,12 +9,12 @@ from archlint.manifest.text.tree import value_at
 from archlint.notes import Note
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.matching.systems import Pair
-    from archlint.engine.live.joining import Joined
+    from archlint.engine.gate.matching.systems import SystemPair
+    from archlint.engine.live.joining import JoinedManifest
     from archlint.manifest.text.problems import Path
 
 
-def overridden_lease_notes(pairs: Iterable[Pair]) -> Iterator[Note]:
+def overridden_lease_notes(pairs: Iterable[SystemPair]) -> Iterator[Note]:
     """Yield a note for each declared `lease` whose counterpart in the deployment files is edited, added or removed."""
     for pair in pairs:
         if pair.old_draft is None or pair.new_draft is None:
@@ -30,23 +30,23 @@ def overridden_lease_notes(pairs: Iterable[Pair]) -> Iterator[Note]:
                 yield _note(pair.new_draft, path, old_lease, lease)
 
 
-def _leases_in_files(draft: Joined) -> Iterator[tuple[Path, str]]:
+def _leases_in_files(draft: JoinedManifest) -> Iterator[tuple[Path, str]]:
     """Yield the path of each declared consumer, and the lease that the files have for it."""
     for path, source in draft.layers.declared_links.items():
         if path[-2] == "consumes":
             yield path, value_at(draft.imported.finished.data, source).get("lease", "no known value")
 
 
-def _identity(draft: Joined, path: Path) -> tuple[str, ...]:
+def _identity(draft: JoinedManifest, path: Path) -> tuple[str, ...]:
     consumer = value_at(draft.document.data, path)
     return str(path[1]), consumer["from"], consumer.get("group", "")
 
 
-def _declares_lease(draft: Joined, path: Path) -> bool:
+def _declares_lease(draft: JoinedManifest, path: Path) -> bool:
     return "lease" in value_at(draft.document.data, path) and (*path, "lease") not in draft.layers.drafted
 
 
-def _note(draft: Joined, path: Path, old_lease: str, lease: str) -> Note:
+def _note(draft: JoinedManifest, path: Path, old_lease: str, lease: str) -> Note:
     consumer = value_at(draft.document.data, path)
     origin = draft.imported.finished.origin((*draft.layers.declared_links[path], "lease"))
     assert origin is not None

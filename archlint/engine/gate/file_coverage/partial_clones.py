@@ -7,7 +7,7 @@ from collections.abc import Collection
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import FileVerdict, Report
-from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.deciding.change import ComparedProduction
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.files.discovery import is_manifest, shown_path
 from archlint.files.live_manifests import is_live
@@ -22,7 +22,7 @@ _REASON = "this partial clone is missing some deployment files"
 _ADVICE = "add their folders with `git sparse-checkout add`"
 
 
-def account_for_partial_clone(report: Report, comparison: Compared, revision: Revision) -> Report:
+def account_for_partial_clone(report: Report, comparison: ComparedProduction, revision: Revision) -> Report:
     """Return the report in which a changed file is "not checked" if the files that use it may be missing.
 
     If the base revision fails without these files, the change is not to blame and isn't blocked.

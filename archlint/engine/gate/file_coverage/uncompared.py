@@ -18,7 +18,7 @@ from archlint.plugin import WARNING
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.change import Compared
+    from archlint.engine.gate.deciding.change import ComparedProduction
     from archlint.files.discovery import Source
 
 _FIRST_COMMIT_ADVICE = "run `archlint check` without `--new-since`, and fix or suppress its warnings and errors"
@@ -34,7 +34,9 @@ def add_uncompared(report: Report, revision: Revision, request: Request) -> Repo
     return replace(report, since=replace(report.since, files=verdicts, is_same=False))
 
 
-def add_unread_files(report: Report, compared: Compared, manifests: Sequence[Source], request: Request) -> Report:
+def add_unread_files(
+    report: Report, compared: ComparedProduction, manifests: Sequence[Source], request: Request
+) -> Report:
     """Return the report with "not checked" for each changed file of production that has no verdict yet."""
     assert report.since is not None
     known = {verdict.file for verdict in report.since.files}
@@ -43,7 +45,7 @@ def add_unread_files(report: Report, compared: Compared, manifests: Sequence[Sou
     return replace(report, since=replace(report.since, files=(*report.since.files, *added))) if added else report
 
 
-def add_not_judged(report: Report, verdicts: Sequence[FileVerdict]) -> Report:
+def add_unchecked_files(report: Report, verdicts: Sequence[FileVerdict]) -> Report:
     """Return the report with these verdicts, in place of any that call the same files compared."""
     assert report.since is not None
     added = {verdict.file: verdict for verdict in verdicts}
@@ -52,7 +54,7 @@ def add_not_judged(report: Report, verdicts: Sequence[FileVerdict]) -> Report:
 
 
 def _unread_verdicts(
-    compared: Compared, manifests: Sequence[Source], request: Request, known: Container[str]
+    compared: ComparedProduction, manifests: Sequence[Source], request: Request, known: Container[str]
 ) -> Iterator[FileVerdict]:
     """Yield a verdict for each unread file that is not `known` to have one."""
     assert request.revision is not None
@@ -64,7 +66,7 @@ def _unread_verdicts(
         yield from unread_verdicts(unread, compared.after, request)
 
 
-def _formerly_live(compared: Compared) -> set[str]:
+def _formerly_live(compared: ComparedProduction) -> set[str]:
     """Return the current file names of the manifests that were live in the base commit."""
     drafts = compared.before.drafts
     systems = set(map(system_of, drafts.values()))
@@ -72,7 +74,7 @@ def _formerly_live(compared: Compared) -> set[str]:
     return {*drafts, *(site.manifest for system, site in sites.items() if system in systems)}
 
 
-def _without_base_system(compared: Compared) -> Iterator[FileVerdict]:
+def _without_base_system(compared: ComparedProduction) -> Iterator[FileVerdict]:
     """Yield a verdict for each repaired manifest whose base version could not be corrected, and so gave no system."""
     for name in repaired_without_system(compared.before, compared.after):
         yield FileVerdict(name, "not-judged", "the base version has errors", _REPAIR_ADVICE)

@@ -13,12 +13,14 @@ from archlint.files.live_manifests import has_from_none, is_live
 from archlint.files.paths import relative_path
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.loading.sides import Side
+    from archlint.engine.gate.loading.sides import CheckedRevision
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
 
 
-def unread_verdicts(unread: Mapping[str, Sequence[Source]], after: Side, request: Request) -> Iterator[FileVerdict]:
+def unread_verdicts(
+    unread: Mapping[str, Sequence[Source]], after: CheckedRevision, request: Request
+) -> Iterator[FileVerdict]:
     """Yield a verdict for each unread file. `unread` maps its path to the manifests that should cover it."""
     manifests = {owner for owners in unread.values() for owner in owners}
     live = set(filter(is_live, manifests))
@@ -39,7 +41,7 @@ def unread_verdicts(unread: Mapping[str, Sequence[Source]], after: Side, request
         yield FileVerdict(shown_path(path), "not-judged", reason, advice)
 
 
-def _inputs(side: Side) -> set[str]:
+def _inputs(side: CheckedRevision) -> set[str]:
     """Return the real paths of the manifests and deployment files that a side reads."""
     paths = {source.name for source in side.sources} | set(side.inventory.inputs)
     for draft in side.drafts.values():

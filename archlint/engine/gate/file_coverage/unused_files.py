@@ -12,7 +12,7 @@ from archlint.files.discovery import shown_path
 from archlint.files.inventory import Contents, Entry
 from archlint.files.revision import Revision
 from archlint.files.shell import shell_words
-from archlint.importers.selection.environments import PRODUCTION, Wanted, production_of, read_path, words_of
+from archlint.importers.selection.environments import PRODUCTION, WantedEnvironment, production_of, read_path, words_of
 from archlint.importers.selection.purposes import purpose_of
 from archlint.importers.selection.record import StatedRole
 from archlint.importers.selection.rules import CONFIGURED, OTHER_PRODUCTION
@@ -81,7 +81,7 @@ class UnusedFiles:
         if entry.role in ("unused", "generated", "vendored"):
             unused = FileVerdict(shown_path(path), "unused", entry.reason or f"it is skipped as {entry.role}")
             return self.by_name(path) or unused
-        is_production = entry.environment and Wanted(entry.environment).kind == PRODUCTION
+        is_production = entry.environment and WantedEnvironment(entry.environment).kind == PRODUCTION
         if entry.environment in self._new.other_productions or (is_production and self._is_decided_by_rule(entry)):
             reason = f"it belongs to '{entry.environment}', which wasn't read"
             return FileVerdict(

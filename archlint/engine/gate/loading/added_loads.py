@@ -13,7 +13,7 @@ from archlint.engine.findings.results import FileVerdict
 from archlint.engine.linting import load_catalogue
 from archlint.engine.live.drafts import Drafts
 from archlint.engine.texts import load_sources
-from archlint.engine.trials import Linked, link_files, with_edits
+from archlint.engine.trials import LinkedManifests, link_files, with_edits
 from archlint.manifest.field_paths import format_route
 from archlint.manifest.loading import Loaded, load_document
 from archlint.manifest.overrides import parse_overrides
@@ -63,7 +63,7 @@ class AddedLoad:
 class _Propagation:
     """The systems with the `loads` added. `pending` are the loads that were still changing after the last round."""
 
-    linked: Linked
+    linked: LinkedManifests
     loads: list[AddedLoad]
     pending: list[AddedLoad]
 
@@ -83,16 +83,16 @@ class JoinedSystems:
         self._catalogue = load_catalogue(self._request)
 
     @cached_property
-    def after(self) -> Linked:
+    def after(self) -> LinkedManifests:
         """Return the systems after the change, with their loads as declared."""
         return self._link(self._request, self._sources)
 
     @cached_property
-    def before(self) -> Linked:
+    def before(self) -> LinkedManifests:
         request, sources = self._base_input
         return self._link(request, [source for source in sources if source.name not in self._unjoined])
 
-    def _link(self, request: Request, sources: Sequence[Source]) -> Linked:
+    def _link(self, request: Request, sources: Sequence[Source]) -> LinkedManifests:
         files, _ = load_sources(sources, replace(request, overrides=(), scale_load=None), Drafts())
         return link_files(files, request, self._catalogue)
 
@@ -116,12 +116,12 @@ class JoinedSystems:
             return None
         return self._with_added_loads(self.after)
 
-    def link_with(self, changed: Loaded) -> Linked:
+    def link_with(self, changed: Loaded) -> LinkedManifests:
         """Return the systems after the change with one manifest replaced, and with the loads that it then adds."""
         linked = with_edits(self.after, [changed])
         return self._with_added_loads(linked).linked if self.added_loads else linked
 
-    def _with_added_loads(self, linked: Linked) -> _Propagation:
+    def _with_added_loads(self, linked: LinkedManifests) -> _Propagation:
         """Raise each declared load by the extra traffic that reaches it, and repeat until the additions are stable."""
         written = linked
         loads: list[AddedLoad] = []
@@ -134,7 +134,7 @@ class JoinedSystems:
             next_loads = list(self._additions(written, _arriving(linked)))
         return _Propagation(linked, loads, pending=[load for load in next_loads if load not in loads])
 
-    def _additions(self, written: Linked, arriving: Mapping[_LoadField, float]) -> Iterator[AddedLoad]:
+    def _additions(self, written: LinkedManifests, arriving: Mapping[_LoadField, float]) -> Iterator[AddedLoad]:
         """Yield an addition for each declared load that receives more traffic than in the base revision."""
         for key, component, rate in _declared_loads(written):
             system_name, component_name, load_field = key
@@ -171,7 +171,7 @@ def _unfollowed_verdict(file: str, load: AddedLoad) -> FileVerdict:
     return FileVerdict(file, "not-judged", reason, f"raise `{load.route}` to the load that you expect")
 
 
-def _declared_loads(linked: Linked) -> Iterator[tuple[_LoadField, Component, float]]:
+def _declared_loads(linked: LinkedManifests) -> Iterator[tuple[_LoadField, Component, float]]:
     for system in linked.workspace.systems.values():
         for component in system.components.values():
             for field in _PARTS:
@@ -180,7 +180,7 @@ def _declared_loads(linked: Linked) -> Iterator[tuple[_LoadField, Component, flo
                     yield (system.name, component.name, field), component, float(rate)
 
 
-def _arriving(linked: Linked) -> dict[_LoadField, float]:
+def _arriving(linked: LinkedManifests) -> dict[_LoadField, float]:
     """Return for each declared load the known part of what the callers send."""
     rates = {}
     for key, component, _ in _declared_loads(linked):

@@ -31,7 +31,7 @@ class ChangeConfigurations(Configurations):
         self, only: str | None, isolated: bool, places: Sequence[str], base: Revision, rules: Sequence[str]
     ) -> None:
         super().__init__(only, isolated, places, base)
-        self._head_files = base.newer.with_untracked
+        self._head_files = base.head.with_untracked
         self._today = self.at(self._head_files)
         self._base = base
         self._rules = rules
@@ -116,13 +116,13 @@ def _verify_choice(configuration: Configuration, tree: Tree) -> None:
     if not any(_production_choice(configuration)):
         return
     from archlint.engine.live.choice import configured_choice
-    from archlint.importers.importing import AUTO, Asked, import_sources
+    from archlint.importers.importing import AUTO, SourceRequest, import_sources
 
     choice = configured_choice(configuration)
     # Only an import finds the environments.
     if env := configuration.stated("env"):
         try:
-            import_sources([Asked(AUTO, (configuration.files[-1].folder,))], choice=choice, tree=tree)
+            import_sources([SourceRequest(AUTO, (configuration.files[-1].folder,))], choice=choice, tree=tree)
         except UsageError as error:
             raise env.error(str(error)) from error
 

@@ -11,7 +11,7 @@ from archlint.engine.linting import load_catalogue
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.loading.sides import Side
+    from archlint.engine.gate.loading.sides import CheckedRevision
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
 
@@ -19,7 +19,7 @@ BaseChecker = Callable[[Sequence["Source"]], "Side"]
 """Checks these manifests with the other files of the base revision."""
 
 
-def repaired_manifests(before: Side, after: Side) -> dict[str, set[int]]:
+def repaired_manifests(before: CheckedRevision, after: CheckedRevision) -> dict[str, set[int]]:
     """Return the manifests whose errors the change ends by editing them, each with the base lines of the errors."""
     errors = _error_lines(before)
     if not errors:
@@ -29,15 +29,15 @@ def repaired_manifests(before: Side, after: Side) -> dict[str, set[int]]:
     return {name: lines for name, lines in errors.items() if name in edited and name not in still_broken}
 
 
-def repaired_without_system(before: Side, after: Side) -> list[str]:
+def repaired_without_system(before: CheckedRevision, after: CheckedRevision) -> list[str]:
     """Return the repaired manifests whose errors left the base revision without a system to compare."""
     scope = before.report.scope
     valid = {site.manifest for system, site in scope.sites.items() if system in scope.systems}
     return [name for name in repaired_manifests(before, after) if name not in valid]
 
 
-def with_older_errors_corrected(
-    before: Side, after: Side, request: Request, check_base: BaseChecker
+def with_base_errors_corrected(
+    before: CheckedRevision, after: CheckedRevision, request: Request, check_base: BaseChecker
 ) -> tuple[Request, list[str]] | None:
     """Return the request with a base revision whose manifests are corrected, and notes; None if none can be."""
     repaired = repaired_manifests(before, after)
@@ -66,13 +66,13 @@ def with_older_errors_corrected(
     return replace(request, revision=request.revision.with_contents(contents)), notes
 
 
-def _is_valid_in_base(name: str, before: Side, check_base: BaseChecker, text: str) -> bool:
+def _is_valid_in_base(name: str, before: CheckedRevision, check_base: BaseChecker, text: str) -> bool:
     """Return whether a manifest with this text has no errors, given the base revision's other files."""
     sources = [replace(source, content=text.encode()) if source.name == name else source for source in before.sources]
     return name not in _error_lines(check_base(sources))
 
 
-def _error_lines(side: Side) -> dict[str, set[int]]:
+def _error_lines(side: CheckedRevision) -> dict[str, set[int]]:
     """Return the lines with errors, for each manifest of the team that has any."""
     own_manifests = {source.name for source in side.sources if not source.is_other}
     lines: dict[str, set[int]] = {}

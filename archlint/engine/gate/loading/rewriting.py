@@ -22,7 +22,7 @@ NEW_ITEM = -1
 
 
 @dataclass(frozen=True, slots=True)
-class Spot:
+class FieldLocation:
     """The place in a version where a value is, or would be."""
 
     version: Version
@@ -33,7 +33,7 @@ class Spot:
 class Rewrite:
     """A value for a location, or ABSENT to remove what is there. `origin` becomes the origin of the value."""
 
-    location: Spot
+    location: FieldLocation
     data: Any
     origin: str = ""
 
@@ -95,7 +95,7 @@ def _write(tree: TreeCopy, rewrite: Rewrite, path: Path) -> None:
         tree.put((*path[:depth], "origins", route), rewrite.origin)
 
 
-def _prepare_parents(tree: TreeCopy, location: Spot, original: Data, added_items: dict[Path, int]) -> Path:
+def _prepare_parents(tree: TreeCopy, location: FieldLocation, original: Data, added_items: dict[Path, int]) -> Path:
     """Prepare the parents of a location so that a value can be written there, and return its path in `tree`.
 
     The location's path refers to the manifest merged with its draft. `tree` is a copy of `original`, which may be the
@@ -120,7 +120,7 @@ def _prepare_parents(tree: TreeCopy, location: Spot, original: Data, added_items
             item_path = location.path[: depth + 1]
             is_only_in_draft = step != NEW_ITEM and value_at(original, item_path) is ABSENT
             if is_only_in_draft:
-                step = _index_of_added_item(tree, tree_path, Spot(location.version, item_path), added_items)
+                step = _index_of_added_item(tree, tree_path, FieldLocation(location.version, item_path), added_items)
         elif tree_path and parent is not ABSENT:
             # Expand a short form such as `replicas: 3`, so that setting `min` keeps `max`.
             expanded = long_form(tree_path[-1], parent)
@@ -130,7 +130,7 @@ def _prepare_parents(tree: TreeCopy, location: Spot, original: Data, added_items
     return tree_path
 
 
-def _index_of_added_item(tree: TreeCopy, items: Path, item: Spot, added_items: dict[Path, int]) -> int:
+def _index_of_added_item(tree: TreeCopy, items: Path, item: FieldLocation, added_items: dict[Path, int]) -> int:
     """Return the index of an imported list item in `tree`. On first use, append it with just its identifying keys."""
     if item.path not in added_items:
         fields = value_at(item.version.merged, item.path)

@@ -20,13 +20,13 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
     from archlint.engine.findings.results import Report
-    from archlint.engine.live.joining import Joined
+    from archlint.engine.live.joining import JoinedManifest
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
     from archlint.system.elements import System
 
 
-class Side:
+class CheckedRevision:
     """One checked revision. `written` are its manifests as their files have them; `sources` may have added facts.
 
     `analyses` has the linked systems of the run, if it has kept them. Otherwise they are linked again on first use.
@@ -36,7 +36,7 @@ class Side:
         self,
         report: Report,
         sources: Sequence[Source],
-        drafts: Mapping[str, Joined],
+        drafts: Mapping[str, JoinedManifest],
         request: Request,
         analyses: Analyses | None = None,
     ) -> None:
@@ -69,7 +69,7 @@ class Side:
         files = [load_document(self.version_of(source).document) for source in sources]
         return link_files(files, self.request, load_catalogue(self.request)).analyses
 
-    def versions_unlike(self, other: Side, left_out: Container[str] = ()) -> dict[str, Version]:
+    def versions_unlike(self, other: CheckedRevision, left_out: Container[str] = ()) -> dict[str, Version]:
         """Return the versions of the team's manifests that differ from `other` or have a draft, by system name."""
         other_sources = set(other.sources)
         candidates = (source for source in self.sources if not source.is_other and source.name not in left_out)
@@ -79,13 +79,13 @@ class Side:
         versions.pop("", None)  # a manifest that doesn't parse has no system name
         return versions
 
-    def has_systems_of(self, after: Side) -> bool:
+    def has_systems_of(self, after: CheckedRevision) -> bool:
         """Return whether this side has each manifest of the head revision, with the same text and the same draft."""
         drafts = {name: draft.document.data for name, draft in self.drafts.items()}
         has_same_drafts = all(drafts.get(name) == draft.document.data for name, draft in after.drafts.items())
         return has_same_drafts and set(after.written) <= set(self.written)
 
-    def outside_of(self, after: Side) -> set[str]:
+    def outside_of(self, after: CheckedRevision) -> set[str]:
         """Return the manifests that still exist, but lie outside the paths that were read for the head."""
         sites = self.report.scope.sites
         read = {source.name for source in after.sources}
@@ -145,11 +145,11 @@ class Side:
             if link.path in layers.drafted
         }
 
-    def draft_of(self, system: str) -> Joined | None:
+    def draft_of(self, system: str) -> JoinedManifest | None:
         """Return the draft of the system with this name, or None."""
         return next((draft for draft in self.drafts.values() if system_of(draft) == system), None)
 
-    def new_system_names(self, after: Side) -> dict[str, str]:
+    def new_system_names(self, after: CheckedRevision) -> dict[str, str]:
         """Return the name that each drafted system of this side has on the head revision."""
         old = {name: draft.document.data or {} for name, draft in self.drafts.items()}
         new = {name: draft.document.data or {} for name, draft in after.drafts.items()}
@@ -160,6 +160,6 @@ class Side:
         return names
 
 
-def system_of(draft: Joined) -> str:
+def system_of(draft: JoinedManifest) -> str:
     """Return the name of the draft's system, or "" if it has none."""
     return system_name_in(draft.document.data) or ""

@@ -14,7 +14,7 @@ from archlint.system.elements import ATTRIBUTES
 
 if TYPE_CHECKING:
     from archlint.engine.gate.loading.versions import Version
-    from archlint.manifest.origins import FigureOrigin
+    from archlint.manifest.origins import ValueOrigin
     from archlint.manifest.text.problems import Path
     from archlint.system.elements import Element
 
@@ -115,7 +115,7 @@ class Field:
         return bool(self.data != "unknown")
 
     @property
-    def origin(self) -> FigureOrigin | None:
+    def origin(self) -> ValueOrigin | None:
         return self.version.origins.get(self.path)
 
     def leaves(self) -> Iterator[tuple[tuple[str, ...], Field]]:

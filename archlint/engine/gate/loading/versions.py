@@ -12,8 +12,8 @@ from archlint.manifest.defaults import merge_defaults, supplied_by
 from archlint.system.build import COMPONENT_SECTIONS
 
 if TYPE_CHECKING:
-    from archlint.engine.live.joining import Joined
-    from archlint.manifest.origins import FigureOrigin
+    from archlint.engine.live.joining import JoinedManifest
+    from archlint.manifest.origins import ValueOrigin
     from archlint.manifest.text.problems import Path
     from archlint.manifest.text.reader import Document
     from archlint.system.elements import Component, System
@@ -27,7 +27,11 @@ class Version:
     """One system in one revision. With a draft, the document is the joined one."""
 
     def __init__(
-        self, document: Document, draft: Joined | None, is_written: bool, link: Callable[[Document], System | None]
+        self,
+        document: Document,
+        draft: JoinedManifest | None,
+        is_written: bool,
+        link: Callable[[Document], System | None],
     ) -> None:
         self.document = document
         self.draft = draft
@@ -89,7 +93,7 @@ class Version:
         return self.document.name, self.document.spans.place_of(self.written_path(path), "key").line
 
     @cached_property
-    def origins(self) -> Mapping[Path, FigureOrigin]:
+    def origins(self) -> Mapping[Path, ValueOrigin]:
         """Return the origins that the manifest gives to its own values."""
         if "origins" not in self.document.text or self.system is None:
             return {}

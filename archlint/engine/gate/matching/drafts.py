@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.engine.gate.loading.manifest_facts import renamed_flows
 from archlint.engine.gate.matching.renames import pair_by_address, pair_by_words, pair_topics
-from archlint.engine.live.deployed import Deployed
+from archlint.engine.live.deployed import DeployedRevision
 from archlint.manifest.names import drafted_flow
 from archlint.production.changes import Revisions, traffic_of
 
@@ -26,7 +26,7 @@ class DraftPair:
         self._new = new
         self._old_addresses = old.draft.addresses
         self._new_addresses = new.draft.addresses
-        self.revisions = Revisions(Deployed(old.draft).production, Deployed(new.draft).production)
+        self.revisions = Revisions(DeployedRevision(old.draft).production, DeployedRevision(new.draft).production)
         self.traffic = traffic_of(self.revisions)
 
     def renames(self) -> dict[tuple[str, str], str]:

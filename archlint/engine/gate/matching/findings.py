@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.fingerprint import replace_names, route_steps
 from archlint.engine.findings.priority import can_spread, has_known_harm
 from archlint.engine.findings.results import ReportedFinding
-from archlint.engine.gate.loading.sides import Side
+from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.gate.matching.pairing import Pairing
 from archlint.engine.gate.matching.risks import (
     Risk,
@@ -21,7 +21,7 @@ from archlint.engine.gate.matching.risks import (
     risk_of,
     without_name_of_domain,
 )
-from archlint.engine.gate.matching.systems import Pair
+from archlint.engine.gate.matching.systems import SystemPair
 from archlint.plugin import WARNING, Trait
 from archlint.records import replace
 
@@ -54,11 +54,11 @@ class Matching:
     `old` has the old finding by the fingerprint of the new one. `gone` are the old findings without a match.
     """
 
-    def __init__(self, before: Side, after: Side, pairing: Pairing | None = None) -> None:
+    def __init__(self, before: CheckedRevision, after: CheckedRevision, pairing: Pairing | None = None) -> None:
         self._before = before
         self._after = after
         self.pairing = pairing or Pairing(before, after)
-        self._pair_between = cache(partial(Pair, self.pairing))
+        self._pair_between = cache(partial(SystemPair, self.pairing))
         self.old: dict[str, ReportedFinding] = {}
         base_findings = before.report.with_subsumed
         base_risks = [(risk_of(finding, self.pair_of(finding)), finding) for finding in base_findings]
@@ -258,11 +258,11 @@ class Matching:
             groups.setdefault((pair.name, pair.renamed(finding.component)), []).append(finding)
         return groups
 
-    def pair(self, system: str) -> Pair:
+    def pair(self, system: str) -> SystemPair:
         """Return both revisions of the system that has this name in the head."""
         return self._pair_between(self.pairing.old_name(system), system)
 
-    def pair_of(self, old: ReportedFinding) -> Pair:
+    def pair_of(self, old: ReportedFinding) -> SystemPair:
         """Return the system of a base finding, paired with the system that has its subject now."""
         pairing = self.pairing
         system = pairing.moved(old.system, route_steps(old.path))[0] if pairing.has_renames else old.system

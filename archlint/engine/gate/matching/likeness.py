@@ -14,14 +14,14 @@ from archlint.engine.gate.matching.parts import (
     NAMESPACES,
     TOPICS,
     Located,
-    Part,
+    SystemPart,
     references_in,
     target_of,
 )
 from archlint.engine.gate.matching.renames import pair_by_words
 from archlint.manifest.text.tree import value_at
 
-_Key = Callable[["_RevisionParts", Part], Hashable]
+_Key = Callable[["_RevisionParts", SystemPart], Hashable]
 _Fact = tuple[Hashable, Hashable]
 _UNPAIRED = "?"
 _MIN_UNCHANGED_SHARE = 2 / 3
@@ -34,26 +34,28 @@ class _RevisionParts:
     A description of a part uses the new names, so that it is equal in both revisions.
     """
 
-    def __init__(self, parts: Located, unpaired: Iterable[Part], names: Callable[[Part], Part]) -> None:
+    def __init__(
+        self, parts: Located, unpaired: Iterable[SystemPart], names: Callable[[SystemPart], SystemPart]
+    ) -> None:
         self.parts = parts
         self.unpaired = dict.fromkeys(unpaired)
         self.names = names
         self._field = cache(lambda part: field_at(*parts[part]))
-        self._users: dict[Part, list[tuple[str, Part]]] = {}
+        self._users: dict[SystemPart, list[tuple[str, SystemPart]]] = {}
         for part, (version, path) in parts.items():
             for key, target in references_in(value_at(version.merged, path), version):
                 self._users.setdefault(target, []).append((key, part))
             if part.broker:
                 self._users.setdefault(part.broker, []).append((TOPICS, part))
 
-    def kind(self, part: Part) -> Hashable:
+    def kind(self, part: SystemPart) -> Hashable:
         """Return what a renamed part must keep: its section, and for a datastore its technology."""
         version, path = self.parts[part]
         if part.broker:
             return TOPICS
         return version.resolved_kind(part.name) if part.namespace != path[0] else path[0]
 
-    def facts(self, part: Part) -> frozenset[_Fact]:
+    def facts(self, part: SystemPart) -> frozenset[_Fact]:
         """Return each field of a part with its value. A topic also has its broker."""
         fields = self._field(part).inner
         facts = {key: self._described(key, field) for key, field in fields.items() if key != TOPICS}
@@ -68,7 +70,7 @@ class _RevisionParts:
     def incoming(self) -> Callers:
         return Callers(self.parts)
 
-    def call_facts(self, part: Part) -> frozenset[_Fact]:
+    def call_facts(self, part: SystemPart) -> frozenset[_Fact]:
         """Return the fields of the links to a part, by caller, except for the target and `required`."""
         return frozenset(
             ((self.names(caller), key), self._described(key, field))
@@ -77,14 +79,14 @@ class _RevisionParts:
             if key != "required" and key not in CALLING_KEYS
         )
 
-    def users(self, part: Part) -> frozenset[Hashable]:
+    def users(self, part: SystemPart) -> frozenset[Hashable]:
         """Return the parts that refer to this one, each with the key of its reference."""
         return frozenset(Counter((key, self._label(user)) for key, user in self._users.get(part, ())).items())
 
-    def section(self, part: Part) -> Hashable:
+    def section(self, part: SystemPart) -> Hashable:
         return TOPICS if part.broker else self.parts[part][1][0]
 
-    def callers(self, part: Part) -> set[tuple[str, Part]]:
+    def callers(self, part: SystemPart) -> set[tuple[str, SystemPart]]:
         """Return the paired parts that call, publish to or consume this part or its topics, each with the link's key.
 
         Without any, return the paired parts that refer to it in another way, such as `dead_letter`.
@@ -105,7 +107,7 @@ class _RevisionParts:
                     other_users.add((key, head_user))
         return callers or other_users
 
-    def entry(self, part: Part) -> Hashable:
+    def entry(self, part: SystemPart) -> Hashable:
         """Return the entry of a flow, and None for any other part."""
         entry = self._field(part).inner.get("entry")
         return entry and self._described("entry", entry)
@@ -121,7 +123,7 @@ class _RevisionParts:
         names = field.value if isinstance(field.value, tuple) else (field.value,)
         return frozenset(self._label(target_of(str(name), NAMESPACES[key], field.version)) for name in names)
 
-    def _label(self, part: Part) -> Hashable:
+    def _label(self, part: SystemPart) -> Hashable:
         """Return how a description refers to a part: by its head name, or only by its kind while it is unpaired."""
         if part in self.unpaired:
             return _UNPAIRED, self.kind(part)
@@ -129,7 +131,7 @@ class _RevisionParts:
         return self.names(part) if part in self.parts else part.name
 
 
-class Likeness:
+class SimilarityMatcher:
     """Adds to `pairs` the new part of each removed one. Where two pairings are possible, it makes neither.
 
     `new_part` maps a base part to its head part, using the `pairs` found so far.
@@ -138,9 +140,9 @@ class Likeness:
     def __init__(
         self,
         sides: tuple[Located, Located],
-        unpaired: tuple[Iterable[Part], Iterable[Part]],
-        pairs: dict[Part, Part],
-        new_part: Callable[[Part], Part],
+        unpaired: tuple[Iterable[SystemPart], Iterable[SystemPart]],
+        pairs: dict[SystemPart, SystemPart],
+        new_part: Callable[[SystemPart], SystemPart],
     ) -> None:
         base_parts, head_parts = sides
         removed, added = unpaired
@@ -148,9 +150,9 @@ class Likeness:
         self._new = _RevisionParts(head_parts, added, lambda part: part)
         self._pairs = pairs
 
-    def pair(self) -> set[Part]:
+    def pair(self) -> set[SystemPart]:
         """Add the pairs, and return the old parts that are paired with a successor rather than renamed."""
-        paired: dict[Part, Part] = {}
+        paired: dict[SystemPart, SystemPart] = {}
         # Restart from the strongest evidence each time, because a new pair helps to identify its neighbours.
         while self._old.unpaired and self._new.unpaired:
             new_pairs = next(filter(None, self._attempts()), None)
@@ -162,7 +164,7 @@ class Likeness:
             paired.update(new_pairs)
         return {old for old, new in paired.items() if not self._resemble(old, new)}
 
-    def _resemble(self, old: Part, new: Part) -> bool:
+    def _resemble(self, old: SystemPart, new: SystemPart) -> bool:
         """Return whether two paired parts resemble each other in name or fields, rather than only sharing callers."""
         if old.namespace != COMPONENT or pair_by_words({old.name: None}, {new.name: None}):
             return True
@@ -170,7 +172,7 @@ class Likeness:
         after = self._new.facts(new)
         return before == after or (bool(before & after) and self._are_similar(old, new))
 
-    def _attempts(self) -> Iterator[Mapping[Part, Part]]:
+    def _attempts(self) -> Iterator[Mapping[SystemPart, SystemPart]]:
         """Yield the pairs that each heuristic finds, starting with the most reliable."""
         yield self._topics_of_paired_brokers()
         yield self._unique(lambda side, part: None if part.broker else part.name)  # it moves to another manifest
@@ -182,17 +184,17 @@ class Likeness:
         yield {old: new for old, new in without_users.items() if self._use_the_same(old, new)}
         yield self._successors()
 
-    def _topics_of_paired_brokers(self) -> dict[Part, Part]:
+    def _topics_of_paired_brokers(self) -> dict[SystemPart, SystemPart]:
         followed = {part: self._old.names(part) for part in self._old.unpaired if part.broker in self._pairs}
         return {old: new for old, new in followed.items() if new in self._new.unpaired}
 
-    def _unique(self, key: _Key) -> dict[Part, Part]:
+    def _unique(self, key: _Key) -> dict[SystemPart, SystemPart]:
         """Pair the removed and added parts that are the only ones with their kind and `key`. None pairs nothing."""
         old = _by_key(self._old, key)
         new = _by_key(self._new, key)
         return {parts[0]: new[name][0] for name, parts in old.items() if len(parts) == len(new.get(name, ())) == 1}
 
-    def _lookalikes(self, key: _Key) -> dict[Part, Part]:
+    def _lookalikes(self, key: _Key) -> dict[SystemPart, SystemPart]:
         """Return the similar pairs with a unique key."""
         return {
             old: new
@@ -200,11 +202,11 @@ class Likeness:
             if self._are_similar(old, new) and self._may_pair(old, new)
         }
 
-    def _may_pair(self, old: Part, new: Part) -> bool:
+    def _may_pair(self, old: SystemPart, new: SystemPart) -> bool:
         """Return False if a required part would pair with an optional one that is not clearly the same part."""
         return not self._becomes_optional(old, new) or self._is_clear_rename(old, new)
 
-    def _becomes_optional(self, old: Part, new: Part) -> bool:
+    def _becomes_optional(self, old: SystemPart, new: SystemPart) -> bool:
         """Return whether the callers that required the old part only use the new one optionally."""
         if self._old.incoming.is_optional(old, self._old.unpaired):
             return False
@@ -215,7 +217,7 @@ class Likeness:
         optional_for = {caller for caller, _ in incoming.links_to(new)} - incoming.requiring(new)
         return bool(required_by) and required_by <= optional_for
 
-    def _is_clear_rename(self, old: Part, new: Part) -> bool:
+    def _is_clear_rename(self, old: SystemPart, new: SystemPart) -> bool:
         """Return whether two parts have identical fields, or mostly equal ones when the calls to them are included."""
         if self._old.kind(old) != self._new.kind(new) or not self._resemble(old, new):
             return False
@@ -228,13 +230,13 @@ class Likeness:
         keys = {key for key, _ in before | after}
         return len(before & after) >= _MIN_UNCHANGED_SHARE * len(keys)
 
-    def _are_similar(self, old: Part, new: Part) -> bool:
+    def _are_similar(self, old: SystemPart, new: SystemPart) -> bool:
         """Return whether the parts share at least half of the facts of the one that has fewer."""
         before = self._old.facts(old)
         after = self._new.facts(new)
         return 2 * len(before & after) >= min(len(before), len(after))
 
-    def _use_the_same(self, old: Part, new: Part) -> bool:
+    def _use_the_same(self, old: SystemPart, new: SystemPart) -> bool:
         """Return whether two similar parts need the same other part, as two workers that read one topic do."""
         before, after = (
             {side.names(target) for _, target in _references_of(side.parts, part) if target in side.parts}
@@ -244,7 +246,7 @@ class Likeness:
             return False
         return (before <= after or after <= before) and self._are_similar(old, new)
 
-    def _successors(self) -> dict[Part, Part]:
+    def _successors(self) -> dict[SystemPart, SystemPart]:
         """Return the components of any technology that take over all callers of a removed one in their section."""
         added = {part: self._new.callers(part) for part in self._new.unpaired if part.namespace == COMPONENT}
         candidates = []
@@ -260,9 +262,9 @@ class Likeness:
         namesakes = [(old, new) for old, new in candidates if old.route[-1] == new.route[-1]]
         return _unambiguous(namesakes) or _unambiguous(candidates)
 
-    def _by_words(self) -> dict[Part, Part]:
+    def _by_words(self) -> dict[SystemPart, SystemPart]:
         """Return the pairs within one system whose names share their words."""
-        pairs: dict[Part, Part] = {}
+        pairs: dict[SystemPart, SystemPart] = {}
         for system, namespace in dict.fromkeys(part[:2] for part in self._new.unpaired):
             removed = {
                 part.name: part for part in self._old.unpaired if self._old.names(part)[:2] == (system, namespace)
@@ -274,20 +276,20 @@ class Likeness:
         return pairs
 
 
-def _unambiguous(candidates: Sequence[tuple[Part, Part]]) -> dict[Part, Part]:
+def _unambiguous(candidates: Sequence[tuple[SystemPart, SystemPart]]) -> dict[SystemPart, SystemPart]:
     """Return the pairs whose parts are in no other pair."""
     uses = Counter(part for candidate in candidates for part in candidate)
     return {old: new for old, new in candidates if uses[old] == uses[new] == 1}
 
 
-def _by_key(side: _RevisionParts, key: _Key) -> dict[Hashable, list[Part]]:
-    groups: dict[Hashable, list[Part]] = {}
+def _by_key(side: _RevisionParts, key: _Key) -> dict[Hashable, list[SystemPart]]:
+    groups: dict[Hashable, list[SystemPart]] = {}
     for part in side.unpaired:
         if (value := key(side, part)) is not None:
             groups.setdefault((side.kind(part), value), []).append(part)
     return groups
 
 
-def _references_of(parts: Located, part: Part) -> Iterator[tuple[str, Part]]:
+def _references_of(parts: Located, part: SystemPart) -> Iterator[tuple[str, SystemPart]]:
     version, path = parts[part]
     return references_in(value_at(version.merged, path), version)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT, Route
 from archlint.engine.gate.matching.optional import is_optional
-from archlint.engine.gate.matching.parts import Part, target_of
+from archlint.engine.gate.matching.parts import SystemPart, target_of
 from archlint.manifest.field_paths import targets_of_link
 from archlint.manifest.models import EDGE_KEYS
 from archlint.records import dataclass
@@ -18,12 +18,12 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class Link:
+class ComparedLink:
     """A link in either revision, using the head's names. `key` names its list, such as `calls`."""
 
-    holder: Part
+    holder: SystemPart
     key: str
-    targets: tuple[Part, ...]
+    targets: tuple[SystemPart, ...]
     route: Route
     field: Field
 
@@ -32,7 +32,7 @@ class Link:
         return self.holder.system
 
     @property
-    def target(self) -> Part:
+    def target(self) -> SystemPart:
         """Return the target, or the first of its alternatives."""
         return self.targets[0]
 
@@ -40,13 +40,13 @@ class Link:
     def is_write(self) -> bool:
         return self.field.data.get("access") in ("write", "read-write")
 
-    def may_succeed(self, old: Link) -> bool:
+    def may_succeed(self, old: ComparedLink) -> bool:
         """Return False if this link is optional and the old one was required, unless both have the same ends."""
         if (self.holder, self.targets) == (old.holder, old.targets):
             return True
         return is_optional(old.field) or not is_optional(self.field)
 
-    def has_access_of(self, other: Link) -> bool:
+    def has_access_of(self, other: ComparedLink) -> bool:
         """Return True unless both links set `access`, and to different values."""
         accesses = {link.field.inner["access"].value for link in (self, other) if "access" in link.field.inner}
         return len(accesses) < 2
@@ -60,10 +60,10 @@ class Links:
 
     def __init__(self, pairing: Pairing) -> None:
         self._pairing = pairing
-        self.old: list[Link] = []
-        self.new: list[Link] = []
-        self.lost: list[Link] = []
-        self.gained: list[Link] = []
+        self.old: list[ComparedLink] = []
+        self.new: list[ComparedLink] = []
+        self.lost: list[ComparedLink] = []
+        self.gained: list[ComparedLink] = []
         old_parts = {pairing.new_part(old): old for old in pairing.old_parts}
         for part in dict.fromkeys((*old_parts, *pairing.new_parts)):
             if part.namespace == COMPONENT:
@@ -71,19 +71,19 @@ class Links:
                 new = pairing.new_field(part) if part in pairing.new_parts else None
                 self._add_links(part, part.route, old, new)
 
-    def _add_links(self, holder: Part, route: Route, old: Field | None, new: Field | None) -> None:
+    def _add_links(self, holder: SystemPart, route: Route, old: Field | None, new: Field | None) -> None:
         """Add the links of a component, or of one of its operations."""
         for key in EDGE_KEYS:
             for item in self._pairing.paired_items(_inner(old, key), _inner(new, key), holder.system):
                 item_route = (*route, key, item.step)
                 if item.old and _is_declared(item.old):
                     targets = tuple(map(self._pairing.new_part, _targets(item.old)))
-                    link = Link(holder, key, targets, item_route, item.old)
+                    link = ComparedLink(holder, key, targets, item_route, item.old)
                     self.old.append(link)
                     if item.new is None:
                         self.lost.append(link)
                 if item.new and _is_declared(item.new):
-                    link = Link(holder, key, tuple(_targets(item.new)), item_route, item.new)
+                    link = ComparedLink(holder, key, tuple(_targets(item.new)), item_route, item.new)
                     self.new.append(link)
                     if item.old is None:
                         self.gained.append(link)
@@ -104,5 +104,5 @@ def _is_declared(link: Field) -> bool:
     return bool(targets_of_link(link.data)) and not link.version.is_drafted(link.path)
 
 
-def _targets(link: Field) -> Iterator[Part]:
+def _targets(link: Field) -> Iterator[SystemPart]:
     return (target_of(name, COMPONENT, link.version) for name in targets_of_link(link.data))

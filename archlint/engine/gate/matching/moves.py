@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.engine.gate.matching.items import equal_values
-from archlint.engine.gate.matching.links import Link, Links
+from archlint.engine.gate.matching.links import ComparedLink, Links
 from archlint.engine.gate.matching.optional import Callers
-from archlint.engine.gate.matching.parts import Part, target_of
+from archlint.engine.gate.matching.parts import SystemPart, target_of
 
 if TYPE_CHECKING:
     from archlint.engine.gate.loading.values import Field
@@ -30,11 +30,11 @@ class Moves:
         self._pairing = pairing
         self.links = Links(pairing)
         self.old_parts = {pairing.new_part(old): old for old in pairing.old_parts}
-        self.moved_links: dict[Link, Link] = {}
+        self.moved_links: dict[ComparedLink, ComparedLink] = {}
         """The head link that each lost link is now."""
-        self.takers: dict[Part, list[Part]] = {}
+        self.takers: dict[SystemPart, list[SystemPart]] = {}
         """The components that get work of each base component."""
-        self._rejected: dict[tuple[Link, Link], None] = {}
+        self._rejected: dict[tuple[ComparedLink, ComparedLink], None] = {}
         self._follow_entries()
         # Start with the strongest evidence, because each step only sees the links that are still unmatched.
         self._follow_links(self._has_other_holder)
@@ -45,7 +45,7 @@ class Moves:
         self._follow_new_stores()
         self._follow_dropped_stores()
 
-    def optional_substitutes(self) -> Iterator[tuple[Link, Link]]:
+    def optional_substitutes(self) -> Iterator[tuple[ComparedLink, ComparedLink]]:
         """Yield each required link without a successor, with an optional link that may handle the same data."""
         moved = set(self.moved_links.values())
         for old, new in self._rejected:
@@ -55,7 +55,7 @@ class Moves:
             if old.targets == new.targets or are_to_stores or (old.is_write and new.is_write):
                 yield old, new
 
-    def _admit(self, old: Link, candidates: Iterable[Link]) -> list[Link]:
+    def _admit(self, old: ComparedLink, candidates: Iterable[ComparedLink]) -> list[ComparedLink]:
         """Return the candidates that may succeed a link, and record those rejected for being optional."""
         admitted = []
         for new in candidates:
@@ -65,20 +65,20 @@ class Moves:
                 self._rejected[old, new] = None
         return admitted
 
-    def _holder_becomes_optional(self, old: Link, new: Link) -> bool:
+    def _holder_becomes_optional(self, old: ComparedLink, new: ComparedLink) -> bool:
         """Return whether pairing two links would make an added optional component succeed a removed required one."""
         if not self.is_removed(old.holder):
             return False
         return new.holder in self._added_optional and self.old_parts[old.holder] not in self._removed_optional
 
     @cached_property
-    def _added_optional(self) -> set[Part]:
+    def _added_optional(self) -> set[SystemPart]:
         added = set(filter(self.is_added, self._pairing.new_parts))
         callers = Callers(self._pairing.new_parts)
         return {part for part in added if callers.is_optional(part, added)}
 
     @cached_property
-    def _removed_optional(self) -> set[Part]:
+    def _removed_optional(self) -> set[SystemPart]:
         removed = {old for part, old in self.old_parts.items() if self.is_removed(part)}
         callers = Callers(self._pairing.old_parts)
         return {part for part in removed if callers.is_optional(part, removed)}
@@ -93,7 +93,7 @@ class Moves:
                 if old and new:
                     self._add_taker(pairing.new_part(old), new)
 
-    def _follow_links(self, may_be_same: Callable[[Link, Link], bool]) -> None:
+    def _follow_links(self, may_be_same: Callable[[ComparedLink, ComparedLink], bool]) -> None:
         """Pair the lost links with the gained links that may be the same, and note who takes over from whom."""
         gained = self._unexplained()
         candidates = {
@@ -118,15 +118,15 @@ class Moves:
             if not is_provider or old in _nearest(link, [rival for rival in nearest if nearest[rival] == link]):
                 self.moved_links[old] = link
 
-    def _unexplained(self) -> list[Link]:
+    def _unexplained(self) -> list[ComparedLink]:
         """Return the gained links that aren't matched with a lost link yet."""
         moved = set(self.moved_links.values())
         return [link for link in self.links.gained if link not in moved]
 
-    def _has_other_holder(self, old: Link, new: Link) -> bool:
+    def _has_other_holder(self, old: ComparedLink, new: ComparedLink) -> bool:
         return old.targets == new.targets and old.has_access_of(new)
 
-    def _is_behind_new_service(self, old: Link, new: Link) -> bool:
+    def _is_behind_new_service(self, old: ComparedLink, new: ComparedLink) -> bool:
         """Return whether `caller -> target` became `caller -> new service -> new target`, with `new` as last hop."""
         section = self._section(old.target)
         if section == "services" or section != self._section(new.target):
@@ -137,18 +137,18 @@ class Moves:
             return False
         return any(link.holder == old.holder and new.holder in link.targets for link in self.links.gained)
 
-    def _has_other_target(self, old: Link, new: Link) -> bool:
+    def _has_other_target(self, old: ComparedLink, new: ComparedLink) -> bool:
         return old.holder == new.holder and self._has_same_role(old, new)
 
-    def _has_other_ends(self, old: Link, new: Link) -> bool:
+    def _has_other_ends(self, old: ComparedLink, new: ComparedLink) -> bool:
         return new.holder in self.takers.get(old.holder, ()) and self._has_same_role(old, new)
 
-    def _goes_to_provider(self, old: Link, new: Link) -> bool:
+    def _goes_to_provider(self, old: ComparedLink, new: ComparedLink) -> bool:
         """Return whether a provider, or another system, may now do what a store did."""
         is_outside = self._section(new.target) in ("externals", "")
         return is_outside and old.holder == new.holder and old.has_access_of(new)
 
-    def _has_same_role(self, old: Link, new: Link) -> bool:
+    def _has_same_role(self, old: ComparedLink, new: ComparedLink) -> bool:
         roles = (_ROLES.get(self._section(link.target), "") for link in (old, new))
         # One link that reads and writes may replace two, but a read does not do the work of a write.
         return len(set(roles)) == 1 and (old.has_access_of(new) or new.field.data["access"] != "read")
@@ -176,22 +176,22 @@ class Moves:
             for link in self._admit(old, candidates):
                 self._add_takers(old, link)
 
-    def _is_to_store(self, link: Link) -> bool:
+    def _is_to_store(self, link: ComparedLink) -> bool:
         return self._section(link.target) == "datastores"
 
-    def _add_takers(self, old: Link, new: Link) -> None:
+    def _add_takers(self, old: ComparedLink, new: ComparedLink) -> None:
         self._add_taker(old.holder, new.holder)
         for target in old.targets:
             if target not in new.targets:
                 self._add_taker(target, new.target)
 
-    def _add_taker(self, old: Part, new: Part) -> None:
+    def _add_taker(self, old: SystemPart, new: SystemPart) -> None:
         if old != new and new not in self.takers.setdefault(old, []):
             self.takers[old].append(new)
         if old.broker and new.broker:
             self._add_taker(old.broker, new.broker)
 
-    def _section(self, part: Part) -> str:
+    def _section(self, part: SystemPart) -> str:
         """Return the section of a component in either revision, or "" if it is in a manifest that is unchanged."""
         if part.broker:
             return "brokers"
@@ -201,26 +201,26 @@ class Moves:
         _, path = located
         return str(path[0])
 
-    def is_added(self, part: Part) -> bool:
+    def is_added(self, part: SystemPart) -> bool:
         return part in self._pairing.new_parts and part not in self.old_parts
 
-    def is_removed(self, part: Part) -> bool:
+    def is_removed(self, part: SystemPart) -> bool:
         return part in self.old_parts and part not in self._pairing.new_parts
 
 
-def _nearest(link: Link, others: Sequence[Link]) -> list[Link]:
+def _nearest(link: ComparedLink, others: Sequence[ComparedLink]) -> list[ComparedLink]:
     """Return those of the other links that have the most values in common with this one."""
     scores = {other: equal_values(link.field, other.field) for other in others}
     most = max(scores.values(), default=0)
     return [other for other in others if scores[other] == most]
 
 
-def _entry_of(flow: Field) -> Part | None:
+def _entry_of(flow: Field) -> SystemPart | None:
     entry = flow.inner.get("entry")
     is_declared = entry is not None and not flow.version.is_drafted(entry.path)
     return target_of(str(entry.data), COMPONENT, flow.version) if entry and is_declared else None
 
 
-def _kind_of_target(link: Link) -> object:
+def _kind_of_target(link: ComparedLink) -> object:
     """Return the section and the technology of the link's target, in the link's own revision."""
     return link.field.version.resolved_kind(str(link.field.data.get("to")))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterator
 
 from archlint.engine.gate.loading.values import Field, field_at
-from archlint.engine.gate.matching.parts import CALLING_KEYS, Located, Part, references_in
+from archlint.engine.gate.matching.parts import CALLING_KEYS, Located, SystemPart, references_in
 from archlint.manifest.models import EDGE_KEYS
 
 
@@ -19,7 +19,7 @@ class Callers:
     """The callers of each component in one revision. A flow counts as a caller of its entry and its networks."""
 
     def __init__(self, parts: Located) -> None:
-        self._links: dict[Part, list[tuple[Part, Field]]] = {}
+        self._links: dict[SystemPart, list[tuple[SystemPart, Field]]] = {}
         for caller, (version, path) in parts.items():
             field = field_at(version, path)
             links = (field,) if caller.namespace == "flows" else _links_in(field)
@@ -27,15 +27,15 @@ class Callers:
                 for target in _targets_of(link):
                     self._links.setdefault(target, []).append((caller, link))
 
-    def links_to(self, part: Part) -> list[tuple[Part, Field]]:
+    def links_to(self, part: SystemPart) -> list[tuple[SystemPart, Field]]:
         """Return each link to a component, with its caller."""
         return self._links.get(part, [])
 
-    def requiring(self, part: Part) -> set[Part]:
+    def requiring(self, part: SystemPart) -> set[SystemPart]:
         """Return the callers with a required link to a component."""
         return {caller for caller, link in self.links_to(part) if not is_optional(link)}
 
-    def is_optional(self, part: Part, through: Container[Part]) -> bool:
+    def is_optional(self, part: SystemPart, through: Container[SystemPart]) -> bool:
         """Return whether every path to a component has an optional link. Only callers in `through` are followed."""
         seen = {part}
         pending = [part]
@@ -57,7 +57,7 @@ def _links_in(holder: Field) -> Iterator[Field]:
                 yield from _links_in(operation)
 
 
-def _targets_of(link: Field) -> Iterator[Part]:
+def _targets_of(link: Field) -> Iterator[SystemPart]:
     for key, target in references_in(link.data, link.version):
         if key in CALLING_KEYS:
             yield target

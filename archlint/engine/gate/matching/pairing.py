@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from archlint.engine.findings.fingerprint import COMPONENT, Route, replace_names
 from archlint.engine.gate.loading.values import Field, field_at
 from archlint.engine.gate.matching.items import PairedItem, pair_items
-from archlint.engine.gate.matching.parts import NAMESPACES, Part, part_at, parts_of, references_in, target_of
+from archlint.engine.gate.matching.parts import NAMESPACES, SystemPart, part_at, parts_of, references_in, target_of
 from archlint.engine.live.links.backends import backends_of
 from archlint.manifest.text.tree import value_at
 from archlint.production.identity import Address
@@ -19,7 +19,7 @@ from archlint.production.traffic import Switch, TrafficChange
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.loading.sides import Side
+    from archlint.engine.gate.loading.sides import CheckedRevision
     from archlint.engine.gate.loading.versions import Version
     from archlint.engine.gate.matching.drafts import DraftPair
     from archlint.engine.gate.matching.parts import Located
@@ -34,7 +34,7 @@ class Pairing:
     `old` and `new` have the versions of these, by the name of their system.
     """
 
-    def __init__(self, before: Side, after: Side) -> None:
+    def __init__(self, before: CheckedRevision, after: CheckedRevision) -> None:
         self.before = before
         self.after = after
         self.old = before.versions_unlike(after, before.outside_of(after))
@@ -45,11 +45,11 @@ class Pairing:
         self.paired_items = cache(self._pair_items)
         self.old_field = cache(lambda part: field_at(*self.old_parts[part]))
         self.new_field = cache(lambda part: field_at(*self.new_parts[part]))
-        self._renamed: dict[Part, Part] = {}
-        self._succeeded: set[Part] = set()
+        self._renamed: dict[SystemPart, SystemPart] = {}
+        self._succeeded: set[SystemPart] = set()
         self.traffic: dict[str, TrafficChange] = {}
         """How the change moves traffic in each system, by its new name."""
-        self.standbys: dict[Part, Part] = {}
+        self.standbys: dict[SystemPart, SystemPart] = {}
         """The base part of each service that remains after a successor has taken over its traffic."""
         self._pair_parts()
         for old_name in self.old:
@@ -80,7 +80,7 @@ class Pairing:
         return _located_parts(self.new)
 
     @cached_property
-    def former(self) -> dict[Part, Part]:
+    def former(self) -> dict[SystemPart, SystemPart]:
         """Return the base part of each head part that has one."""
         pairs = ((self.new_part(old), old) for old in self.old_parts)
         return self.standbys | {new: old for new, old in pairs if new in self.new_parts}
@@ -109,15 +109,15 @@ class Pairing:
                 return True
         return False
 
-    def is_declared(self, new: Part) -> bool:
+    def is_declared(self, new: SystemPart) -> bool:
         """Return whether a part of the head comes from a changed manifest rather than from deployment files."""
         return new in self.new_parts and _is_declared(new, self.new_parts)
 
-    def renames_in(self, old_system: str) -> Iterator[tuple[Part, Part]]:
+    def renames_in(self, old_system: str) -> Iterator[tuple[SystemPart, SystemPart]]:
         """Yield each part of a base system that gets another name, with what it becomes."""
         return ((old, new) for old, new in self._renamed.items() if old.system == old_system and old.name != new.name)
 
-    def is_replacement(self, old: Part, new: Part) -> bool:
+    def is_replacement(self, old: SystemPart, new: SystemPart) -> bool:
         """Return whether two paired parts are different components, rather than one component under two names."""
         if old.namespace != COMPONENT:
             return False
@@ -137,7 +137,7 @@ class Pairing:
             if drafts := self.drafts(old_name, system):
                 drafted.add(system)
                 for (namespace, name), new_name in drafts.renames().items():
-                    self._renamed[Part(old_name, namespace, name)] = Part(system, namespace, new_name)
+                    self._renamed[SystemPart(old_name, namespace, name)] = SystemPart(system, namespace, new_name)
         taken = set(map(self.new_part, self.old_parts))
         removed = [part for part in self.old_parts if self.new_part(part) not in self.new_parts]
         added = [part for part in self.new_parts if part not in taken]
@@ -147,9 +147,11 @@ class Pairing:
         ]
         added = [part for part in added if part.system not in drafted or _is_declared(part, self.new_parts)]
         if removed and added:
-            from archlint.engine.gate.matching.likeness import Likeness
+            from archlint.engine.gate.matching.likeness import SimilarityMatcher
 
-            likeness = Likeness((self.old_parts, self.new_parts), (removed, added), self._renamed, self.new_part)
+            likeness = SimilarityMatcher(
+                (self.old_parts, self.new_parts), (removed, added), self._renamed, self.new_part
+            )
             self._succeeded = likeness.pair()
 
     def _follow_traffic(self, old_name: str) -> None:
@@ -160,7 +162,7 @@ class Pairing:
 
         def new_address(old: Address) -> Address:
             namespace = "flows" if old.type == "flow" else COMPONENT
-            new = self._renamed.get(Part(old_name, namespace, old.name))
+            new = self._renamed.get(SystemPart(old_name, namespace, old.name))
             return replace(old, name=new.name) if new else old
 
         if drafts := self.drafts(old_name, system):
@@ -174,9 +176,9 @@ class Pairing:
 
     def _swap(self, switch: Switch, old_name: str, system: str) -> None:
         """Pair the services of a switch by their roles: the two with traffic, and the two without."""
-        old = Part(old_name, COMPONENT, switch.old.component)
-        new = Part(system, COMPONENT, switch.new.component)
-        standby = Part(system, COMPONENT, (switch.new_standby or switch.old).component)
+        old = SystemPart(old_name, COMPONENT, switch.old.component)
+        new = SystemPart(system, COMPONENT, switch.new.component)
+        standby = SystemPart(system, COMPONENT, (switch.new_standby or switch.old).component)
         if old.name != new.name:
             self._renamed[old] = new
             self._succeeded.add(old)
@@ -185,16 +187,16 @@ class Pairing:
         if switch.new_standby:
             self.standbys[standby] = old
         if switch.old_standby and switch.old_standby.component != old.name:
-            self._renamed[Part(old_name, COMPONENT, switch.old_standby.component)] = standby
+            self._renamed[SystemPart(old_name, COMPONENT, switch.old_standby.component)] = standby
 
-    def new_part(self, old: Part) -> Part:
+    def new_part(self, old: SystemPart) -> SystemPart:
         """Return what a base part is in the head revision. A removed one keeps its name."""
         if old in self._renamed:
             return self._renamed[old]
         if old.broker is not None:
             broker = self.new_part(old.broker)
-            return Part(broker.system, old.namespace, f"{broker.name}/{old.name.partition('/')[2]}")
-        return Part(self.new_name(old.system), old.namespace, old.name)
+            return SystemPart(broker.system, old.namespace, f"{broker.name}/{old.name.partition('/')[2]}")
+        return SystemPart(self.new_name(old.system), old.namespace, old.name)
 
     def reference(self, text: str, namespace: str, version: Version, new_system: str) -> str:
         """Return a base reference as the system `new_system` must write it in the head, after renames and moves."""
@@ -228,7 +230,7 @@ class Pairing:
         new = self.new_part(old)
         return new.system, (*new.route, *self._moved_below(old, new, route[len(old.route) :]))
 
-    def _moved_below(self, old: Part, new: Part, steps: Route) -> Route:
+    def _moved_below(self, old: SystemPart, new: SystemPart, steps: Route) -> Route:
         """Return the steps below a part, with each list item under the step that it has now."""
         if len(steps) < 2 or old not in self.old_parts or self.is_unchanged(old, new):
             return steps
@@ -252,7 +254,7 @@ class Pairing:
             moved.append(step)
         return tuple(moved)
 
-    def is_unchanged(self, old: Part, new: Part) -> bool:
+    def is_unchanged(self, old: SystemPart, new: SystemPart) -> bool:
         """Return whether nothing is renamed, and both parts are written equally. Most are, and then need no walk."""
         if new in self.standbys:  # it counts as absent, and is compared when it gets traffic again
             return True
@@ -298,7 +300,7 @@ def _located_parts(versions: Mapping[str, Version]) -> Located:
     return {part: (version, path) for version in versions.values() for part, path in parts_of(version).items()}
 
 
-def _is_declared(part: Part, parts: Located) -> bool:
+def _is_declared(part: SystemPart, parts: Located) -> bool:
     version, path = parts[part]
     return not version.is_drafted(path)
 

@@ -33,7 +33,7 @@ NAMESPACES: Mapping[str | int, str] = {
 """The keys whose values may name a part, each with the namespace of that part."""
 
 
-class Part(NamedTuple):
+class SystemPart(NamedTuple):
     """A part of a system. `namespace` is COMPONENT or a section. A topic is a component named `broker/topic`."""
 
     system: str
@@ -46,50 +46,50 @@ class Part(NamedTuple):
         return (self.namespace, broker, TOPICS, topic) if topic else (self.namespace, self.name)
 
     @property
-    def broker(self) -> Part | None:
+    def broker(self) -> SystemPart | None:
         """Return the broker of a topic, and None for any other part."""
         broker, _, topic = self.name.partition("/")
-        return Part(self.system, self.namespace, broker) if topic else None
+        return SystemPart(self.system, self.namespace, broker) if topic else None
 
 
-Located = Mapping[Part, tuple["Version", "Path"]]
+Located = Mapping[SystemPart, tuple["Version", "Path"]]
 
 
-def parts_of(version: Version) -> dict[Part, Path]:
+def parts_of(version: Version) -> dict[SystemPart, Path]:
     """Return the path of each named part of a version, in the order of its manifest."""
     return dict(_parts_with_paths(version))
 
 
-def _parts_with_paths(version: Version) -> Iterator[tuple[Part, Path]]:
+def _parts_with_paths(version: Version) -> Iterator[tuple[SystemPart, Path]]:
     for section in filter(NAMED_SECTIONS.__contains__, version.merged):
         namespace = COMPONENT if section in COMPONENT_SECTIONS else section
         for name, fields in mappings_in(version.merged[section]):
-            yield Part(version.name, namespace, name), (section, name)
+            yield SystemPart(version.name, namespace, name), (section, name)
             if section != "brokers":
                 continue
             for topic, _ in mappings_in(fields.get(TOPICS)):
-                yield Part(version.name, namespace, f"{name}/{topic}"), (section, name, TOPICS, topic)
+                yield SystemPart(version.name, namespace, f"{name}/{topic}"), (section, name, TOPICS, topic)
 
 
-def part_at(system: str, route: Route) -> Part | None:
+def part_at(system: str, route: Route) -> SystemPart | None:
     """Return the innermost part that a route is in, or None if it is in none."""
     if len(route) < 2 or (route[0] != COMPONENT and route[0] not in NAMED_SECTIONS):
         return None
     is_in_topic = route[0] == COMPONENT and route[2:3] == (TOPICS,) and len(route) > 3
-    return Part(system, route[0], f"{route[1]}/{route[3]}" if is_in_topic else route[1])
+    return SystemPart(system, route[0], f"{route[1]}/{route[3]}" if is_in_topic else route[1])
 
 
-def target_of(reference: str, namespace: str, version: Version) -> Part:
+def target_of(reference: str, namespace: str, version: Version) -> SystemPart:
     """Return the part that a reference of this version names. A name of its own system wins."""
     first, _, rest = reference.partition("/")
     if rest and namespace == "flows" and first in version.kinds:
         namespace = COMPONENT  # `in` also takes a topic
     if rest and (namespace != COMPONENT or first not in version.kinds):
-        return Part(first, namespace, rest)
-    return Part(version.name, namespace, reference)
+        return SystemPart(first, namespace, rest)
+    return SystemPart(version.name, namespace, reference)
 
 
-def references_in(data: object, version: Version, key: str | int = "") -> Iterator[tuple[str, Part]]:
+def references_in(data: object, version: Version, key: str | int = "") -> Iterator[tuple[str, SystemPart]]:
     """Yield the key and the target of each value in a tree that may be a reference. A broker's topics are left out."""
     if isinstance(data, dict):
         for inner_key, inner in data.items():

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
-from archlint.engine.suppression.worsened_findings import Accepted
+from archlint.engine.suppression.worsened_findings import AcceptedLevel
 from archlint.manifest.field_paths import item_route
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.text.tree import value_at
@@ -19,7 +19,7 @@ from archlint.records import dataclass
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.loading.versions import Version
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.gate.matching.systems import SystemPair
     from archlint.traits import LimitKind
 
 _LIMIT_STAGES: Mapping[LimitKind | None, int] = {"future": 0, "near": 1, "quota": 2, "hard": 2, "connections": 2}
@@ -47,7 +47,7 @@ class Risk:
         return any("#" in step for step in self.thing)
 
 
-def risk_of(finding: ReportedFinding, pair: Pair | None = None) -> Risk:
+def risk_of(finding: ReportedFinding, pair: SystemPair | None = None) -> Risk:
     """Return the risk that a finding is about. For a base finding, `pair` translates its names to the head's."""
     system = pair.name if pair else finding.system
     route = route_steps(finding.path)
@@ -92,7 +92,7 @@ def is_worse_for_gate(finding: ReportedFinding, before: ReportedFinding) -> bool
     if _may_rest_on_default(before) and has_less_exposure(finding, before):
         return False  # raising a default makes the value certain, which alone turns a warning into an error
     is_less_certain = _may_rest_on_default(finding) or finding.is_doubted
-    return Accepted.of(before).outgrown_by(finding, even_if_milder=is_less_certain)
+    return AcceptedLevel.of(before).outgrown_by(finding, even_if_milder=is_less_certain)
 
 
 def _may_rest_on_default(finding: ReportedFinding) -> bool:
@@ -161,7 +161,7 @@ def _may_be_one_risk(finding: ReportedFinding, before: ReportedFinding) -> bool:
     return _is_single_instance(finding) and _is_shared_host(before)
 
 
-def is_same_outage(finding: ReportedFinding, before: ReportedFinding, pair: Pair) -> bool:
+def is_same_outage(finding: ReportedFinding, before: ReportedFinding, pair: SystemPair) -> bool:
     """Return whether both findings are about the loss of one provider. Each stands at one of its callers."""
     if not _is_single_instance(finding) or finding.selector != before.selector or not finding.lost:
         return False
@@ -169,7 +169,7 @@ def is_same_outage(finding: ReportedFinding, before: ReportedFinding, pair: Pair
     return is_at_caller and finding.lost == tuple(map(pair.renamed, before.lost))
 
 
-def is_same_risk_of_host(finding: ReportedFinding, before: ReportedFinding, pair: Pair) -> bool:
+def is_same_risk_of_host(finding: ReportedFinding, before: ReportedFinding, pair: SystemPair) -> bool:
     """Return whether a new and an old finding are about the same risk of the same host."""
     if not _may_be_one_risk(finding, before) or pair.old is None or pair.new is None:
         return False

@@ -14,7 +14,7 @@ from archlint.system.elements import Send
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
-    from archlint.engine.gate.loading.sides import Side
+    from archlint.engine.gate.loading.sides import CheckedRevision
     from archlint.engine.gate.matching.pairing import Pairing
     from archlint.engine.gate.matching.risks import Risk
 
@@ -37,7 +37,7 @@ def redistributed(
             yield from ((finding, list(old_group.values())) for finding in group.values())
 
 
-def _by_risk_and_target(side: Side, risks: _Risks) -> dict[Hashable, dict[Send, ReportedFinding]]:
+def _by_risk_and_target(side: CheckedRevision, risks: _Risks) -> dict[Hashable, dict[Send, ReportedFinding]]:
     @cache
     def sends_in(name: str) -> dict[str, Send]:
         system = side.analyses.systems.get(name)

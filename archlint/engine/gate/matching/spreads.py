@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.memo import remembering
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.engine.findings.priority import can_spread, is_single_point
-from archlint.engine.gate.matching.parts import Part
+from archlint.engine.gate.matching.parts import SystemPart
 from archlint.engine.gate.spread.blast_radius import BlastRadius
 from archlint.engine.gate.spread.newly_affected import Affected, FlowName, NewlyAffected
 
@@ -88,13 +88,13 @@ class Spreads:
         if not outage:
             return
         for lost in outage.lost:
-            yield from self._ended_outages.get(Part(lost.system.name, COMPONENT, lost.name), ())
+            yield from self._ended_outages.get(SystemPart(lost.system.name, COMPONENT, lost.name), ())
 
     @cached_property
-    def _ended_outages(self) -> dict[Part, list[ReportedFinding]]:
+    def _ended_outages(self) -> dict[SystemPart, list[ReportedFinding]]:
         by_component = defaultdict(list)
         for old in filter(is_single_point, filter(can_spread, self._gone)):
-            by_component[self._pairing.new_part(Part(old.system, COMPONENT, old.component))].append(old)
+            by_component[self._pairing.new_part(SystemPart(old.system, COMPONENT, old.component))].append(old)
         return by_component
 
     @cached_property
@@ -107,5 +107,5 @@ class Spreads:
         return replaced
 
     def _new_name(self, flow: Flow) -> FlowName:
-        part = self._pairing.new_part(Part(flow.system.name, "flows", flow.name))
+        part = self._pairing.new_part(SystemPart(flow.system.name, "flows", flow.name))
         return part.system, part.name

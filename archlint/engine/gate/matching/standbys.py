@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import COMPONENT, route_steps
-from archlint.engine.gate.matching.parts import Part
+from archlint.engine.gate.matching.parts import SystemPart
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
@@ -24,9 +24,9 @@ def own_predecessors(
     same_rule = [old for old in base_findings if (old.system, old.selector) == (system, finding.selector)]
     if finding.address in traffic.after:
         return [old for old in same_rule if (old.address, old.message) == (finding.address, finding.message)]
-    former = pairing.standbys.get(Part(finding.system, COMPONENT, finding.component))
+    former = pairing.standbys.get(SystemPart(finding.system, COMPONENT, finding.component))
     if original := traffic.awaiting_switch.get(finding.component):  # starting a copy adds no risk of its own
-        former = Part(system, COMPONENT, original.component)
+        former = SystemPart(system, COMPONENT, original.component)
     if former is None:
         return []
     route = (*former.route, *route_steps(finding.path)[2:])

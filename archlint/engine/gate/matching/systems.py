@@ -7,7 +7,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import ALARMS, COMPONENT, Route, replace_names
-from archlint.engine.gate.matching.parts import Part
+from archlint.engine.gate.matching.parts import SystemPart
 from archlint.engine.gate.matching.renames import pair_alarms
 
 if TYPE_CHECKING:
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from archlint.production.identity import Address
 
 
-class Pair:
+class SystemPair:
     """One system before and after, under its name on each side. For a part that moves, they are two systems."""
 
     def __init__(self, pairing: Pairing, old_name: str, name: str) -> None:
@@ -106,7 +106,7 @@ class Pair:
             return False
         name = component.partition("/")[0]
         if self._is_changed:
-            return Part(self.name, COMPONENT, name) not in self.pairing.former
+            return SystemPart(self.name, COMPONENT, name) not in self.pairing.former
         return name not in self.old.kinds
 
     def kind_of(self, component: str) -> Kind | None:
@@ -114,7 +114,7 @@ class Pair:
         return self.new.kinds.get(component.partition("/")[0]) if self.new else None
 
 
-def changed_pairs(pairing: Pairing) -> list[Pair]:
+def changed_pairs(pairing: Pairing) -> list[SystemPair]:
     """Return the systems whose manifests differ or have a draft, then those that the change removes."""
     removed = [name for name in pairing.old if pairing.new_name(name) not in pairing.new]
-    return [Pair(pairing, pairing.old_name(name), name) for name in (*pairing.new, *removed)]
+    return [SystemPair(pairing, pairing.old_name(name), name) for name in (*pairing.new, *removed)]

@@ -7,9 +7,9 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import Route
-from archlint.engine.gate.matching.links import Link
+from archlint.engine.gate.matching.links import ComparedLink
 from archlint.engine.gate.matching.moves import Moves
-from archlint.engine.gate.matching.parts import Part, part_at
+from archlint.engine.gate.matching.parts import SystemPart, part_at
 from archlint.records import dataclass
 
 if TYPE_CHECKING:
@@ -58,7 +58,7 @@ class Takeovers:
             if old_link.target != link.target and (fields := self._comparable_fields(old_link.target, link.target)):
                 yield Takeover(link.target.system, link.target.route, *fields, is_successor=False)
 
-    def replacements(self) -> Iterator[tuple[Part, Part, Field]]:
+    def replacements(self) -> Iterator[tuple[SystemPart, SystemPart, Field]]:
         """Yield each replaced component, its replacement, and the field to report it at."""
         links = {link.target: link for link in reversed(self._moves.links.new)}
         for old, new in self._replaced.items():
@@ -82,12 +82,12 @@ class Takeovers:
         part = part_at(system, route)
         return [_place_in(taker, part, route) for taker in self._moves.takers.get(part, ())] if part else []
 
-    def _moved_link_at(self, system: str, route: Route) -> Link | None:
+    def _moved_link_at(self, system: str, route: Route) -> ComparedLink | None:
         links = (link for link in self._moves.moved_links if link.system == system)
         return next((link for link in links if route[: len(link.route)] == link.route), None)
 
     @cached_property
-    def _replaced(self) -> dict[Part, Part]:
+    def _replaced(self) -> dict[SystemPart, SystemPart]:
         """Map each component that is removed or has lost all callers to the single one that takes all its work."""
         without_callers = {target for link in self._moves.links.lost for target in link.targets}
         without_callers -= {target for link in self._moves.links.new for target in link.targets}
@@ -103,7 +103,7 @@ class Takeovers:
         parts = (part for old, takers in self._moves.takers.items() for part in (old, *takers))
         return {word for part in parts for word in part.name.split("/")}
 
-    def _comparable_fields(self, old: Part, taker: Part) -> tuple[Field, Field] | None:
+    def _comparable_fields(self, old: SystemPart, taker: SystemPart) -> tuple[Field, Field] | None:
         """Return the fields of two components if manifests declare both in the same section."""
         if old not in self._moves.old_parts or taker not in self._pairing.new_parts:
             return None
@@ -113,7 +113,7 @@ class Takeovers:
             return None
         return before, after
 
-    def _component_takeover(self, old: Part, taker: Part) -> Takeover | None:
+    def _component_takeover(self, old: SystemPart, taker: SystemPart) -> Takeover | None:
         fields = self._comparable_fields(old, taker)
         if fields is None:
             return None
@@ -123,7 +123,7 @@ class Takeovers:
         is_successor = old in self._replaced and self._moves.is_removed(old) and self._moves.is_added(taker)
         return Takeover(taker.system, taker.route, *fields, is_successor)
 
-    def _predecessors_of(self, link: Link) -> list[Link]:
+    def _predecessors_of(self, link: ComparedLink) -> list[ComparedLink]:
         """Return the base links whose work this link does, or may do."""
         if same := [old for old, new in self._moves.moved_links.items() if new == link]:
             return same
@@ -134,7 +134,7 @@ class Takeovers:
             old for old in self._moves.links.lost if old not in self._moves.moved_links and self._has_work_of(link, old)
         ]
 
-    def _has_work_of(self, link: Link, old: Link) -> bool:
+    def _has_work_of(self, link: ComparedLink, old: ComparedLink) -> bool:
         """Return whether each end of a link is that of another base link, or takes over from it."""
         if link.key != old.key or (link.holder, link.targets) == (old.holder, old.targets):
             return False
@@ -142,16 +142,16 @@ class Takeovers:
         has_target = link.target in (*old.targets, *self._moves.takers.get(old.target, ()))
         return has_holder and has_target and link.has_access_of(old)
 
-    def _leads_to(self, hop: Link, old: Link) -> bool:
+    def _leads_to(self, hop: ComparedLink, old: ComparedLink) -> bool:
         """Return whether a new link leads from the holder of a moved link to its new holder."""
         moved = self._moves.moved_links.get(old)
         return moved is not None and hop.holder == old.holder and moved.holder in hop.targets
 
-    def _was_unlinked(self, part: Part) -> bool:
+    def _was_unlinked(self, part: SystemPart) -> bool:
         """Return whether no link had the component at either end before."""
         return not any(part in (link.holder, *link.targets) for link in self._moves.links.old)
 
 
-def _place_in(new: Link | Part, old: Link | Part, route: Route) -> Place:
+def _place_in(new: ComparedLink | SystemPart, old: ComparedLink | SystemPart, route: Route) -> Place:
     """Return the place in `new` that a route has in `old`."""
     return new.system, (*new.route, *route[len(old.route) :])

@@ -8,7 +8,7 @@ from functools import partial
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import Report
-from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.deciding.change import ComparedProduction
 from archlint.engine.gate.file_coverage.changed_files import ChangedFileVerdicts
 from archlint.engine.gate.file_coverage.deleted_values import unread_deletions
 from archlint.engine.gate.file_coverage.missing_history import (
@@ -36,11 +36,11 @@ from archlint.notes import Note
 from archlint.phrases import listed_names
 from archlint.records import replace
 
-Compare = Callable[[Sequence[Source], Sequence[ProductionPair]], Compared]
+Compare = Callable[[Sequence[Source], Sequence[ProductionPair]], ComparedProduction]
 
 
 def check_deployments(
-    default: Compared,
+    default: ComparedProduction,
     sources: Sequence[Source],
     request: Request,
     compare: Compare,
@@ -86,13 +86,13 @@ def check_deployments(
     return account_for_partial_clone(_add_file_verdicts(report, default, comparisons, request), default, revision)
 
 
-def _compare_one(compare: Compare, sources: Sequence[Source], pair: ProductionPair) -> Compared:
+def _compare_one(compare: Compare, sources: Sequence[Source], pair: ProductionPair) -> ComparedProduction:
     return compare([source for source in sources if source.name in pair.manifests], [pair])
 
 
 def _compare_further(
     pairs: Sequence[ProductionPair],
-    compare: Callable[[ProductionPair], Compared],
+    compare: Callable[[ProductionPair], ComparedProduction],
     unaffected: UnaffectedProductions | None,
 ) -> list[FurtherComparison]:
     """Compare each production after the first, except the `unaffected`, and tell the progress line which one it is."""
@@ -117,12 +117,12 @@ def _deleted_systems(vanished: Iterable[Source], revision: Revision, compare: Co
             yield pair, compare([manifest], [pair])
 
 
-def _has_verdict(comparison: Compared) -> bool:
+def _has_verdict(comparison: ComparedProduction) -> bool:
     """Return whether the comparison has no manifest errors."""
     return not any(finding.code in MANIFEST_ERRORS for finding in comparison.report.findings)
 
 
-def _first_production_name(default: Compared, displaced: Sequence[ProductionPair]) -> str:
+def _first_production_name(default: ComparedProduction, displaced: Sequence[ProductionPair]) -> str:
     """Return the name of the first production, or "" if it is the only one or the run has several systems."""
     productions = default.report.inventory.productions if default.report.inventory else ()
     if len(productions) != 1:
@@ -132,7 +132,9 @@ def _first_production_name(default: Compared, displaced: Sequence[ProductionPair
     return productions[0].first if productions[0].others else ""
 
 
-def _only_losses(removed: Compared, comparisons: Sequence[Compared], revision: Revision) -> Compared:
+def _only_losses(
+    removed: ComparedProduction, comparisons: Sequence[ComparedProduction], revision: Revision
+) -> ComparedProduction:
     """Return a removed production's comparison with only the findings on what is really deleted.
 
     The files of such a subject have changed, and it does not appear in another system.
@@ -162,7 +164,9 @@ def _notes_on_load(others: Sequence[FurtherComparison], sources: Sequence[Source
             yield f"checked {listed_names(names)} without load, as the load in {source.name} is for one environment"
 
 
-def _add_file_verdicts(report: Report, default: Compared, comparisons: Sequence[Compared], request: Request) -> Report:
+def _add_file_verdicts(
+    report: Report, default: ComparedProduction, comparisons: Sequence[ComparedProduction], request: Request
+) -> Report:
     """Return the report with a verdict on each changed file, and with the deletions that no check evaluated."""
     revision = request.revision
     assert revision is not None

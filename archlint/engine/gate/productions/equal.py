@@ -12,11 +12,11 @@ from collections.abc import Callable, Collection, Iterator
 from functools import cached_property
 
 from archlint.engine.configuration.settings import SettingsOf
-from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.deciding.change import ComparedProduction
 from archlint.engine.gate.edits.comments import is_edited
 from archlint.engine.gate.file_coverage.deleted_values import deletes_values
 from archlint.engine.gate.file_coverage.open_checks import doubts_of
-from archlint.engine.gate.loading.sides import Side
+from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.gate.productions.merging import results_of_further
 from archlint.files.errors import UsageError
 from archlint.files.inventory import Contents, ProductionPair
@@ -39,7 +39,7 @@ class EqualProductions:
 
     def __init__(
         self,
-        compare: Callable[[ProductionPair], Compared],
+        compare: Callable[[ProductionPair], ComparedProduction],
         revision: Revision,
         settings_of: SettingsOf,
         baselined: Collection[str] = (),
@@ -51,7 +51,7 @@ class EqualProductions:
         self._originals: list[_ComparedProduction] = []
         self._has_failed = False
 
-    def compare(self, pair: ProductionPair) -> Compared:
+    def compare(self, pair: ProductionPair) -> ComparedProduction:
         is_baselined = any(is_same_production(name, pair.name) for name in self._baselined)
         if pair.before != pair.after or self._has_failed or is_baselined:
             return self._compare(pair)
@@ -69,7 +69,9 @@ class EqualProductions:
 class _ComparedProduction:
     """A production that was compared. Its methods take the pair of a later one, which may be a copy of it."""
 
-    def __init__(self, pair: ProductionPair, comparison: Compared, revision: Revision, settings_of: SettingsOf) -> None:
+    def __init__(
+        self, pair: ProductionPair, comparison: ComparedProduction, revision: Revision, settings_of: SettingsOf
+    ) -> None:
         self.pair = pair
         self._comparison = comparison
         self._revision = revision
@@ -99,12 +101,12 @@ class _ComparedProduction:
         """Return whether both productions have the same objects in both revisions, but for their names."""
         return all(objects == survey.without_name(copy.name, copy.names) for survey, objects in self._surveys)
 
-    def comparison_for(self, copy: ProductionPair) -> Compared:
+    def comparison_for(self, copy: ProductionPair) -> ComparedProduction:
         """Return the comparison with the files of the copy, so that they are counted and get their verdicts."""
         report = self._comparison.report
         sources = {self._renamed(name, copy): text for name, text in report.sources.items()}
         before, after = (
-            Side(
+            CheckedRevision(
                 replace(side.report, inventory=self._inventory_for(copy, side)), side.sources, side.drafts, side.request
             )
             for side in self._sides
@@ -162,7 +164,7 @@ class _ComparedProduction:
         # A deleted value is reported with its own file and line.
         return has_same_settings and not deletes_values(path, revision)
 
-    def _inventory_for(self, copy: ProductionPair, side: Side) -> Contents:
+    def _inventory_for(self, copy: ProductionPair, side: CheckedRevision) -> Contents:
         inventory = side.inventory
         inputs = (self._renamed(path, copy) for path in inventory.inputs)
         unread = (
@@ -183,5 +185,5 @@ def _files_named_after(name: str, revision: Revision) -> set[str]:
     return {os.path.join(revision.repository.root, *path.split("/")) for path in paths if not path.endswith(documents)}
 
 
-def _imports_of(side: Side) -> Iterator[Imported]:
+def _imports_of(side: CheckedRevision) -> Iterator[Imported]:
     return (draft.imported for draft in side.drafts.values())

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Report, ReportedFinding, Since, Suppressed
-from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.deciding.change import ComparedProduction
 from archlint.engine.gate.deciding.new_findings import SUPPRESSOR_NAME
 from archlint.engine.suppression.marking import with_findings
 from archlint.files.inventory import ProductionPair
@@ -16,10 +16,10 @@ from archlint.phrases import listed_names
 from archlint.plugin import ERROR, INFO, Trait
 from archlint.records import replace
 
-FurtherComparison = tuple[ProductionPair, Compared]
+FurtherComparison = tuple[ProductionPair, ComparedProduction]
 
 
-def merge_productions(first: Compared, name: str, others: Sequence[FurtherComparison]) -> Report:
+def merge_productions(first: ComparedProduction, name: str, others: Sequence[FurtherComparison]) -> Report:
     """Return the report of the first production, called `name`, with the results of the `others` added.
 
     Equal findings appear once, and name the productions that have them.
@@ -88,7 +88,9 @@ def _is_accepted_in(report: Report, finding: ReportedFinding) -> bool:
     )
 
 
-def _new_findings_of(pair: ProductionPair, other: Compared, first: Compared) -> Iterator[ReportedFinding]:
+def _new_findings_of(
+    pair: ProductionPair, other: ComparedProduction, first: ComparedProduction
+) -> Iterator[ReportedFinding]:
     """Yield the findings that the change adds, accepts or reveals in a further production."""
     yield from other.report.since.revealed if other.report.since else ()
     for finding in (*other.report.unsuppressed, *other.report.newly_accepted):

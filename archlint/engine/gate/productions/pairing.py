@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from posixpath import basename
 
 from archlint.engine.findings.results import FileVerdict
-from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.deciding.change import ComparedProduction
 from archlint.engine.gate.edits.lines import ChangedFile
 from archlint.engine.gate.file_coverage.unused_files import with_folders
 from archlint.files.inventory import Contents, ProductionPair, Productions, Variant
@@ -22,7 +22,7 @@ _RENAMED_SHARE = 0.5
 """The share of its lines that a production keeps when it gets another name."""
 
 
-def pair_productions(default: Compared, revision: Revision) -> list[ProductionPair]:
+def pair_productions(default: ComparedProduction, revision: Revision) -> list[ProductionPair]:
     """Return the pairs of productions that remain to compare after the `default` comparison.
 
     In that comparison each side has read its first production. A pair that `is_first` replaces it, because its two

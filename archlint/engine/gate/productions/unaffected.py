@@ -11,10 +11,10 @@ from collections.abc import Container, Mapping
 from functools import cache, cached_property
 
 from archlint.engine.findings.results import FileVerdict
-from archlint.engine.gate.deciding.change import Compared
+from archlint.engine.gate.deciding.change import ComparedProduction
 from archlint.engine.gate.edits.comments import changes_only_comments, is_edited, may_accept_findings
 from archlint.engine.gate.file_coverage.unused_files import with_folders
-from archlint.engine.gate.loading.sides import Side
+from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.gate.productions.pairing import charts_around
 from archlint.files.discovery import shown_path
 from archlint.files.inventory import Contents, ProductionPair, Role
@@ -31,7 +31,7 @@ _FILES_OF_CHART = ("Chart.yaml", "values", f"templates{os.sep}")
 class UnaffectedProductions:
     """Tells which further productions need no comparison. `verdicts` are those of the `first` production."""
 
-    def __init__(self, first: Compared, revision: Revision, verdicts: Mapping[str, FileVerdict]) -> None:
+    def __init__(self, first: ComparedProduction, revision: Revision, verdicts: Mapping[str, FileVerdict]) -> None:
         self._first = first
         self._revision = revision
         self._compared = {path for path, verdict in verdicts.items() if verdict.status == "compared"}
@@ -72,7 +72,7 @@ class UnaffectedProductions:
             return set()
         return {path for path in self._edited_files & self._compared if not may_accept_findings(path, self._revision)}
 
-    def _is_about_edits(self, surveyed: Surveyed, first: Side) -> bool:
+    def _is_about_edits(self, surveyed: Surveyed, first: CheckedRevision) -> bool:
         """Return whether an edited file may affect this environment in a way that its survey doesn't show.
 
         That includes getting a different verdict than in the first environment.
@@ -109,7 +109,7 @@ class UnaffectedProductions:
         return is_shared and not unchosen.isdisjoint(map(shown_path, with_folders(path)))
 
 
-def _deployed_by(side: Side) -> list[object]:
+def _deployed_by(side: CheckedRevision) -> list[object]:
     """Return the objects of a side, and the values of its releases."""
     productions = [draft.production for draft in side.drafts.values()]
     objects = (item.part.value for production in productions for item in production.objects)

@@ -11,7 +11,7 @@ from archlint.analysis.requests.units import units_of
 from archlint.analysis.technology import behaves
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.priority import exceeds_a_limit, is_single_point, loses_data
-from archlint.engine.trials import analyses_without_figures
+from archlint.engine.trials import analyses_without_values
 from archlint.plugin import Trait
 from archlint.records import dataclass
 from archlint.system.elements import Cache, Component, Datastore, Element, Flow, Send, System
@@ -55,7 +55,7 @@ class BlastRadius:
         from archlint.engine.running.origins import Origins
 
         guessed = Origins(self._analyses.systems.values()).guessed
-        certain = analyses_without_figures(self._analyses, guessed) if guessed else None
+        certain = analyses_without_values(self._analyses, guessed) if guessed else None
         return BlastRadius(certain) if certain else self
 
     @cached_property

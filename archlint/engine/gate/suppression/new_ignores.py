@@ -21,7 +21,7 @@ from archlint.engine.findings.sites import Site
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS
 from archlint.engine.running.worse import has_worsened
 from archlint.engine.suppression.admission import not_counted_row
-from archlint.engine.suppression.reach import Reach, is_inside, reach_of_file
+from archlint.engine.suppression.reach import SuppressionScope, is_inside, reach_of_file
 from archlint.manifest.text.credentials import without_credentials
 from archlint.plugin import Trait
 from archlint.records import dataclass, replace
@@ -134,7 +134,9 @@ class ChangeAcceptances:
         if _owner_of(acceptance.file, site, sites.values()) is not site:
             return False
         is_waiver = acceptance.how.by == "waiver"
-        reach = Reach(productions=acceptance.productions) if is_waiver else reach_of_file(acceptance.file, site)
+        reach = (
+            SuppressionScope(productions=acceptance.productions) if is_waiver else reach_of_file(acceptance.file, site)
+        )
         return reach.covers(site)
 
     @cached_property

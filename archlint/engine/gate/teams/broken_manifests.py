@@ -5,28 +5,28 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.findings.other_systems import Unread
+from archlint.engine.findings.other_systems import UnreadSystem
 from archlint.engine.teams.copies import why_invalid
-from archlint.engine.teams.links import Described
+from archlint.engine.teams.links import DescribedSystem
 from archlint.files.shell import shell_words
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.gate.deciding.change import Compared
-    from archlint.engine.gate.loading.sides import Side
+    from archlint.engine.gate.deciding.change import ComparedProduction
+    from archlint.engine.gate.loading.sides import CheckedRevision
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
 
 
 def without_broken_manifests(
-    compared: Compared, sources: Sequence[Source], request: Request
+    compared: ComparedProduction, sources: Sequence[Source], request: Request
 ) -> tuple[Request, list[Source]] | None:
     """Return the request and the manifests without those that neither side can read, or None if there are none.
 
     A run whose manifests are all broken has nothing else to say, so these stay.
     """
     others = request.others
-    own_manifests = [Described(source) for source in sources if not source.is_other]
+    own_manifests = [DescribedSystem(source) for source in sources if not source.is_other]
     broken = [
         manifest
         for manifest in own_manifests
@@ -47,7 +47,7 @@ def without_broken_manifests(
     return replace(request, others=others), [source for source in sources if source.name not in files]
 
 
-def _is_unread(manifest: Described, *sides: Side) -> bool:
+def _is_unread(manifest: DescribedSystem, *sides: CheckedRevision) -> bool:
     """Return whether every side has the manifest, but none gets a complete system from it."""
     for side in sides:
         draft = side.drafts.get(manifest.file)
@@ -56,7 +56,7 @@ def _is_unread(manifest: Described, *sides: Side) -> bool:
     return all(any(source.name == manifest.file for source in side.sources) for side in sides)
 
 
-def _why_unread(manifest: Described) -> Unread:
+def _why_unread(manifest: DescribedSystem) -> UnreadSystem:
     reason = f"the deployment files of {manifest.file} don't describe a complete system"
     advice = f"run `archlint check {shell_words(manifest.file)}` for details"
-    return why_invalid(manifest) or Unread(manifest.name, reason, advice)
+    return why_invalid(manifest) or UnreadSystem(manifest.name, reason, advice)

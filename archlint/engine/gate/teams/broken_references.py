@@ -11,10 +11,10 @@ from archlint.manifest.text.tree import value_at
 from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.other_systems import Others, RemovedSystem
-    from archlint.engine.gate.deciding.change import JudgedChange
-    from archlint.engine.gate.loading.sides import Side
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.findings.other_systems import OtherSystems, RemovedSystem
+    from archlint.engine.gate.deciding.change import CheckedChange
+    from archlint.engine.gate.loading.sides import CheckedRevision
+    from archlint.engine.gate.matching.systems import SystemPair
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,7 +29,7 @@ class Reference:
         return f"{self.system}/{self.target}"
 
 
-def reference_of(error: ReportedFinding, side: Side) -> Reference | None:
+def reference_of(error: ReportedFinding, side: CheckedRevision) -> Reference | None:
     """Return the reference to another system at which a manifest error stands, or None if it stands elsewhere."""
     version = side.versions.get(error.system)
     if version is None or error.system not in side.report.scope.codes_of:
@@ -43,7 +43,7 @@ def reference_of(error: ReportedFinding, side: Side) -> Reference | None:
 
 
 def removal_edits(
-    error: ReportedFinding, reference: Reference, change: JudgedChange, others: Others
+    error: ReportedFinding, reference: Reference, change: CheckedChange, others: OtherSystems
 ) -> tuple[Edit, ...]:
     """Return the edits that take the target of a reference away, followed by those that may give it its new name."""
     for removed in others.removed:
@@ -65,7 +65,7 @@ def removal_edits(
     return (_renaming(reference, pair),) if is_renamed else ()
 
 
-def _renaming(reference: Reference, pair: Pair) -> Edit:
+def _renaming(reference: Reference, pair: SystemPair) -> Edit:
     """Return the edit that gives the target of a reference another name, at the line that declares it now."""
     assert pair.new is not None
     new_name = pair.renamed(reference.target)
@@ -76,7 +76,7 @@ def _renaming(reference: Reference, pair: Pair) -> Edit:
     return Edit(file, line, new_name, reference.target)
 
 
-def _removal_of_system(removed: RemovedSystem, change: JudgedChange) -> Edit:
+def _removal_of_system(removed: RemovedSystem, change: CheckedChange) -> Edit:
     """Return the edit that renames a system, or that deletes its manifest."""
     names = {source.name for source in change.before.sources}
     for version in change.after.versions.values():

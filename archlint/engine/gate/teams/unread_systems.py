@@ -13,9 +13,9 @@ from archlint.engine.gate.matching.parts import part_at
 from archlint.system.elements import Component, Dependency, Element, Outside, Service, System, stated
 
 if TYPE_CHECKING:
-    from archlint.engine.findings.other_systems import Unread
-    from archlint.engine.gate.edits.stated_edits import JudgedEdit, StatedEdits
-    from archlint.engine.gate.matching.systems import Pair
+    from archlint.engine.findings.other_systems import UnreadSystem
+    from archlint.engine.gate.edits.stated_edits import ClassifiedEdit, ClassifiedEdits
+    from archlint.engine.gate.matching.systems import SystemPair
 
 _LABELS = frozenset({"description", "owner", "tags", "documented", "origins"})
 _SENDING_FIELDS = ("load", "operations", "rate_limit", "reconnect", "requests_per_start", "retries", "settings")
@@ -26,7 +26,7 @@ _SIZES = frozenset({"replicas", "nodes", "partitions", "capacity", "connections"
 """The fields whose users may suffer if they are lowered."""
 
 
-def may_harm(edits: StatedEdits, unread: Unread) -> bool:
+def may_harm(edits: ClassifiedEdits, unread: UnreadSystem) -> bool:
     """Return whether the change alters what a link to the system carries, or takes away what the system uses."""
     for pair in edits.pairs:
         changes = [edit for edit in edits.of(pair) if _is_of_fact(edit)]
@@ -39,17 +39,17 @@ def may_harm(edits: StatedEdits, unread: Unread) -> bool:
     return False
 
 
-def _is_of_fact(edit: JudgedEdit) -> bool:
+def _is_of_fact(edit: ClassifiedEdit) -> bool:
     return edit.change.has_other_value and _LABELS.isdisjoint(edit.owner.keys) and edit.change.route[0] != "waivers"
 
 
-def _alters_a_link(pair: Pair, changes: list[JudgedEdit], unread: Unread) -> bool:
+def _alters_a_link(pair: SystemPair, changes: list[ClassifiedEdit], unread: UnreadSystem) -> bool:
     routes = list(_routes_towards(pair.new.system, unread)) if pair.new else []
     routes += map(pair.moved, _routes_towards(pair.old.system, unread) if pair.old else ())
     return any(overlap(edit.change.route, route) for edit in changes for route in routes)
 
 
-def _routes_towards(system: System | None, unread: Unread) -> Iterator[Route]:
+def _routes_towards(system: System | None, unread: UnreadSystem) -> Iterator[Route]:
     """Yield the routes of the fields in `system` that determine its traffic to the unread system."""
     if not system:
         return
@@ -71,7 +71,7 @@ def _routes_towards(system: System | None, unread: Unread) -> Iterator[Route]:
                 yield from _routes_of_sender(sender)
 
 
-def _leads_to(target: Component, edge: Dependency, unread: Unread) -> bool:
+def _leads_to(target: Component, edge: Dependency, unread: UnreadSystem) -> bool:
     """Return whether the target is in the unread system or on the way there, or is a topic that it consumes."""
     name = target.name if isinstance(target, Outside) else f"{target.system.name}/{target.name}"
     if name.partition("/")[0] in (unread.name, *unread.reached_through):
@@ -95,7 +95,7 @@ def _route(element: Element) -> Route:
     return route_steps(route_of(element))
 
 
-def _takes_away(pair: Pair, changes: list[JudgedEdit], unread: Unread) -> bool:
+def _takes_away(pair: SystemPair, changes: list[ClassifiedEdit], unread: UnreadSystem) -> bool:
     """Return whether the change removes or renames a part that the system uses, or cuts what that part needs."""
     if pair.old is None or pair.old.system is None:
         return False
@@ -107,13 +107,13 @@ def _takes_away(pair: Pair, changes: list[JudgedEdit], unread: Unread) -> bool:
     return any(_is_cut_of(edit, needed) for edit in changes)
 
 
-def _lost_parts(pair: Pair) -> set[str]:
+def _lost_parts(pair: SystemPair) -> set[str]:
     """Return the names of the components and topics that other systems can no longer reach under their old name."""
     parts = (part for part in pair.pairing.old_parts if (part.system, part.namespace) == (pair.old_name, COMPONENT))
     return {part.name for part in parts if part not in pair.pairing.new_parts}
 
 
-def _is_cut_of(edit: JudgedEdit, components: Container[str]) -> bool:
+def _is_cut_of(edit: ClassifiedEdit, components: Container[str]) -> bool:
     part = part_at(edit.pair.name, edit.change.route)
     if part is None or part.name not in components:
         return False

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 
-from archlint.engine.live.joining import Joined
+from archlint.engine.live.joining import JoinedManifest
 from archlint.engine.live.links.backends import backends_of
 from archlint.engine.live.links.queues import application_of
 from archlint.manifest.defaults import merge_defaults
@@ -23,7 +23,7 @@ from archlint.records import replace
 _TARGET_GROUP = "aws_lb_target_group"
 
 
-def deployed_backends(draft: Joined) -> list[Backend]:
+def deployed_backends(draft: JoinedManifest) -> list[Backend]:
     """Return the services of a draft with their programs. Each version of a service is a backend of its own."""
     addresses = draft.imported.addresses
     programs = {addresses.get(program.component): program for program in reversed(draft.production.programs)}
@@ -32,7 +32,7 @@ def deployed_backends(draft: Joined) -> list[Backend]:
     return _with_selectors(backends, draft.production)
 
 
-def guessed_flows(draft: Joined) -> set[str]:
+def guessed_flows(draft: JoinedManifest) -> set[str]:
     """Return the flows whose entry point neither the files nor the manifest confirm."""
     if not draft.imported.guesses_entries:
         return set()

@@ -13,14 +13,14 @@ from archlint.production.links import AddressLink, MountLink, QueueLink, QueueNa
 
 if TYPE_CHECKING:
     from archlint.engine.live.drafted_system import DraftedSystem
-    from archlint.engine.live.joining import Joined
+    from archlint.engine.live.joining import JoinedManifest
     from archlint.production.traffic import Backend
 
 
 class DraftedLinks:
     """The queue, address and mount links of one revision's draft, each computed on first use."""
 
-    def __init__(self, draft: DraftedSystem, as_committed: Joined) -> None:
+    def __init__(self, draft: DraftedSystem, as_committed: JoinedManifest) -> None:
         self._as_committed = as_committed
         self._draft = draft
 

@@ -65,7 +65,7 @@ def _build(application: Resource, source: Part, cluster: Cluster) -> Build:
         # A chart or kustomization is read without the plugin, so no whole component is missing.
         skip_plugin(application, source, folder, "" if is_chart or has_kustomization else FORM, cluster)
         if folder is not None and is_chart and not workspace.repository.inventory.choice.values:
-            workspace.repository.judge([PluginChart(folder, CHART)])
+            workspace.repository.rejected_among([PluginChart(folder, CHART)])
     elif folder is not None and not any(source[tool].is_mapping for tool in _TOOLS):
         _skip_discovered_plugin(application, source, folder, cluster)
     if folder in workspace.charts.folders and _has_incomplete_values_name(source["helm"], folder, cluster):

@@ -19,7 +19,7 @@ _LEGACY_PLUGINS_KEY = "configManagementPlugins"
 
 
 @dataclass(frozen=True, slots=True)
-class Plugin:
+class ArgoPlugin:
     name: str
     spec: Part
 
@@ -42,16 +42,16 @@ class Plugin:
         return any(fnmatchcase(posixpath.basename(file), name) for file in files for name in names)
 
 
-def plugins_in(documents: Iterable[Part]) -> Iterator[Plugin]:
+def plugins_in(documents: Iterable[Part]) -> Iterator[ArgoPlugin]:
     """Yield the plugins that are defined as objects, in ConfigMaps, or in the values of Argo CD's chart."""
     for part in nested_parts(documents):
         text = part.text() or ""
         if part["kind"].text() == _KIND:
-            yield Plugin(part["metadata"]["name"].text() or "", part["spec"])
+            yield ArgoPlugin(part["metadata"]["name"].text() or "", part["spec"])
         elif part.name == "cmp":
-            yield from (Plugin(name, spec) for name, spec in part["plugins"].items())
+            yield from (ArgoPlugin(name, spec) for name, spec in part["plugins"].items())
         elif part.name == _LEGACY_PLUGINS_KEY:
-            yield from (Plugin(spec["name"].text() or "", spec) for spec in inline_values(part).each())
+            yield from (ArgoPlugin(spec["name"].text() or "", spec) for spec in inline_values(part).each())
         elif (_KIND in text or "cmp:" in text) and (embedded := inline_values(part)).is_mapping:
             yield from plugins_in([embedded])
 

@@ -13,10 +13,10 @@ from archlint.importers.expanders.gitops.substitution import with_name, without_
 from archlint.importers.expanders.gitops.workspace import Workspace
 from archlint.importers.expanders.helm.chart import CHART
 from archlint.importers.expanders.kustomize.resources import Resource
-from archlint.importers.reading.expanded import Applied
+from archlint.importers.reading.expanded import AppliedObjects
 from archlint.importers.reading.extents import extent_of_files
 from archlint.importers.selection.environments import cluster_in, read_path
-from archlint.importers.selection.evidence import Built, Workload
+from archlint.importers.selection.evidence import BuiltRoot, Workload
 from archlint.knowledge.words import word_set
 from archlint.production.objects import Target, objects_in
 from archlint.production.parts import Part, SourceFile
@@ -33,10 +33,10 @@ def workloads_in(resources: Iterable[Resource]) -> list[Workload]:
     return [(resource.kind, resource.name, resource.namespace) for resource in resources if resource.kind in _WORKLOADS]
 
 
-def summarize_cluster(cluster: Cluster) -> Built:
+def summarize_cluster(cluster: Cluster) -> BuiltRoot:
     """Return the facts about a cluster that the selection rules need: its root, form and workloads."""
     is_plain = cluster.form == MANIFEST and not cluster.targets
-    return Built(cluster.root, cluster.form, workloads_in(cluster.objects.values()), is_plain)
+    return BuiltRoot(cluster.root, cluster.form, workloads_in(cluster.objects.values()), is_plain)
 
 
 def assemble(
@@ -94,7 +94,7 @@ def _record_chart_inputs(workspace: Workspace, clusters: Iterable[Cluster], kept
             workspace.repository.add_inputs(paths)
 
 
-def _applied_files(cluster: Cluster, seen: Container[Identity]) -> Iterator[Applied]:
+def _applied_files(cluster: Cluster, seen: Container[Identity]) -> Iterator[AppliedObjects]:
     """Yield a file for each run of a cluster's objects that have the same destination.
 
     Objects in `seen` are only recorded as duplicates.
@@ -124,7 +124,7 @@ def _applied_files(cluster: Cluster, seen: Container[Identity]) -> Iterator[Appl
     production.other_clusters.update(target_for(cluster.destination_of(other)).cluster for other in cluster.passed_over)
     for destination, keys in groupby((key for key in cluster.objects if key not in seen), destinations.__getitem__):
         if parts := parts_of(cluster.objects[key] for key in keys):
-            yield Applied(source or parts[0].file, parts, target_for(destination))
+            yield AppliedObjects(source or parts[0].file, parts, target_for(destination))
 
 
 def _name_from_path(path: str) -> str | None:

@@ -18,7 +18,15 @@ from archlint.importers.expanders.helm.chart import CHART
 from archlint.importers.expanders.helm.releases import Release
 from archlint.importers.expanders.kustomize.resources import Resource
 from archlint.importers.reading.tokens import TOKEN_STARTS
-from archlint.importers.selection.evidence import LoneChart, Named, PlainFile, Reach, Root, Unreached, UnreachedLeader
+from archlint.importers.selection.evidence import (
+    AppliedFolders,
+    LoneChart,
+    PlainFile,
+    ReferencedPath,
+    Root,
+    Unreached,
+    UnreachedLeader,
+)
 from archlint.importers.selection.repository import Repository
 from archlint.production.certainty import is_certain
 from archlint.production.parts import Part, SourceFile
@@ -51,7 +59,7 @@ class Expansion:
         repository = self._repository
         roots = self._roots
         charts = self._workspace.charts
-        chosen = sorted((*roots.overlays(), *repository.select(roots.files, MANIFEST)), key=self._root_sort_key)
+        chosen = sorted((*roots.overlays(), *repository.rejected_among(roots.files, MANIFEST)), key=self._root_sort_key)
         candidates = (Root(root, self._form(root), roots.leads_on(root)) for root in self._without_links(chosen))
         kept_roots = repository.keep(candidates)
         chosen = [root.path for root in kept_roots]
@@ -83,12 +91,12 @@ class Expansion:
             first.setdefault(self._repository.file(root) if root in self._workspace.texts else root, root)
         return list(first.values())
 
-    def _describe_reach(self, chosen: Sequence[str]) -> Reach:
+    def _describe_reach(self, chosen: Sequence[str]) -> AppliedFolders:
         """Return which folders the clusters so far apply, and which only other environments apply."""
         targets = {path for cluster in self._all_clusters() for path in cluster.targets if path}
         managed = {cluster.root: cluster.targets for cluster in self._all_clusters() if cluster.is_complete}
         has_roots = any(cluster.form != TERRAFORM for cluster in self._all_clusters())
-        return Reach(targets, managed, self._foreign_folders(chosen), self._roots.references, has_roots)
+        return AppliedFolders(targets, managed, self._foreign_folders(chosen), self._roots.references, has_roots)
 
     def _report_use(self, chosen: Sequence[str]) -> None:
         """Tell the repository which paths the clusters include, and which bases only other overlays use."""
@@ -99,7 +107,7 @@ class Expansion:
         bases = sorted(roots.included.intersection(roots.references) - self._reached - set(chosen))
         of_this_environment = set(roots.closure(chosen))
         self._repository.keep(
-            Named(folder, OVERLAY, "unused overlay" if folder in of_this_environment else "other overlays")
+            ReferencedPath(folder, OVERLAY, "unused overlay" if folder in of_this_environment else "other overlays")
             for folder in bases
         )
 
@@ -162,7 +170,7 @@ class Expansion:
         roots_install_charts = any(
             cluster.form != CHART and not cluster.paths.keys().isdisjoint(folders) for cluster in self._all_clusters()
         )
-        repository.judge(
+        repository.rejected_among(
             LoneChart(
                 release.chart,
                 CHART,
@@ -188,7 +196,9 @@ class Expansion:
         named = {chart for path in named_paths for chart in self._charts_meant_by(path)}
         unreached = sorted(named.difference(self._reached, deploying))
         rejected = [
-            chart for chart in unreached if not self._repository.keeps(Named(chart, CHART, "templates of charts"))
+            chart
+            for chart in unreached
+            if not self._repository.keeps(ReferencedPath(chart, CHART, "templates of charts"))
         ]
         return [release.chart for release in releases if release.chart not in rejected]
 
@@ -224,14 +234,14 @@ class Expansion:
             workspace.charts.mention(folder)
         return foreign
 
-    def _drop_rejected_roots(self, roots: Iterable[str], reach: Reach) -> None:
+    def _drop_rejected_roots(self, roots: Iterable[str], reach: AppliedFolders) -> None:
         """Drop the clusters of those deploying roots that nothing applies and that selection rejects."""
         for root in roots:
             is_unreached = root in self._clusters and not self._clusters[root][0].is_complete
             if is_unreached and not self._repository.keeps(UnreachedLeader(root, self._form(root), reach)):
                 del self._clusters[root]
 
-    def _apply_rest(self, roots: Sequence[str], reach: Reach) -> None:
+    def _apply_rest(self, roots: Sequence[str], reach: AppliedFolders) -> None:
         """Apply the overlays and files that nothing has reached and that selection keeps.
 
         Files that need no expansion are left to the importer.

@@ -62,7 +62,7 @@ def _next_batch(cluster: Cluster, done: set[Identity]) -> list[Resource]:
 def _deployers_of_environment(batch: list[Resource], cluster: Cluster) -> list[Resource]:
     """Return the deployers of the wanted environment, and record the others in `cluster.passed_over`."""
     deployers = {_describe_deployer(resource, cluster): resource for resource in batch}
-    rejected = cluster.workspace.repository.judge(deployers)
+    rejected = cluster.workspace.repository.rejected_among(deployers)
     cluster.passed_over += (deployers[other] for other in rejected)
     return [resource for deployer, resource in deployers.items() if deployer not in rejected]
 

@@ -17,7 +17,7 @@ from archlint.importers.expanders.hcl.deployment import VARIABLES_ADVICE
 from archlint.importers.expanders.hcl.disk import path_among
 from archlint.importers.expanders.hcl.evaluated import take_for_cluster
 from archlint.importers.expanders.hcl.kubernetes import RELEASE, ManifestInputs, documents_in, objects_of, without_links
-from archlint.importers.expanders.hcl.resources import Evaluated
+from archlint.importers.expanders.hcl.resources import EvaluatedResource
 from archlint.importers.expanders.helm.releases import Release
 from archlint.importers.expanders.kustomize.build import Build
 from archlint.importers.expanders.kustomize.manifests import objects_in
@@ -52,14 +52,14 @@ def clusters(workspace: Workspace) -> Iterator[Cluster]:
     yield from by_module.values()
 
 
-def _mark_calls(build: Build, resource: Evaluated) -> None:
+def _mark_calls(build: Build, resource: EvaluatedResource) -> None:
     """Record in each object of a build which calls of modules lead to it."""
     call_chain = [placed("", origin) for origin in (*resource.calls, resource.origin)]
     for item in build.resources:
         item.part.value.put(WAY_THROUGH_CALLS, placed(call_chain, resource.origin))
 
 
-def _mention_charts(resources: Sequence[Evaluated], workspace: Workspace) -> None:
+def _mention_charts(resources: Sequence[EvaluatedResource], workspace: Workspace) -> None:
     """Mark each local chart that a `helm_release` names: without a release in this environment, it is not deployed."""
     charts = [resource.body["chart"] for resource in resources if resource.type == RELEASE]
     if not charts or not all(is_certain(chart) and chart.text() for chart in charts):
@@ -73,7 +73,7 @@ def _mention_charts(resources: Sequence[Evaluated], workspace: Workspace) -> Non
             workspace.charts.mention(posixpath.normpath(posixpath.join(posixpath.dirname(path), with_slashes(chart))))
 
 
-def _objects(resource: Evaluated, cluster: Cluster) -> Build:
+def _objects(resource: EvaluatedResource, cluster: Cluster) -> Build:
     """Return the Kubernetes objects of a Terraform resource as a build. Record a gap if none is known."""
     objects = list(objects_in(objects_of(resource.type, resource.body, resource.ignored_anywhere)))
     inputs = resource.manifest_inputs or ManifestInputs()
@@ -92,7 +92,7 @@ def _objects(resource: Evaluated, cluster: Cluster) -> Build:
     return Build(resources, dict.fromkeys(map(cluster.path_of, objects)))
 
 
-def _fingerprints(resource: Evaluated, parts: Sequence[Part], inputs: ManifestInputs) -> Iterator[Inputs]:
+def _fingerprints(resource: EvaluatedResource, parts: Sequence[Part], inputs: ManifestInputs) -> Iterator[Inputs]:
     """Yield a fingerprint of each part, so that the gate notices when an edit elsewhere changes an unread one."""
     unknown_inputs = [feed.fingerprint for feed in inputs.feeds]
     for index, part in enumerate(parts):
@@ -101,7 +101,7 @@ def _fingerprints(resource: Evaluated, parts: Sequence[Part], inputs: ManifestIn
         yield Inputs(address, part.with_value(fingerprint), part.origin, is_rendered=True)
 
 
-def _release(resource: Evaluated, workspace: Workspace) -> Release:
+def _release(resource: EvaluatedResource, workspace: Workspace) -> Release:
     """Return the release that a `helm_release` resource of Terraform describes."""
     body = without_links(resource.body)
     keys = ("name", "namespace", "chart", "repository", "version")
@@ -144,6 +144,6 @@ def _items(part: Part) -> list[Part]:
     return [part] if part.is_unknown else list(part.each())
 
 
-def _fallback_name(resource: Evaluated) -> str:
+def _fallback_name(resource: EvaluatedResource) -> str:
     """Return a name for an object whose name is not known, from the labels of its module and resource."""
     return "-".join(label for label, _ in resource.steps[-2:] if label != "this").replace("_", "-") or "app"

@@ -23,7 +23,7 @@ from archlint.production.certainty import is_certain
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part
 
 if TYPE_CHECKING:
-    from archlint.importers.expanders.gitops.argo_plugins import Plugin
+    from archlint.importers.expanders.gitops.argo_plugins import ArgoPlugin
 
 _PLUGIN_SIGNS = ("ManagementPlugin", " cmp:")
 _ENDINGS = (".yaml", ".yml", ".json")
@@ -57,7 +57,7 @@ class Workspace:
         }
 
     @cached_property
-    def argo_plugins(self) -> list[Plugin]:
+    def argo_plugins(self) -> list[ArgoPlugin]:
         """Return the config management plugins that production's files define."""
         repository = self.repository
         with repository.opening_inputs(False):
@@ -144,7 +144,7 @@ class Workspace:
                 )
                 reason = f"a release refers to it, but {problem}"
                 is_secret = not has_backslash and is_auxiliary("file", missing_path.rpartition("/")[2])
-                self.repository.skip(Gap(missing_path, VALUES, reason, is_refused=True, is_secret=is_secret))
+                self.repository.skip(Gap(missing_path, VALUES, reason, is_rejected=True, is_secret=is_secret))
         return name.with_value(None if is_optional and not name.is_unknown else UNKNOWN)
 
     def path(self, folder: str, name: str) -> str | None:

@@ -70,7 +70,7 @@ class Deployment:
         else:
             advice = INIT_ADVICE
         reason = f"module '{name}' {problem}"
-        gap = Gap(path, "Terraform module", reason, advice, is_refused=is_absent, subject=name, fed_by=fed_by)
+        gap = Gap(path, "Terraform module", reason, advice, is_rejected=is_absent, subject=name, fed_by=fed_by)
         if not is_absent and is_auxiliary("module", " ".join(words_of_module(source))):
             gap = replace(gap, is_auxiliary=True, instance=instance)
         if source.origin is not None and not is_absent:  # units of Terragrunt include it from a shared file

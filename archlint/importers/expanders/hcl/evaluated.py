@@ -12,7 +12,7 @@ from archlint.importers.selection.repository import Repository
 from archlint.production.parts import SourceFile
 
 if TYPE_CHECKING:
-    from archlint.importers.expanders.hcl.resources import Evaluated
+    from archlint.importers.expanders.hcl.resources import EvaluatedResource
 
 _CLUSTER_TYPE_PREFIXES = ("kubernetes_", "kubectl_", "helm_")
 
@@ -20,7 +20,7 @@ _CLUSTER_TYPE_PREFIXES = ("kubernetes_", "kubectl_", "helm_")
 class EvaluatedFile(ExpandedFile):
     """The resources of all root modules in a folder. It has no documents, so no other importer takes it."""
 
-    def __init__(self, source: SourceFile, resources: list[Evaluated]) -> None:
+    def __init__(self, source: SourceFile, resources: list[EvaluatedResource]) -> None:
         super().__init__(source, ())
         self.resources = [resource for resource in resources if not resource.type.startswith(_CLUSTER_TYPE_PREFIXES)]
         self.for_cluster = [resource for resource in resources if resource.type.startswith(_CLUSTER_TYPE_PREFIXES)]
@@ -39,13 +39,13 @@ def expand(repository: Repository) -> list[SourceFile]:
     return [EvaluatedFile(resources[0].origin.file, resources)] if resources else []
 
 
-def take_for_cluster(repository: Repository) -> list[Evaluated]:
+def take_for_cluster(repository: Repository) -> list[EvaluatedResource]:
     """Return the resources that deploy to Kubernetes, and remove them from the evaluated files.
 
     Nothing is evaluated if no file names such a resource.
     """
     files = filter(None, map(repository.file, repository.named(*MODULE_FILES)))
-    resources: list[Evaluated] = []
+    resources: list[EvaluatedResource] = []
     if any(f'"{prefix}' in file.text for file in files for prefix in _CLUSTER_TYPE_PREFIXES):
         for file in repository.expand(expand):
             if isinstance(file, EvaluatedFile):
@@ -64,4 +64,4 @@ def _planned_addresses(repository: Repository) -> dict[str, set[str]]:
         for part in repository.documents(path):
             if kind := layout_of(part):
                 plans[path] = Plan(part, kind, "", Cloud()).addresses()
-    return {path: plans[path] for path in repository.select(plans, TITLE)}
+    return {path: plans[path] for path in repository.rejected_among(plans, TITLE)}

@@ -26,12 +26,12 @@ from archlint.importers.expanders.hcl.language.values import walk_values
 from archlint.importers.expanders.hcl.modules import Modules
 from archlint.importers.expanders.hcl.provenance import feeds_of, provenance_of, provenance_of_arguments
 from archlint.importers.expanders.hcl.providers import min_major_version, provider_setting_by_instance
-from archlint.importers.expanders.hcl.resources import Evaluated, evaluated, is_needed
-from archlint.importers.expanders.hcl.root_scopes import UNIT, RootScopes, Survey
-from archlint.importers.expanders.hcl.roots import Roots
-from archlint.importers.expanders.hcl.scope import Call, Scope
+from archlint.importers.expanders.hcl.resources import EvaluatedResource, evaluated, is_needed
+from archlint.importers.expanders.hcl.root_scopes import UNIT, RootScopes, TerraformSurvey
+from archlint.importers.expanders.hcl.roots import TerraformRoots
+from archlint.importers.expanders.hcl.scope import ModuleCall, Scope
 from archlint.importers.expanders.hcl.side_by_side import wanted_members
-from archlint.importers.expanders.hcl.terragrunt import Configuration
+from archlint.importers.expanders.hcl.terragrunt import TerragruntFile
 from archlint.importers.expanders.hcl.undeclared import report_undeclared
 from archlint.importers.expanders.hcl.undrafted import is_undrafted
 from archlint.importers.reading.extents import Extent, extent_of_block, extent_of_span
@@ -54,7 +54,7 @@ _EXTRA_STACK_FRAMES = 6_000
 class _RootResult:
     """The result of evaluating one root module. `exceeded` are the limits it reached, and `steps` its work."""
 
-    resources: list[Evaluated] = field(default_factory=list)
+    resources: list[EvaluatedResource] = field(default_factory=list)
     moves: list[Move] = field(default_factory=list)
     imports: list[Address] = field(default_factory=list)
     hidden: list[Address] = field(default_factory=list)
@@ -66,13 +66,13 @@ class _RootResult:
     steps: int = 0
 
 
-def evaluate(repository: Repository, planned: Mapping[str, Collection[str]]) -> list[Evaluated]:
+def evaluate(repository: Repository, planned: Mapping[str, Collection[str]]) -> list[EvaluatedResource]:
     """Return the resources of the wanted root modules, and record their moves, imports, inputs and unread parts.
 
     `planned` has the addresses in the root module of each plan or state, by its path. A plan wins over its HCL.
     """
     with _deep_stack():
-        roots = Roots(repository)
+        roots = TerraformRoots(repository)
         for path in repository.named(STACK_FILE):
             repository.skip(Gap(path, "Terragrunt stack", "its units are generated", "run `terragrunt stack generate`"))
         candidates = (
@@ -88,7 +88,7 @@ def evaluate(repository: Repository, planned: Mapping[str, Collection[str]]) -> 
         return [resource for folder in folders for resource in _resources_of_root(folder, roots, survey_key)]
 
 
-def _may_deploy(folder: str, roots: Roots) -> bool:
+def _may_deploy(folder: str, roots: TerraformRoots) -> bool:
     """Return whether a folder may deploy something. It does not after its last resource was taken out."""
     module = roots.modules.module(folder)
     has_blocks = any(block.type in ("resource", "module", "removed") for body in module.bodies for block in body.blocks)
@@ -106,13 +106,13 @@ def _deep_stack() -> Iterator[None]:
         sys.setrecursionlimit(old_limit)
 
 
-def _resources_of_root(folder: str, roots: Roots, survey_key: str) -> list[Evaluated]:
+def _resources_of_root(folder: str, roots: TerraformRoots, survey_key: str) -> list[EvaluatedResource]:
     """Return the resources of one root module, from the cache if possible, and record its other results."""
     repository = roots.repository
     budget = roots.budget
     share = roots.budget.next_share()
     expand = partial(_outcome, folder, roots.survey, share)
-    kinds = _RootResult, Evaluated, Move, Address, Inputs, RootVariables, Feed, ManifestInputs
+    kinds = _RootResult, EvaluatedResource, Move, Address, Inputs, RootVariables, Feed, ManifestInputs
     outcome = in_isolation(repository, folder, ("root", survey_key, share), expand, kinds) or expand(repository)
     budget.spend(outcome.steps)
     repository.production.moves += outcome.moves
@@ -133,13 +133,13 @@ def _resources_of_root(folder: str, roots: Roots, survey_key: str) -> list[Evalu
     return outcome.resources
 
 
-def _outcome(folder: str, survey: Survey, share: Share, repository: Repository) -> _RootResult:
+def _outcome(folder: str, survey: TerraformSurvey, share: Share, repository: Repository) -> _RootResult:
     """Evaluate a root module, and count the files that it opens as inputs of production."""
     with repository.opening_inputs():
         return _evaluate_root(folder, survey, share, repository)
 
 
-def _evaluate_root(folder: str, survey: Survey, share: Share, repository: Repository) -> _RootResult:
+def _evaluate_root(folder: str, survey: TerraformSurvey, share: Share, repository: Repository) -> _RootResult:
     """Evaluate a root module or unit within its share of steps. A limit that is reached is noted in the outcome."""
     budget = Budget(share)
     outcome = _RootResult()
@@ -162,7 +162,7 @@ def _evaluate_root(folder: str, survey: Survey, share: Share, repository: Reposi
     return outcome
 
 
-def _add_remote_unit(outcome: _RootResult, unit: Configuration, folder: str) -> None:
+def _add_remote_unit(outcome: _RootResult, unit: TerragruntFile, folder: str) -> None:
     """Add the inputs of a Terragrunt unit whose module isn't in the repository."""
     if (origin := unit.source.origin) is None:
         return
@@ -207,7 +207,7 @@ def _add_scope(outcome: _RootResult, scope: Scope, folder: str) -> None:
         skip_unknown_inputs(members, scope)
 
 
-def _instances_among(members: Iterable[Instance | Call], root: Scope) -> Iterator[Instance]:
+def _instances_among(members: Iterable[Instance | ModuleCall], root: Scope) -> Iterator[Instance]:
     """Yield the resource instances among the members, and report each called module that is missing."""
     for member in members:
         if isinstance(member, Instance):
@@ -243,7 +243,7 @@ def _report_undrafted(instances: Iterable[Instance], folder: str, repository: Re
         )
 
 
-def _extent_of(member: Instance | Call) -> Extent:
+def _extent_of(member: Instance | ModuleCall) -> Extent:
     """Return the lines of a member's block, and of the variables and locals that it takes its values from."""
     values = list(walk_values(map(member.body.get, member.body.names())))
     origins = {value.origin for value in values if value.origin}

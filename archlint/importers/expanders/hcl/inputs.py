@@ -8,7 +8,7 @@ from archlint.importers.expanders.hcl.addresses import address_of
 from archlint.importers.expanders.hcl.instances import Body, Instance
 from archlint.importers.expanders.hcl.language.values import NULL, Value
 from archlint.importers.expanders.hcl.resources import as_part, is_needed
-from archlint.importers.expanders.hcl.scope import MODULE_META_ARGUMENTS, Call, Scope
+from archlint.importers.expanders.hcl.scope import MODULE_META_ARGUMENTS, ModuleCall, Scope
 from archlint.importers.expanders.hcl.undrafted import is_undrafted
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.production.identity import TERRAFORM, Address
@@ -16,7 +16,7 @@ from archlint.production.inputs import Inputs, RootVariables
 from archlint.production.parts import UNKNOWN, Origin, Part
 
 
-def inputs_in(members: Iterable[Instance | Call], root: str) -> Iterator[Inputs]:
+def inputs_in(members: Iterable[Instance | ModuleCall], root: str) -> Iterator[Inputs]:
     """Yield the inputs of the modules that are not on the disk, and of the resources that no importer drafts.
 
     Raises LimitError.

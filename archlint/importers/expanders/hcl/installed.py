@@ -19,7 +19,7 @@ _COMPARISONS = {"": operator.eq, "=": operator.eq, "!=": operator.ne, "<": opera
                 ">": operator.gt, ">=": operator.ge, "~>": operator.ge}  # fmt: skip
 
 
-class Installed:
+class InstalledModules:
     """The modules that `terraform init` has recorded in `modules.json` of one root module."""
 
     def __init__(self, repository: Repository, root: str) -> None:

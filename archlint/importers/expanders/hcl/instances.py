@@ -38,7 +38,7 @@ _ALL_ATTRIBUTES = "all_attributes"
 
 
 @dataclass(frozen=True, slots=True)
-class Copy:
+class BlockCopy:
     """One instance of a block. If their number is not known, a single copy that is not `is_certain` means all."""
 
     label: str
@@ -52,7 +52,7 @@ class Copy:
 class ModuleEvaluator(FileReader):
     """An evaluator for one module. `calls` lead to it from the root module. `origin` is the place of the last call."""
 
-    def __init__(self, deployment: Deployment, origin: Origin, calls: tuple[Copy, ...]) -> None:
+    def __init__(self, deployment: Deployment, origin: Origin, calls: tuple[BlockCopy, ...]) -> None:
         super().__init__(deployment.budget, deployment.repository, deployment.folders)
         self.deployment = deployment
         self.origin = origin
@@ -65,22 +65,22 @@ class ModuleEvaluator(FileReader):
         """Whether the stand-in was guessed from the module's name alone."""
 
 
-def copies_of(block: Block, evaluator: Evaluator) -> list[Copy]:
+def copies_of(block: Block, evaluator: Evaluator) -> list[BlockCopy]:
     """Return the instances that a block's `count` or `for_each` makes, or one without either. Raises LimitError."""
     label = block.labels[-1]
     if "count" in block.attributes:
         count = _count_value(evaluator.once(block.attributes["count"]), evaluator)
         if count is None:
-            copies = [Copy(label, None, {"count": Value({"index": NOT_KNOWN})}, is_certain=False)]
+            copies = [BlockCopy(label, None, {"count": Value({"index": NOT_KNOWN})}, is_certain=False)]
         else:
-            copies = [Copy(label, number, {"count": Value({"index": Value(number)})}) for number in range(count)]
+            copies = [BlockCopy(label, number, {"count": Value({"index": Value(number)})}) for number in range(count)]
     elif "for_each" in block.attributes:
         copies = [
-            Copy(label, key.text, {"each": Value({"key": key, "value": item})}, not key.is_unknown)
+            BlockCopy(label, key.text, {"each": Value({"key": key, "value": item})}, not key.is_unknown)
             for key, item in _for_each_pairs(evaluator.once(block.attributes["for_each"]), evaluator, has_numbers=False)
         ]
     else:
-        copies = [Copy(label, is_certain=not block.is_open)]
+        copies = [BlockCopy(label, is_certain=not block.is_open)]
     evaluator.budget.spend(len(copies) * _STEPS_PER_COPY)
     if repetition := block.attributes.get("count") or block.attributes.get("for_each"):
         return [copy if copy.is_certain else replace(copy, unknown_count=evaluator.once(repetition)) for copy in copies]
@@ -122,7 +122,7 @@ def _is_too_many(count: int, evaluator: Evaluator) -> bool:
     return count > MAX_INSTANCES
 
 
-def collection(block: Block, copies: Sequence[Copy], values: Sequence[Value]) -> Value:
+def collection(block: Block, copies: Sequence[BlockCopy], values: Sequence[Value]) -> Value:
     """Return all instances of a block as expressions see them: one value, a list for `count`, or a map."""
     if "count" not in block.attributes and "for_each" not in block.attributes:
         return values[0]
@@ -136,7 +136,7 @@ def collection(block: Block, copies: Sequence[Copy], values: Sequence[Value]) ->
 class Instance(Lazy):
     """One instance of a resource or data source."""
 
-    def __init__(self, scope: ModuleEvaluator, block: Block, copy: Copy) -> None:
+    def __init__(self, scope: ModuleEvaluator, block: Block, copy: BlockCopy) -> None:
         self.scope = scope
         self.block = block
         self.copy = copy

@@ -111,7 +111,7 @@ class Modules:
         return file.read_with(_parse_file)
 
 
-def is_refused(repository: Repository, path: str) -> bool:
+def terraform_rejects(repository: Repository, path: str) -> bool:
     """Return whether Terraform also rejects a faulty file: the fault is its syntax, not its size or encoding."""
     file = repository.file(path)
     return file is not None and len(file.text) <= MAX_CHARACTERS and not is_installed(path)

@@ -17,7 +17,7 @@ _GENERAL = word_set("general label")
 
 
 @dataclass(frozen=True, slots=True)
-class Named:
+class NameSources:
     """All that a resource's name can be made from.
 
     `keys` are those of `count` and `for_each`. `physical` is the name in the cloud, which may have gaps.
@@ -33,7 +33,7 @@ class Named:
     """Whether it is in a remote module on the disk, whose labels are not the words of the team."""
 
 
-def names_of(resources: Sequence[Named]) -> list[str]:
+def names_of(resources: Sequence[NameSources]) -> list[str]:
     """Return a name for each resource: its first candidate that no other resource of its type has asked for.
 
     In each round, every resource without a name asks for its next candidate.
@@ -60,7 +60,7 @@ def names_of(resources: Sequence[Named]) -> list[str]:
     return names
 
 
-def _candidates(resource: Named, has_several_roots: bool) -> list[str]:
+def _candidates(resource: NameSources, has_several_roots: bool) -> list[str]:
     """Return the possible names of a resource, best first."""
 
     def is_meaningful(name: str) -> bool:

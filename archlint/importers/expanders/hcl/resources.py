@@ -17,7 +17,7 @@ from archlint.importers.expanders.hcl.kubernetes import MANIFEST_ATTRIBUTES, Man
 from archlint.importers.expanders.hcl.language.limits import LimitError
 from archlint.importers.expanders.hcl.language.syntax import Expression, ListOf, Literal
 from archlint.importers.expanders.hcl.language.values import GAP, NOT_KNOWN, Lazy, OpenMap, Unknown, Value
-from archlint.importers.expanders.hcl.naming import Named, names_of
+from archlint.importers.expanders.hcl.naming import NameSources, names_of
 from archlint.importers.expanders.hcl.providers import dotted
 from archlint.production import values as cloud_values
 from archlint.production.certainty import Guess
@@ -49,7 +49,7 @@ _NUMBERED = re.compile(r"\d+|(?<![a-z])[a-f]$")
 
 
 @dataclass(frozen=True, slots=True)
-class Evaluated:
+class EvaluatedResource:
     """An instance with its values, as plain data. `root` is the folder that is applied.
 
     `written_type` is as its block has it. `steps` are the calls that lead to it, and itself. Relative paths start in
@@ -98,7 +98,7 @@ def is_needed(instance: Instance) -> bool:
 
 def evaluated(
     instance: Instance, folder: str, root: str, region: str | None, project: str | None, aws_major: int
-) -> Evaluated:
+) -> EvaluatedResource:
     """Return an instance with all its attributes evaluated to plain data, and the provider's defaults added."""
     budget = instance.scope.budget
     entries = {}
@@ -117,7 +117,7 @@ def evaluated(
     _add_defaults(part, instance)
     if project and not part["project"] and not part.value.is_open:
         part.value.put("project", part.with_value(project))
-    return Evaluated(
+    return EvaluatedResource(
         id=instance.id,
         written_type=instance.type,
         is_data=instance.block.type == "data",
@@ -214,7 +214,7 @@ def _ignore_changes(instance: Instance) -> list[Expression]:
     return [entry for value in expressions for entry in (value.items if isinstance(value, ListOf) else (value,))]
 
 
-def _becomes_resource(instance: Evaluated) -> bool:
+def _becomes_resource(instance: EvaluatedResource) -> bool:
     """Return whether an instance is added to the cloud. Most data sources only refer to a resource, and are not."""
     # AWS's public SSM parameters identify machine images.
     is_public = instance.type == "aws_ssm_parameter" and (instance.body["name"].text() or "").startswith(
@@ -223,7 +223,7 @@ def _becomes_resource(instance: Evaluated) -> bool:
     return not instance.is_data or instance.type in _DESCRIBING or is_public
 
 
-def add_resources(instances: Sequence[Evaluated], cloud: Cloud) -> None:
+def add_resources(instances: Sequence[EvaluatedResource], cloud: Cloud) -> None:
     """Add the instances to the cloud as named resources, and point each data source to the one it looks up."""
     managed = [instance for instance in instances if _becomes_resource(instance)]
     groups = list(_group_instances(managed))
@@ -248,7 +248,7 @@ def _guess(instance: Instance) -> Guess | None:
     return Guess.STAND_IN if instance.scope.is_stand_in else None
 
 
-def _add_resource(group: Sequence[Evaluated], cloud: Cloud) -> Resource:
+def _add_resource(group: Sequence[EvaluatedResource], cloud: Cloud) -> Resource:
     """Add a group of equal instances to the cloud as one resource, and return it."""
     first, *others = group
     body = cloud_values.Value(first.body, cloud)
@@ -291,7 +291,7 @@ def _physical_name(body: cloud_values.Value) -> str | None:
     return next((text for name in names if (text := body.get(name).text())), None)
 
 
-def _name_sources(group: Sequence[Evaluated], resource: Resource) -> Named:
+def _name_sources(group: Sequence[EvaluatedResource], resource: Resource) -> NameSources:
     """Return the label, keys, physical name and modules from which a resource's name is chosen."""
     first = group[0]
     keys = [str(key) for _, key in first.steps if key] if len(group) == 1 else []
@@ -299,12 +299,12 @@ def _name_sources(group: Sequence[Evaluated], resource: Resource) -> Named:
     texts.append(resource.get("tags").get("Name").template())
     physical = next((text for text in texts if text), "") if len(group) == 1 else ""
     modules = tuple(label for label, _ in first.steps[:-1])
-    return Named(resource.type, first.label, tuple(keys), physical, modules, first.root, first.is_installed)
+    return NameSources(resource.type, first.label, tuple(keys), physical, modules, first.root, first.is_installed)
 
 
-def _group_instances(instances: Iterable[Evaluated]) -> Iterator[list[Evaluated]]:
+def _group_instances(instances: Iterable[EvaluatedResource]) -> Iterator[list[EvaluatedResource]]:
     """Yield the instances in groups that each become one component."""
-    groups: dict[object, list[Evaluated]] = {}
+    groups: dict[object, list[EvaluatedResource]] = {}
     for instance in instances:
         key: object = instance.id
         # Machines of one block that differ only in a number or a zone replace each other, so they are one component.

@@ -12,10 +12,10 @@ from archlint.importers.expanders.hcl.environment import Environment, spelling_i
 from archlint.importers.expanders.hcl.language.limits import Budget
 from archlint.importers.expanders.hcl.language.values import NOT_KNOWN, OpenMap, Value, as_text, walk_values
 from archlint.importers.expanders.hcl.modules import Module, Modules
-from archlint.importers.expanders.hcl.scope import Inputs, Scope
+from archlint.importers.expanders.hcl.scope import ModuleInputs, Scope
 from archlint.importers.expanders.hcl.sources import ModuleSources
-from archlint.importers.expanders.hcl.terragrunt import Configuration, Unit
-from archlint.importers.expanders.hcl.variable_files import Owners, VariableFiles, layered
+from archlint.importers.expanders.hcl.terragrunt import TerragruntFile, TerragruntUnit
+from archlint.importers.expanders.hcl.variable_files import VariableFileOwners, VariableFiles, layered
 from archlint.importers.selection.environments import names_environment
 from archlint.importers.selection.gaps import Gap
 from archlint.production.parts import Origin, SourceError, SourceFile
@@ -28,12 +28,12 @@ _KEY_OF_CALL = re.compile(r"^(inputs|terraform|include)\b|^[ \t]+(source)\b", re
 
 
 @dataclass(frozen=True, slots=True)
-class Survey:
+class TerraformSurvey:
     """All that one root module may know of the whole repository."""
 
     units: Mapping[str, str]
     """The file of each folder that has a unit."""
-    owners: Owners
+    owners: VariableFileOwners
     stacks: tuple[str, ...]
     """The configurations of Atmos."""
     spelling: str | None
@@ -52,7 +52,7 @@ class Survey:
 class RootScopes:
     """The scopes of a repository's root modules and units. Raises SourceError for an unreadable `--var-file`."""
 
-    def __init__(self, modules: Modules, survey: Survey, budget: Budget) -> None:
+    def __init__(self, modules: Modules, survey: TerraformSurvey, budget: Budget) -> None:
         self.repository = modules.repository
         self.modules = modules
         self.survey = survey
@@ -66,7 +66,7 @@ class RootScopes:
                     raise SourceError(file.name, fault)
         self._var_files = var_files
         self._var_file_values = layered(map(self.variable_files.values_in, var_files)) if var_files else None
-        self._configurations: dict[str, Configuration] = {}
+        self._configurations: dict[str, TerragruntFile] = {}
         self._scopes: dict[str, Scope | None] = {}
 
     def scope(self, folder: str) -> Scope | None:
@@ -82,12 +82,12 @@ class RootScopes:
             if (callee := self.sources.folder(folder, Value(block.text("source")))) != folder:
                 yield callee
 
-    def configuration(self, folder: str) -> Configuration:
+    def configuration(self, folder: str) -> TerragruntFile:
         """Return the cached Terragrunt configuration of the unit in a folder."""
         if folder not in self._configurations:
             environment = self._environment(folder, [self.survey.units[folder]])
-            unit = Unit(folder, self.modules, self.variable_files, self.budget, environment, self._outputs_of)
-            self._configurations[folder] = Configuration(unit, self.survey.units[folder], folder)
+            unit = TerragruntUnit(folder, self.modules, self.variable_files, self.budget, environment, self._outputs_of)
+            self._configurations[folder] = TerragruntFile(unit, self.survey.units[folder], folder)
         return self._configurations[folder]
 
     def _environment(self, folder: str, files: list[str]) -> Environment:
@@ -169,7 +169,7 @@ class RootScopes:
         }
         values = layered([set_by_pipelines, values, self._var_file_values or {}])
         sources = self.configuration(folder).written_inputs if folder in self.survey.units else ()
-        inputs = Inputs(
+        inputs = ModuleInputs(
             {name: partial(values.__getitem__, name) for name in values}, isinstance(values, OpenMap), sources
         )
         folders = (folder,) if module.folder is None else (module.folder, folder)

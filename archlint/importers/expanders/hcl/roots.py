@@ -10,11 +10,11 @@ from archlint.importers.expanders.hcl.environment import allowed_environments, p
 from archlint.importers.expanders.hcl.language.limits import Budget
 from archlint.importers.expanders.hcl.language.values import as_plain_data
 from archlint.importers.expanders.hcl.modules import Modules
-from archlint.importers.expanders.hcl.root_scopes import ROOT, UNIT, RootScopes, Survey
-from archlint.importers.expanders.hcl.variable_files import Owners
+from archlint.importers.expanders.hcl.root_scopes import ROOT, UNIT, RootScopes, TerraformSurvey
+from archlint.importers.expanders.hcl.variable_files import VariableFileOwners
 from archlint.importers.selection.candidates import Evidence
 from archlint.importers.selection.environments import read_path
-from archlint.importers.selection.evidence import Restricted, UncalledModule
+from archlint.importers.selection.evidence import RestrictedToEnvironments, UncalledModule
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.words import word_set
 from archlint.records import replace
@@ -23,7 +23,7 @@ _LIBRARIES = word_set("folder of modules")
 _STATE_KEYS = ("key", "prefix")
 
 
-class Roots:
+class TerraformRoots:
     """The root modules and units of a repository. `survey` has those of the wanted environment; others are recorded."""
 
     def __init__(self, repository: Repository) -> None:
@@ -34,8 +34,8 @@ class Roots:
         self._folders = list(filter(self._is_module, folders))
         self._units = {posixpath.dirname(path): path for path in repository.named(*UNIT_FILES)}
         spelling = spelling_in(repository, repository.named("*.hcl", *MODULE_FILES)) if self._units else None
-        owners = Owners.among(repository, {*self._folders, *self._units})
-        survey = Survey(self._units, owners, tuple(repository.named("atmos.yaml")), spelling)
+        owners = VariableFileOwners.among(repository, {*self._folders, *self._units})
+        survey = TerraformSurvey(self._units, owners, tuple(repository.named("atmos.yaml")), spelling)
         self._scopes = RootScopes(self.modules, survey, self.budget)
         wanted = tuple(self._wanted_folders())
         has_pipelines = wanted and not repository.inventory.choice.var_files
@@ -70,10 +70,13 @@ class Roots:
         roots = [folder for folder in uncalled_folders if folder in candidates]
         units = [unit for unit in units if not self._scopes.configuration(unit).is_skipped]
         evidence = Evidence(self._contents, variables=self._plain_words)
-        roots = self.repository.select(roots, ROOT, evidence)
-        restricted = (Restricted(folder, ROOT, allowed_environments(self.modules.module(folder))) for folder in roots)
+        roots = self.repository.rejected_among(roots, ROOT, evidence)
+        restricted = (
+            RestrictedToEnvironments(folder, ROOT, allowed_environments(self.modules.module(folder)))
+            for folder in roots
+        )
         roots = [root.path for root in self.repository.keep(restricted)]
-        return [*roots, *self.repository.select(units, UNIT, evidence)]
+        return [*roots, *self.repository.rejected_among(units, UNIT, evidence)]
 
     def _is_module(self, folder: str) -> bool:
         """Return whether a folder has more than variables and providers, which other modules may only link to."""

@@ -9,7 +9,7 @@ from functools import cache, partial
 
 from archlint.importers.expanders.hcl.deployment import Deployment
 from archlint.importers.expanders.hcl.disk import absolute
-from archlint.importers.expanders.hcl.instances import Body, Copy, Instance, ModuleEvaluator, collection, copies_of
+from archlint.importers.expanders.hcl.instances import BlockCopy, Body, Instance, ModuleEvaluator, collection, copies_of
 from archlint.importers.expanders.hcl.language.expressions import NO_NAMES
 from archlint.importers.expanders.hcl.language.limits import MAX_MODULE_DEPTH, LimitError
 from archlint.importers.expanders.hcl.language.syntax import Attribute, Block
@@ -24,7 +24,7 @@ from archlint.importers.expanders.hcl.language.values import (
     text_with_tokens,
     with_tokens_as_text,
 )
-from archlint.importers.expanders.hcl.modules import Module, is_refused
+from archlint.importers.expanders.hcl.modules import Module, terraform_rejects
 from archlint.importers.expanders.hcl.sources import likely_module, our_modules
 from archlint.importers.reading.tokens import is_set_by_pipeline
 from archlint.importers.selection.environments import names_environment
@@ -37,7 +37,7 @@ _NOT_THE_MAIN_RESOURCE = re.compile("security_group|role|iam|kms|log|subnet|secr
 
 
 @dataclass(frozen=True, slots=True)
-class Inputs:
+class ModuleInputs:
     """The input values of a module. With `is_open` there may be more, so a variable's default is not certain."""
 
     values: Mapping[str, Callable[[], Value]]
@@ -47,11 +47,11 @@ class Inputs:
 
 
 @dataclass(frozen=True, slots=True)
-class Call:
+class ModuleCall:
     """One instance of a `module` block. The `child` of one that `is_missing` is a guess from its name, or None."""
 
     block: Block
-    calls: tuple[Copy, ...]
+    calls: tuple[BlockCopy, ...]
     """From the root module down to this one."""
     origin: Origin
     body: Body
@@ -60,7 +60,7 @@ class Call:
     is_missing: bool
 
     @property
-    def copy(self) -> Copy:
+    def copy(self) -> BlockCopy:
         """Return the label and key of this call."""
         return self.calls[-1]
 
@@ -83,7 +83,12 @@ class Namespace(Lazy):
 
 class Scope(ModuleEvaluator):
     def __init__(
-        self, deployment: Deployment, module: Module, inputs: Inputs, origin: Origin, calls: tuple[Copy, ...] = ()
+        self,
+        deployment: Deployment,
+        module: Module,
+        inputs: ModuleInputs,
+        origin: Origin,
+        calls: tuple[BlockCopy, ...] = (),
     ) -> None:
         super().__init__(deployment, origin, calls)
         self.module = module
@@ -92,13 +97,13 @@ class Scope(ModuleEvaluator):
         self._variables: dict[str, Value] = {}
         self._values: dict[tuple[str, ...], Value] = {}
         self._instances: dict[tuple[str, ...], list[Instance]] = {}
-        self._children: dict[tuple[str, ...], list[Call]] = {}
+        self._children: dict[tuple[str, ...], list[ModuleCall]] = {}
         self._namespace = cache(self._new_namespace)
         self.outputs = Value(Namespace(self._output, [block.labels[0] for block in module.of("output")]))
         """An object that evaluates the module's outputs on demand."""
         for path, fault in module.faults:
             deployment.repository.skip(
-                Gap(path, "Terraform file", fault, is_refused=is_refused(deployment.repository, path))
+                Gap(path, "Terraform file", fault, is_rejected=terraform_rejects(deployment.repository, path))
             )
 
     def name(self, name: str) -> Value:
@@ -125,7 +130,7 @@ class Scope(ModuleEvaluator):
                 return NOT_KNOWN
         return Value(Namespace(partial(self._block, "resource", name)))
 
-    def members(self) -> Iterator[Instance | Call]:
+    def members(self) -> Iterator[Instance | ModuleCall]:
         """Yield the resources, data sources and module calls of this module itself."""
         for block in self.module.of("resource", "data", labels=2):
             self._block(block.type, *block.labels)
@@ -231,7 +236,7 @@ class Scope(ModuleEvaluator):
         self._instances[key] = [Instance(self, block, copy) for copy in copies]
         return collection(block, copies, [instance.value for instance in self._instances[key]])
 
-    def _call_module(self, key: tuple[str, ...], block: Block, copy: Copy) -> Value:
+    def _call_module(self, key: tuple[str, ...], block: Block, copy: BlockCopy) -> Value:
         """Record one call of a module, and return its outputs, or an unknown value if the module is not found."""
         if len(self.calls) >= MAX_MODULE_DEPTH:
             raise LimitError(f"modules are nested more than {MAX_MODULE_DEPTH} levels deep")
@@ -251,9 +256,9 @@ class Scope(ModuleEvaluator):
         child = None
         if (module := read_module or likely_module(source)) is not None:
             inputs = {name: partial(body.get, name) for name in body.names() if name not in MODULE_META_ARGUMENTS}
-            child = Scope(self.deployment, module, Inputs(inputs, body.is_open), origin, (*self.calls, copy))
+            child = Scope(self.deployment, module, ModuleInputs(inputs, body.is_open), origin, (*self.calls, copy))
             child.call_origins = tuple(dict.fromkeys((*self.call_origins, origin)))
             child.is_guess = self.is_guess or read_module is None
-        call = Call(block, (*self.calls, copy), origin, body, source, child, read_module is None)
+        call = ModuleCall(block, (*self.calls, copy), origin, body, source, child, read_module is None)
         self._children.setdefault(key, []).append(call)
         return NOT_KNOWN if child is None else child.outputs

@@ -7,14 +7,14 @@ from collections.abc import Iterator
 from archlint.files.paths import with_slashes
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
 from archlint.importers.expanders.hcl.instances import Body, Instance
-from archlint.importers.expanders.hcl.scope import Call, Scope
+from archlint.importers.expanders.hcl.scope import ModuleCall, Scope
 from archlint.importers.expanders.hcl.sources import words_of_module
 from archlint.importers.selection.environments import names_environment
 from archlint.importers.selection.evidence import Member
 from archlint.importers.selection.names import runs_nothing
 
 
-def wanted_members(root: Scope) -> list[Instance | Call]:
+def wanted_members(root: Scope) -> list[Instance | ModuleCall]:
     """Return the resources and calls of the wanted environment, and all data sources, at any depth."""
     members = dict(_members(root, None))
     selected = set(root.repository.keep(member for member, source in members.items() if source.block.type != "data"))
@@ -23,20 +23,20 @@ def wanted_members(root: Scope) -> list[Instance | Call]:
     ]
 
 
-def _members(scope: Scope, parent: Member | None) -> Iterator[tuple[Member, Instance | Call]]:
+def _members(scope: Scope, parent: Member | None) -> Iterator[tuple[Member, Instance | ModuleCall]]:
     """Yield each allowed resource, data source and call at any depth, after its description for selection."""
     for source in scope.members():
         path = scope.repository.path_of(source.origin.file)
         if scope.repository.allows(path):
             member = _member(source, path, parent)
             yield member, source
-            if isinstance(source, Call) and source.child is not None:
+            if isinstance(source, ModuleCall) and source.child is not None:
                 yield from _members(source.child, member)
 
 
-def _member(source: Instance | Call, path: str, parent: Member | None) -> Member:
+def _member(source: Instance | ModuleCall, path: str, parent: Member | None) -> Member:
     """Return the description of a resource or call from which selection decides its environment."""
-    if isinstance(source, Call):
+    if isinstance(source, ModuleCall):
         sort = with_slashes(source.source.text or "").partition("?")[0]
         runs = source.child is None and not runs_nothing(words_of_module(source.source))
         names = list(filter(names_environment, source.block.attributes))

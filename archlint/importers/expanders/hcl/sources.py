@@ -12,7 +12,7 @@ from itertools import chain, filterfalse, groupby
 from archlint.files.paths import is_absolute, with_slashes
 from archlint.importers.drafting.resource_kinds import KINDS
 from archlint.importers.expanders.hcl.disk import path_from
-from archlint.importers.expanders.hcl.installed import Installed
+from archlint.importers.expanders.hcl.installed import InstalledModules
 from archlint.importers.expanders.hcl.language.parsing import parse
 from archlint.importers.expanders.hcl.language.syntax import Block
 from archlint.importers.expanders.hcl.language.values import Unknown, Value
@@ -49,7 +49,7 @@ class ModuleSources:
     def __init__(self, modules: Modules) -> None:
         self._modules = modules
         self._repository = modules.repository
-        self._installed: dict[str, Installed] = {}
+        self._installed: dict[str, InstalledModules] = {}
 
     def module(self, folder: str, source: Value) -> Module | None:
         """Return the module of a source, from the repository or from archlint's known modules, or None."""
@@ -64,7 +64,7 @@ class ModuleSources:
         If another source or version is installed, that is recorded.
         """
         if root not in self._installed:
-            self._installed[root] = Installed(self._repository, root)
+            self._installed[root] = InstalledModules(self._repository, root)
         call = calls, source.text or "", version.text or ""
         if self._installed[root].has_other(*call):
             reason = f"a different version of module '{'.'.join(calls)}' is installed"

@@ -34,7 +34,7 @@ READ_CONFIG = "read_terragrunt_config"
 
 
 @dataclass(frozen=True, slots=True)
-class Unit:
+class TerragruntUnit:
     """The context of one unit. `outputs_of` returns the outputs of the unit in another folder."""
 
     folder: str
@@ -45,13 +45,15 @@ class Unit:
     outputs_of: Callable[[str], Value]
 
 
-class Configuration(FileReader):
+class TerragruntFile(FileReader):
     """One Terragrunt file as one unit sees it.
 
     Its functions start in `folder`. `child` is the file that includes it.
     """
 
-    def __init__(self, unit: Unit, path: str, folder: str, child: Configuration | None = None, depth: int = 0) -> None:
+    def __init__(
+        self, unit: TerragruntUnit, path: str, folder: str, child: TerragruntFile | None = None, depth: int = 0
+    ) -> None:
         super().__init__(unit.budget, unit.modules.repository, (folder, posixpath.dirname(path)))
         self.path_of_file = path
         self._unit = unit
@@ -60,7 +62,7 @@ class Configuration(FileReader):
         self._depth = depth
         self.body, self.fault = unit.modules.read(path)
         self._file = Module(None, [self.body])
-        self._parents: dict[int, Configuration | None] = {}
+        self._parents: dict[int, TerragruntFile | None] = {}
 
     @property
     def source(self) -> Value:
@@ -77,7 +79,7 @@ class Configuration(FileReader):
         return any(value.data is True for value in (self._attribute(self.body, "skip"), *conditions))
 
     @property
-    def included(self) -> list[Configuration]:
+    def included(self) -> list[TerragruntFile]:
         """Return the included files that were found."""
         return [parent for _, parent in self._includes if parent is not None]
 
@@ -178,12 +180,12 @@ class Configuration(FileReader):
         """Return the value of a block's attribute as this file evaluates it, or null if it is not set."""
         return self.once(block.attributes[name]) if name in block.attributes else NULL
 
-    def _blocks(self, type: str) -> list[tuple[Configuration, Block]]:
+    def _blocks(self, type: str) -> list[tuple[TerragruntFile, Block]]:
         """Return the blocks of a type, each with its file: first from the included files, then from this one."""
         return [(file, block) for file in (*self.included, self) for block in file.body.of(type)]
 
     @property
-    def _includes(self) -> list[tuple[Block, Configuration | None]]:
+    def _includes(self) -> list[tuple[Block, TerragruntFile | None]]:
         """Return each `include` block with its file, or with None if that is not found."""
         # Terragrunt includes only one level.
         blocks = list(self.body.of("include")) if self._child is None else []
@@ -194,14 +196,14 @@ class Configuration(FileReader):
                 self.budget.has_unknown_path |= written_path.is_unknown
                 path = self.path(written_path.text or "")
                 if path is not None and self.repository.is_file(path):
-                    self._parents[index] = Configuration(self._unit, path, self._folder, self, self._depth)
+                    self._parents[index] = TerragruntFile(self._unit, path, self._folder, self, self._depth)
         return [(block, self._parents[index]) for index, block in enumerate(blocks)]
 
-    def _read_other_file(self, path: str, folder: str, child: Configuration | None) -> Configuration:
+    def _read_other_file(self, path: str, folder: str, child: TerragruntFile | None) -> TerragruntFile:
         """Return another Terragrunt file for this unit. Raises LimitError if files read each other too deeply."""
         if self._depth >= MAX_MODULE_DEPTH:
             raise LimitError(f"Terragrunt file references are nested more than {MAX_MODULE_DEPTH} levels deep")
-        return Configuration(self._unit, path, folder, child, self._depth + 1)
+        return TerragruntFile(self._unit, path, folder, child, self._depth + 1)
 
     def _include(self, name: str) -> Value:
         """Return `include.NAME`: the included file with that label, or that attribute of an unnamed one."""

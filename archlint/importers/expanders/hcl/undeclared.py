@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from archlint.importers.expanders.hcl.language import syntax
 from archlint.importers.expanders.hcl.language.syntax import Attribute, Block, Expression, For, Index, Literal, Name
 from archlint.importers.expanders.hcl.modules import Module
-from archlint.importers.expanders.hcl.scope import MODULE_META_ARGUMENTS, Call, Scope
+from archlint.importers.expanders.hcl.scope import MODULE_META_ARGUMENTS, ModuleCall, Scope
 from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.repository import Repository
 from archlint.production.parts import Origin
@@ -24,7 +24,7 @@ def report_undeclared(scope: Scope, *, is_unit: bool = False) -> None:
     """Record the undeclared names and wrong inputs of a module, and of the modules that it calls."""
     if not _is_fully_parsed(scope.module):
         return
-    calls = [member for member in scope.members() if isinstance(member, Call)]
+    calls = [member for member in scope.members() if isinstance(member, ModuleCall)]
     # Terragrunt adds files to the module of a unit, so that module is not checked.
     if not is_unit:
         _report_faults(scope.module, calls, scope.repository)
@@ -32,13 +32,13 @@ def report_undeclared(scope: Scope, *, is_unit: bool = False) -> None:
         report_undeclared(child)
 
 
-def _report_faults(module: Module, calls: list[Call], repository: Repository) -> None:
+def _report_faults(module: Module, calls: list[ModuleCall], repository: Repository) -> None:
     """Record the first undeclared name of a module, and the first wrong input of each of its calls."""
     # Record one gap per folder. If a script generates one of its files, a further undeclared name then isn't new.
     if first := next(_undeclared_names(module), None):
         origin, name = first
         reason = f"`{name}` is used in {posixpath.basename(origin.file.name)} but not declared"
-        repository.skip(Gap(module.folder or "", _FORM, reason, is_refused=True, subject=name, fed_by=frozenset()))
+        repository.skip(Gap(module.folder or "", _FORM, reason, is_rejected=True, subject=name, fed_by=frozenset()))
     for call in calls:
         if misfit := next(_input_problems(call), None):
             path = repository.path_of(call.origin.file)
@@ -47,7 +47,7 @@ def _report_faults(module: Module, calls: list[Call], repository: Repository) ->
                     path,
                     _FORM,
                     f"module '{call.copy.label}' {misfit}",
-                    is_refused=True,
+                    is_rejected=True,
                     subject=call.copy.label,
                     fed_by=frozenset(),
                 )
@@ -59,7 +59,7 @@ def _is_fully_parsed(module: Module) -> bool:
     return module.folder is not None and not module.faults and not any(body.is_open for body in module.bodies)
 
 
-def _input_problems(call: Call) -> Iterator[str]:
+def _input_problems(call: ModuleCall) -> Iterator[str]:
     """Yield a message for each required input that a call omits, and each input that its module does not have."""
     # Only local paths are checked: a git source may name another commit than the one that is read.
     is_local = (call.source.text or "").startswith(".")

@@ -25,9 +25,9 @@ from archlint.importers.expanders.hcl.language.values import (
     without_gaps,
 )
 from archlint.importers.expanders.hcl.provenance import DECODERS, Lookup, count_matters, trace
-from archlint.importers.expanders.hcl.scope import Call, Scope
+from archlint.importers.expanders.hcl.scope import ModuleCall, Scope
 from archlint.importers.expanders.hcl.selected_lines import extent_in_hcl
-from archlint.importers.expanders.hcl.terragrunt import READ_CONFIG, Configuration
+from archlint.importers.expanders.hcl.terragrunt import READ_CONFIG, TerragruntFile
 from archlint.importers.expanders.hcl.undrafted import is_undrafted
 from archlint.importers.expanders.possible_files import possible_files
 from archlint.importers.reading.extents import (
@@ -48,11 +48,11 @@ _HCL_READERS = {READ_CONFIG: (".hcl",), "read_tfvars_file": (".tfvars", ".tfvars
 """Terragrunt's functions that read a file, each with the endings of such files."""
 
 
-def skip_unknown_inputs(members: Iterable[Instance | Call], root: Scope) -> None:
+def skip_unknown_inputs(members: Iterable[Instance | ModuleCall], root: Scope) -> None:
     """Record what feeds the unknown manifest sections of a root module, and the files that its unknown paths name."""
     files = _UnknownFiles(root, root.origin)
     for member in members:
-        if isinstance(member, Call):
+        if isinstance(member, ModuleCall):
             if member.is_missing or (member.child and member.child.is_stand_in):
                 _skip_unknown_files(member, files, is_component=True)
         elif member.block.type == "resource":
@@ -61,7 +61,7 @@ def skip_unknown_inputs(members: Iterable[Instance | Call], root: Scope) -> None
                 _skip_unknown_sections(member)
 
 
-def skip_unknown_files_of_unit(unit: Configuration, origin: Origin) -> None:
+def skip_unknown_files_of_unit(unit: TerragruntFile, origin: Origin) -> None:
     """Record the files that a Terragrunt unit may pass to a remote module through an unknown path."""
     values = [value for inputs in unit.written_inputs for _, value in _unknown_parts(inputs, ("inputs",))]
     lines = _UnknownFiles(unit, origin).extent(values)
@@ -73,11 +73,11 @@ def _is_component(type: str) -> bool:
     return count_matters(type) or is_for_cluster(type) or is_undrafted(type) or type == TASK_DEFINITION
 
 
-def _skip_unknown_files(member: Instance | Call, files: _UnknownFiles, *, is_component: bool) -> None:
+def _skip_unknown_files(member: Instance | ModuleCall, files: _UnknownFiles, *, is_component: bool) -> None:
     """Record the files that a component or a safeguard may read through an unknown path."""
     if not files.reader.budget.has_unknown_path:
         return
-    copies = member.calls if isinstance(member, Call) else (*member.scope.calls, member.copy)
+    copies = member.calls if isinstance(member, ModuleCall) else (*member.scope.calls, member.copy)
     counts = [copy.unknown_count for copy in copies if copy.unknown_count and is_component]
     lines = files.extent(counts, (ONLY_KEYS,))
     for name, argument in member.body.evaluated.items():
@@ -121,7 +121,7 @@ def _is_whole_file(value: Value) -> bool:
     return value.origin is not None and value.text == value.origin.file.text
 
 
-def _skip(member: Instance | Call, reason: str, lines: Extent, repository: Repository) -> None:
+def _skip(member: Instance | ModuleCall, reason: str, lines: Extent, repository: Repository) -> None:
     if lines:
         path = repository.path_of(member.origin.file)
         repository.skip(Gap(path, "", reason, VARIABLES_ADVICE, name=".".join(member.block.labels), fed_by=lines))

@@ -8,9 +8,9 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from archlint.importers.expanders.hcl.language.expressions import Evaluator
 from archlint.importers.expanders.hcl.language.limits import Budget, LimitError
 from archlint.importers.expanders.hcl.language.values import NOT_KNOWN, OpenMap, Value, value_of_part
-from archlint.importers.expanders.hcl.modules import Module, Modules, is_refused
+from archlint.importers.expanders.hcl.modules import Module, Modules, terraform_rejects
 from archlint.importers.selection.environments import names_environment, read_path, words_of
-from archlint.importers.selection.evidence import Restricted
+from archlint.importers.selection.evidence import RestrictedToEnvironments
 from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.given_values import replaces_search
 from archlint.importers.selection.purposes import purpose_of
@@ -36,7 +36,7 @@ class _Constants(Evaluator):
 
 
 @dataclass(frozen=True, slots=True)
-class Owners:
+class VariableFileOwners:
     """The module or unit that each variable file belongs to.
 
     `of` maps each file to the nearest such folder above it. `names` are the words of the names of these folders.
@@ -46,7 +46,7 @@ class Owners:
     names: Collection[tuple[str, ...]]
 
     @classmethod
-    def among(cls, repository: Repository, folders: Collection[str]) -> Owners:
+    def among(cls, repository: Repository, folders: Collection[str]) -> VariableFileOwners:
         """Return the owner of each variable file of the repository: the nearest of these folders above it."""
         paths = (
             path for path in repository.named(*VARIABLE_FILES) if _NOT_VALUES.isdisjoint(_words_of_path(path)[-3:])
@@ -56,7 +56,7 @@ class Owners:
 
 
 class VariableFiles:
-    def __init__(self, modules: Modules, owners: Owners, budget: Budget) -> None:
+    def __init__(self, modules: Modules, owners: VariableFileOwners, budget: Budget) -> None:
         self._modules = modules
         self._repository = modules.repository
         self._owners = owners.of
@@ -110,7 +110,7 @@ class VariableFiles:
         if read_path(self._repository.name_of(path)).label is not None:
             return True
         environments = [value.text or "" for name, value in self.values_of(path).items() if names_environment(name)]
-        return self._repository.keeps(Restricted(path, "Terraform variable file", environments))
+        return self._repository.keeps(RestrictedToEnvironments(path, "Terraform variable file", environments))
 
     def _is_for(self, path: str, folder: str, module: Module, *, is_own: bool) -> bool:
         """Return whether a variable file may be meant for the root module in a folder. `is_own`: it lies below it."""
@@ -134,11 +134,11 @@ class VariableFiles:
         """Record each of these variable files that cannot be read or parsed."""
         for path in paths:
             if fault := self._modules.read(path)[1]:
-                is_invalid = is_refused(self._repository, path)
+                is_invalid = terraform_rejects(self._repository, path)
                 is_secret = not is_invalid and is_auxiliary("file", posixpath.basename(path))
                 advice = "replace it with a readable copy before the check"
                 self._repository.skip(
-                    Gap(path, "variable file", fault, advice, is_refused=is_invalid, is_secret=is_secret)
+                    Gap(path, "variable file", fault, advice, is_rejected=is_invalid, is_secret=is_secret)
                 )
 
     def values_of(self, path: str) -> dict[str, Value]:

@@ -55,7 +55,7 @@ def text_of(chart: Chart, name: str) -> str:
     return file.text
 
 
-class Files:
+class ChartFiles:
     """The files of one chart. Each is read when a template asks for it, and is recorded in `read`."""
 
     def __init__(self, chart: Chart, budget: Budget, read: dict[tuple[Chart, str], str]) -> None:

@@ -98,7 +98,7 @@ class ChartLoader:
                 form,
                 error.cause if error else "it is encrypted",
                 advice,
-                is_refused=is_invalid,
+                is_rejected=is_invalid,
                 is_secret=is_secret,
             )
         )

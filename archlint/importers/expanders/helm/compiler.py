@@ -29,7 +29,7 @@ from archlint.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)
-class Stop:
+class HelmStop:
     """Why Helm would stop. `key` is the missing value, if known. `message` is the chart's own, and is never shown."""
 
     reason: str
@@ -46,7 +46,7 @@ class Host(Protocol):
     hidden: list[Part]
     """The template lines and values of safeguards that such conditions hide."""
 
-    def stop(self, stop: Stop) -> None:
+    def stop(self, stop: HelmStop) -> None:
         """Record that Helm would stop here. Rendering continues, because the pipeline may give what is missing."""
 
     def call(self, name: str, arguments: list[Any]) -> object: ...
@@ -73,7 +73,7 @@ _MAX_GUESSES = 4
 _KEY = re.compile(r"[\w./-]{1,300}(?=:)")
 
 
-class Lines:
+class TemplateLines:
     """The origins of the lines of a template."""
 
     def __init__(self, file: SourceFile) -> None:
@@ -102,7 +102,7 @@ class Lines:
 class Compiler:
     """Compiles one template or definition. Without `lines`, as for `tpl`, its text has no origins."""
 
-    def __init__(self, lines: Lines | None) -> None:
+    def __init__(self, lines: TemplateLines | None) -> None:
         self._lines = lines
         self._scope = {"$": 0}
         self._variable_count = 1
@@ -291,7 +291,7 @@ def _checked_as_required(message: Expression, value: Expression, node: nodes.Ter
         """Return the value, and report a stop of Helm if it is missing or empty."""
         result = value(frame, dot)
         if result is None or result == "":
-            frame.host.stop(Stop(reason, name.removeprefix("Values."), str(message(frame, dot))))
+            frame.host.stop(HelmStop(reason, name.removeprefix("Values."), str(message(frame, dot))))
         return result
 
     return run
@@ -372,10 +372,10 @@ def _field_expression(start: Expression, fields: Sequence[str], arguments: Seque
                 continue
             if value is None and is_from_values and fields[position - 2] != "global":
                 reason = f"reads a field of `.{'.'.join(fields[: position - 1])}`, which has no value"
-                frame.host.stop(Stop(reason, ".".join(fields).removeprefix("Values.")))
+                frame.host.stop(HelmStop(reason, ".".join(fields).removeprefix("Values.")))
             if not isinstance(value, dict):
                 if (is_from_values or field == "Values") and value and not is_unknown(value):
-                    frame.host.stop(Stop(f"reads `.{'.'.join(fields[:position])}` from a value that isn't a map"))
+                    frame.host.stop(HelmStop(f"reads `.{'.'.join(fields[:position])}` from a value that isn't a map"))
                 return value if is_unknown(value) else MISSING
             is_from_values = place_of(value) is not None
             if isinstance(value, Table) and field in value.methods:

@@ -37,7 +37,7 @@ class Fault:
     """The reason why a text is not a template."""
 
     reason: str
-    is_refused: bool
+    is_rejected: bool
 
 
 @lru_cache(maxsize=4096)
@@ -50,10 +50,10 @@ def parse(text: str, functions: frozenset[str]) -> nodes.ParsedTemplate | Fault:
         return parse_template(text, functions=functions, limits=_LIMITS)
     except TemplateSyntaxError as error:
         if "limit" not in str(error):
-            return Fault(f"line {error.line} has invalid Helm template syntax", is_refused=True)
+            return Fault(f"line {error.line} has invalid Helm template syntax", is_rejected=True)
     except (ValueError, RecursionError):
         pass
-    return Fault("it is too long or nested too deeply", is_refused=False)
+    return Fault("it is too long or nested too deeply", is_rejected=False)
 
 
 def number(text: str) -> object:

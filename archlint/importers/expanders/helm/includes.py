@@ -18,7 +18,7 @@ MAX_CONTEXT_ENTRIES = 30
 """A larger context costs more to compare than the cache may save."""
 
 
-class Includes:
+class IncludeCache:
     """A cache of included texts. A text is valid while the context has the same entries, unchanged inside."""
 
     def __init__(self, context: dict[str, object]) -> None:

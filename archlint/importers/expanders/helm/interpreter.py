@@ -9,10 +9,10 @@ from typing import Any
 
 from archlint.importers.expanders.helm import functions
 from archlint.importers.expanders.helm.budget import MAX_NESTING, Budget, LimitError
-from archlint.importers.expanders.helm.compiler import Compiler, Frame, Lines, Statement, Stop
+from archlint.importers.expanders.helm.compiler import Compiler, Frame, HelmStop, Statement, TemplateLines
 from archlint.importers.expanders.helm.conditions import either
 from archlint.importers.expanders.helm.gotpl_library import Fault, nodes, parse
-from archlint.importers.expanders.helm.includes import CHANGING, MAX_CONTEXT_ENTRIES, NAME_OF_TEMPLATE, Includes
+from archlint.importers.expanders.helm.includes import CHANGING, MAX_CONTEXT_ENTRIES, NAME_OF_TEMPLATE, IncludeCache
 from archlint.importers.expanders.helm.output import Output
 from archlint.importers.expanders.helm.traced import MISSING, Text, is_unknown, joined, place_of, text_at, traced
 from archlint.importers.reading.expanded import placed
@@ -22,7 +22,7 @@ from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceFile
 class Body:
     """A template or one of its definitions, compiled when it is first run."""
 
-    def __init__(self, tree: nodes.ListNode, lines: Lines | None) -> None:
+    def __init__(self, tree: nodes.ListNode, lines: TemplateLines | None) -> None:
         self._tree = tree
         self._lines = lines
 
@@ -43,7 +43,7 @@ class Template:
         self.reads_name = NAME_OF_TEMPLATE.search(text) is not None
         self.fault = parsed if isinstance(parsed, Fault) else None
         tree = None if isinstance(parsed, Fault) else parsed
-        lines = Lines(file) if file else None
+        lines = TemplateLines(file) if file else None
         self.body = Body(tree.root, lines) if tree else None
         self.definitions = {node.name: Body(node.body, lines) for node in tree.definitions} if tree else {}
 
@@ -103,17 +103,21 @@ class Interpreter:
     """Runs the templates of one release. `fallback` is the origin of values that have no other."""
 
     def __init__(
-        self, templates: Templates, definitions: Mapping[str, Body], fallback: Part, includes: Includes | None = None
+        self,
+        templates: Templates,
+        definitions: Mapping[str, Body],
+        fallback: Part,
+        includes: IncludeCache | None = None,
     ) -> None:
         self.budget = templates.budget
         self.misses_helper = False
         self.guesses = 0
         self.guessed: list[str] = []
         self.hidden: list[Part] = []
-        self.stops: dict[Stop, None] = {}
+        self.stops: dict[HelmStop, None] = {}
         self._templates = templates
         self._fallback = fallback
-        self._includes = includes or Includes({})
+        self._includes = includes or IncludeCache({})
         self._definitions = [definitions]
         self._depth = 0
 
@@ -134,14 +138,14 @@ class Interpreter:
         if name in ("fromYaml", "fromYamlArray") and len(arguments) == 1:
             return self._from_yaml(arguments[0], dict if name == "fromYaml" else list)
         if name == "fail":
-            self.stop(Stop("calls `fail` with these values", message=str(arguments[:1])))
+            self.stop(HelmStop("calls `fail` with these values", message=str(arguments[:1])))
         if name == "set" and self.guesses and len(arguments) == 3 and isinstance(arguments[0], dict):
             arguments[2] = either(arguments[2], arguments[0].get(str(arguments[1])))
         if name in CHANGING:
             self._includes.before(name, arguments)
         return functions.call(name, arguments, self.budget)
 
-    def stop(self, stop: Stop) -> None:
+    def stop(self, stop: HelmStop) -> None:
         """Record a reason for which Helm would stop, unless it is under an undecided condition."""
         if not self.guesses:
             self.stops[stop] = None
@@ -190,7 +194,7 @@ class Interpreter:
                 return self._run(definitions[name], dot)
         self.misses_helper = True
         if isinstance(name, str) and not is_unknown(name):
-            self.stop(Stop("uses an undefined helper template"))
+            self.stop(HelmStop("uses an undefined helper template"))
         return UNKNOWN_TEXT
 
     def _tpl(self, text: object, dot: object) -> object:

@@ -21,7 +21,7 @@ _SEARCH_DEPTH = 3
 
 
 @dataclass(frozen=True, slots=True)
-class Pulled:
+class PulledChart:
     """A pulled chart. `path` is from the root of the repository, and may lead out of it."""
 
     path: str
@@ -44,7 +44,7 @@ class PulledCharts:
         """Return whether a chart with this name was pulled, in any version."""
         return name in self._by_name
 
-    def find(self, name: str, constraint: str) -> Pulled | None:
+    def find(self, name: str, constraint: str) -> PulledChart | None:
         """Return the latest pulled chart with this name whose version fits a version or range, or None."""
         fitting = (chart for chart in self._by_name.get(name, ()) if fits_version(chart.version, constraint))
         return max(
@@ -52,9 +52,9 @@ class PulledCharts:
         )
 
     @cached_property
-    def _by_name(self) -> dict[str, list[Pulled]]:
+    def _by_name(self) -> dict[str, list[PulledChart]]:
         """Read all pulled charts and return them by name. An unreadable one gets a note."""
-        charts: dict[str, list[Pulled]] = {}
+        charts: dict[str, list[PulledChart]] = {}
         for place in (place for folder in self._folders for place in self._chart_paths(folder, _SEARCH_DEPTH)):
             try:
                 files = self._files(place)
@@ -65,7 +65,7 @@ class PulledCharts:
                     f"skipped {os.path.basename(place)} in `--charts` because {cause}", kind="unread-chart"
                 )
                 continue
-            chart = Pulled(self._path_of(place), metadata["version"].text() or "", files)
+            chart = PulledChart(self._path_of(place), metadata["version"].text() or "", files)
             charts.setdefault(metadata["name"].text() or "", []).append(chart)
         return charts
 

@@ -20,7 +20,7 @@ from archlint.importers.expanders.helm.values import hidden_layer, is_off, layer
 from archlint.importers.expanders.helm.values_files import ValuesFile, ValuesFiles
 from archlint.importers.reading.expanded import as_guessed, as_undecided, placed
 from archlint.importers.reading.extents import extent_of_declaration, extent_of_values
-from archlint.importers.selection.evidence import Named
+from archlint.importers.selection.evidence import ReferencedPath
 from archlint.importers.selection.gaps import Gap
 from archlint.importers.selection.links import LINK_ADVICE
 from archlint.importers.selection.repository import Repository
@@ -154,9 +154,10 @@ class Charts:
         unused = [
             folder
             for folder in unused
-            if folder not in self._mentioned or self._repository.keeps(Named(folder, CHART, "other environments"))
+            if folder not in self._mentioned
+            or self._repository.keeps(ReferencedPath(folder, CHART, "other environments"))
         ]
-        selected = self._repository.select(unused, CHART)
+        selected = self._repository.rejected_among(unused, CHART)
         charts = [chart for folder in selected if (chart := self._loader.chart(folder))]
         releases = [release for chart in charts for release in self._releases_of(chart)]
         releases += [_release_without_chart(files) for files in self._values_files.without_chart()]

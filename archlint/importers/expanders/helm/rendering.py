@@ -12,9 +12,9 @@ from archlint.importers.expanders.helm import builtin_objects
 from archlint.importers.expanders.helm.budget import LimitError
 from archlint.importers.expanders.helm.chart import CHART, RENDER_ADVICE, VALUES, VALUES_ADVICE, Chart
 from archlint.importers.expanders.helm.chart_marks import mark_rendered_workloads
-from archlint.importers.expanders.helm.compiler import Stop
+from archlint.importers.expanders.helm.compiler import HelmStop
 from archlint.importers.expanders.helm.gotpl_library import Fault
-from archlint.importers.expanders.helm.includes import Includes
+from archlint.importers.expanders.helm.includes import IncludeCache
 from archlint.importers.expanders.helm.interpreter import Body, Interpreter, Template, Templates
 from archlint.importers.expanders.helm.output import OLD_DEFINITION, Output
 from archlint.importers.expanders.helm.release import Release
@@ -41,14 +41,14 @@ MAX_SUBCHART_DEPTH = 20
 
 
 @dataclass(frozen=True, slots=True)
-class Instance:
+class ChartInstance:
     """A chart with its values. `path` is how templates name it: `shop/charts/redis`."""
 
     chart: Chart
     name: str
     path: str
     values: Part
-    subcharts: tuple[Instance, ...]
+    subcharts: tuple[ChartInstance, ...]
     is_certain: bool = True
     """False if an unknown value decides whether it is switched on."""
 
@@ -79,9 +79,9 @@ class Rendering:
         self._repository = repository
         self._subchart_count = 0
         self._reads_name = False
-        self._stops: dict[Stop, str] = {}
+        self._stops: dict[HelmStop, str] = {}
         """Each reason for which Helm would stop, with the first template that has it."""
-        self._stops_in_secrets: set[Stop] = set()
+        self._stops_in_secrets: set[HelmStop] = set()
         self._tags = values["tags"]
         self._root = self._resolve_instance(chart, chart.name, chart.name, values, (chart,))
         self._definitions: dict[str, Body] = {}
@@ -112,11 +112,11 @@ class Rendering:
             if memory
             else self._rendered()
         )
-        for path, form, reason, advice, is_refused in outcome.unread:
-            self._repository.skip(Gap(path, form, reason, advice, is_refused=is_refused))
+        for path, form, reason, advice, is_rejected in outcome.unread:
+            self._repository.skip(Gap(path, form, reason, advice, is_rejected=is_rejected))
         for name, reason in outcome.secrets:
             gap = Gap(
-                self._root.chart.path, "Helm value", reason, VALUES_ADVICE, name=name, is_refused=True, is_secret=True
+                self._root.chart.path, "Helm value", reason, VALUES_ADVICE, name=name, is_rejected=True, is_secret=True
             )
             self._repository.skip(gap)
         if outcome.hidden:
@@ -131,7 +131,7 @@ class Rendering:
     def _rendered(self) -> Outcome:
         """Render the templates of the chart and all its subcharts, and return the outcome."""
         contexts = list(self._contexts(self._root, traced(self._root.values)))
-        printing = [(instance, Includes(context), self._load(instance)) for instance, context in contexts]
+        printing = [(instance, IncludeCache(context), self._load(instance)) for instance, context in contexts]
         printed: list[list[Part]] = []
         for instance, includes, bodies in printing:
             rendered = [self._render_template(instance, name, body, includes) for name, body in bodies.items()]
@@ -156,22 +156,22 @@ class Rendering:
             advice = f"fix the template, or {VALUES_ADVICE}"
             self._outcome.unread.append((self._root.chart.path, CHART, faults[0], advice, True))
 
-    def _is_for_secret(self, stop: Stop) -> bool:
+    def _is_for_secret(self, stop: HelmStop) -> bool:
         """Return whether Helm would stop only for a value that the pipeline supplies, such as a secret."""
         if stop in self._stops_in_secrets:
             return bool(stop.key or stop.message)
         return is_secret_or_release(stop.key) if stop.key else is_auxiliary("message", stop.message)
 
     def _record_unread_template(
-        self, chart: Chart, name: str, reason: str, advice: str = RENDER_ADVICE, *, is_refused: bool = False
+        self, chart: Chart, name: str, reason: str, advice: str = RENDER_ADVICE, *, is_rejected: bool = False
     ) -> None:
         file = chart.file(name)
         self._outcome.lost.append(f"{name}\n{file.text if file else ''}")
-        self._outcome.unread.append((chart.path_of(name), TEMPLATE, reason, advice, is_refused))
+        self._outcome.unread.append((chart.path_of(name), TEMPLATE, reason, advice, is_rejected))
 
     def _resolve_instance(
         self, chart: Chart, name: str, path: str, values: Part, ancestors: tuple[Chart, ...]
-    ) -> Instance:
+    ) -> ChartInstance:
         """Return a chart with its final values and its enabled subcharts, and record the missing dependencies."""
         subcharts = []
         for dependency in chart.dependencies:
@@ -213,7 +213,7 @@ class Rendering:
             subcharts.append(subchart if is_enabled else _as_uncertain(subchart))
             values = layered(values, [_nested_under(subchart.values, key)])
             values = layered(layered(empty, _imported_values(dependency.declared, subchart.values)), [values])
-        return Instance(chart, name, path, values, tuple(subcharts))
+        return ChartInstance(chart, name, path, values, tuple(subcharts))
 
     def _is_enabled(self, declared: Part, values: Part) -> bool | None:
         """Return whether a dependency is switched on, or None if that is unknown.
@@ -232,7 +232,9 @@ class Rendering:
             return None
         return False not in flags
 
-    def _contexts(self, instance: Instance, values: dict[str, Any]) -> Iterator[tuple[Instance, dict[str, object]]]:
+    def _contexts(
+        self, instance: ChartInstance, values: dict[str, Any]
+    ) -> Iterator[tuple[ChartInstance, dict[str, object]]]:
         """Yield each subchart and then the chart itself, with its templates' context: `.Values` and so on."""
         release = self._release
         subcharts = {}
@@ -254,13 +256,13 @@ class Rendering:
                     "IsInstall": True,
                     "IsUpgrade": False,
                 },
-                "Files": builtin_objects.Files(instance.chart, self._templates.budget, self._outcome.files).all(),
+                "Files": builtin_objects.ChartFiles(instance.chart, self._templates.budget, self._outcome.files).all(),
                 "Capabilities": builtin_objects.capabilities(),
                 "Subcharts": subcharts,
             },
         )
 
-    def _load(self, instance: Instance) -> dict[str, Body]:
+    def _load(self, instance: ChartInstance) -> dict[str, Body]:
         """Add a chart's definitions, and return the templates that print objects, by file name."""
         printing = {}
         for name in instance.chart.loaded:
@@ -276,7 +278,7 @@ class Rendering:
 
     def _parsed(self, chart: Chart, name: str) -> Template | None:
         """Return a chart's parsed template. If it cannot be read or parsed, record that and return None."""
-        fault = Fault("it is encrypted, binary or outside the repository", is_refused=False)
+        fault = Fault("it is encrypted, binary or outside the repository", is_rejected=False)
         if file := chart.file(name):
             self._templates.budget.next_template()
             try:
@@ -285,12 +287,12 @@ class Rendering:
                     return template
                 fault = template.fault
             except LimitError as error:
-                fault = Fault(str(error), is_refused=False)
+                fault = Fault(str(error), is_rejected=False)
                 self._outcome.is_cut_short = True
-        self._record_unread_template(chart, name, fault.reason, "", is_refused=fault.is_refused)
+        self._record_unread_template(chart, name, fault.reason, "", is_rejected=fault.is_rejected)
         return None
 
-    def _render_template(self, instance: Instance, name: str, body: Body, includes: Includes) -> list[Part]:
+    def _render_template(self, instance: ChartInstance, name: str, body: Body, includes: IncludeCache) -> list[Part]:
         """Render one template file and return its objects. Record why, if it fails or Helm would stop."""
         chart = instance.chart
         file = instance.chart.file(name)
@@ -312,12 +314,14 @@ class Rendering:
         self._outcome.misses_helper |= interpreter.misses_helper
         if interpreter.misses_helper and (is_lost or output.fault):
             self._outcome.lacks_library = True
-            self._record_unread_template(chart, name, "it uses an undefined helper template", is_refused=self._is_exact)
-        elif output.fault or output.has_unknown_document:
-            is_refused = self._is_exact and not output.has_unknown_document and UNKNOWN_TEXT not in text
-            reason = f"it doesn't render to valid YAML with these values{f' ({output.fault})' if is_refused else ''}"
             self._record_unread_template(
-                chart, name, reason, "" if is_refused else RENDER_ADVICE, is_refused=is_refused
+                chart, name, "it uses an undefined helper template", is_rejected=self._is_exact
+            )
+        elif output.fault or output.has_unknown_document:
+            is_rejected = self._is_exact and not output.has_unknown_document and UNKNOWN_TEXT not in text
+            reason = f"it doesn't render to valid YAML with these values{f' ({output.fault})' if is_rejected else ''}"
+            self._record_unread_template(
+                chart, name, reason, "" if is_rejected else RENDER_ADVICE, is_rejected=is_rejected
             )
         elif interpreter.stops and self._is_exact:
             for stop in interpreter.stops:
@@ -346,7 +350,7 @@ class Rendering:
         return any(path.startswith(folder) for path in paths)
 
 
-def _innermost_first(instance: Instance) -> Iterator[Instance]:
+def _innermost_first(instance: ChartInstance) -> Iterator[ChartInstance]:
     """Yield all subcharts at any depth, each before its parent, and last the chart itself."""
     for subchart in instance.subcharts:
         yield from _innermost_first(subchart)
@@ -393,7 +397,7 @@ def _prefix_of_values(path: str) -> str:
     return "".join(f"{key}." for key in path.split("/charts/")[1:])
 
 
-def _as_uncertain(instance: Instance) -> Instance:
+def _as_uncertain(instance: ChartInstance) -> ChartInstance:
     """Return a chart instance with itself and all its subcharts marked as not certain."""
     return replace(instance, subcharts=tuple(map(_as_uncertain, instance.subcharts)), is_certain=False)
 

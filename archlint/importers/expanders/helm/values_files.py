@@ -11,7 +11,7 @@ from archlint.importers.expanders.helm.chart import CHART, VALUES, Chart, ChartL
 from archlint.importers.expanders.helm.values import COUNTS, hidden_layer, stated
 from archlint.importers.reading.placeholders import TEMPLATE_ENDINGS
 from archlint.importers.selection.environments import names_environment, read_path, words_of
-from archlint.importers.selection.evidence import BareChart, LooseValues, ReleaseValues, Restricted
+from archlint.importers.selection.evidence import BareChart, LooseValues, ReleaseValues, RestrictedToEnvironments
 from archlint.importers.selection.given_values import replaces_search
 from archlint.importers.selection.purposes import purpose_of
 from archlint.knowledge.words import word_set
@@ -86,7 +86,7 @@ class ValuesFiles:
         mains = {
             ReleaseValues(main.path, VALUES, _identity(main.values), subject=main.subject): main for main in chosen
         }
-        rejected = self._repository.judge(mains)
+        rejected = self._repository.rejected_among(mains)
         distinct = [main for release, main in mains.items() if release not in rejected]
         if not distinct:
             self._report_defaults(chart, [file for group in subjects.values() for file in group])
@@ -132,7 +132,7 @@ class ValuesFiles:
         """Report to selection that a chart has only its defaults, with the values files that were not chosen."""
         names = [posixpath.basename(file.path) for file in unchosen if self._chart_folder_of(file.path) == chart.path]
         elsewhere = [name for folder, name in self._files_in_charts if folder != chart.path] if names else []
-        self._repository.judge([BareChart(chart.path, CHART, names, elsewhere)])
+        self._repository.rejected_among([BareChart(chart.path, CHART, names, elsewhere)])
 
     @cached_property
     def _files_in_charts(self) -> list[tuple[str, str]]:
@@ -173,7 +173,7 @@ class ValuesFiles:
             return True
         keys = (*file.values.items(), *file.values["global"].items())
         environments = [text for key, value in keys if names_environment(key) and (text := value.text())]
-        return self._repository.keeps(Restricted(file.path, VALUES, environments))
+        return self._repository.keeps(RestrictedToEnvironments(file.path, VALUES, environments))
 
     def _layers(self, main: ValuesFile | None, files: Sequence[ValuesFile]) -> list[ValuesFile]:
         """Return the files that apply with a main file, lowest priority first.

@@ -9,11 +9,11 @@ from archlint.importers.expanders.helm.releases import Charts
 from archlint.importers.expanders.kustomize import replacements
 from archlint.importers.expanders.kustomize.build import Build
 from archlint.importers.expanders.kustomize.keys import with_canonical_keys
-from archlint.importers.expanders.kustomize.layers import Layer
+from archlint.importers.expanders.kustomize.layers import KustomizationLayer
 from archlint.importers.expanders.kustomize.manifests import Manifests, objects_in
 from archlint.importers.expanders.kustomize.resources import KUSTOMIZATION_NAMES, Resource
 from archlint.importers.reading.placeholders import has_placeholders
-from archlint.importers.selection.evidence import Named
+from archlint.importers.selection.evidence import ReferencedPath
 from archlint.importers.selection.gaps import Gap
 from archlint.production.certainty import is_certain
 from archlint.production.parts import Part
@@ -58,7 +58,7 @@ class Builder:
             build = Build(paths={path: None})
             if not self._repository.is_file(path) and self.kustomization(path):
                 self.enter(build, path)
-            elif not self._repository.keeps(Named(path, "Kubernetes manifest", "overlay")):
+            elif not self._repository.keeps(ReferencedPath(path, "Kubernetes manifest", "overlay")):
                 build.is_exact = False
             elif (documents := self.manifests.documents(path)) is not None:
                 build.resources += map(Resource, objects_in(documents))
@@ -73,7 +73,7 @@ class Builder:
     def apply(self, build: Build, spec: Part, folder: str, path: str) -> None:
         """Apply a kustomization, or the same fields of another tool's object, to a build. `path` is its file."""
         build.is_exact = False  # tools differ in how they treat a patch without a target
-        Layer(self, build, folder, path).apply(spec)
+        KustomizationLayer(self, build, folder, path).apply(spec)
         _finish(build)
 
     def references(self, folder: str) -> Iterator[str]:
@@ -96,7 +96,7 @@ class Builder:
         build.paths |= {folder: None, path: None}
         documents = self.manifests.documents(path)
         if folder in self._entered_folders:
-            build.lacks(Gap(path, "kustomization", "it includes itself", is_refused=True))
+            build.lacks(Gap(path, "kustomization", "it includes itself", is_rejected=True))
         elif len(self._entered_folders) > MAX_DEPTH:
             build.lacks(Gap(path, "kustomization", f"it is nested more than {MAX_DEPTH} levels deep"))
         elif documents is None:
@@ -104,7 +104,7 @@ class Builder:
         elif documents:
             self._entered_folders.append(folder)
             build.is_exact &= is_certain(documents[0])
-            Layer(self, build, folder, path).read(documents[0])
+            KustomizationLayer(self, build, folder, path).read(documents[0])
             self._entered_folders.pop()
 
 

@@ -71,7 +71,7 @@ def _ingress_nginx(base: Part) -> Resource:
     return Resource(placed(fields, base.origin))
 
 
-class Layer:
+class KustomizationLayer:
     """One kustomization that is applied to a build. `path` is its file, and its paths are relative to `folder`."""
 
     def __init__(self, builder: Builder, build: Build, folder: str, path: str) -> None:
@@ -87,7 +87,7 @@ class Layer:
         spec = with_canonical_keys(kustomization, unknown_keys)
         for holder, part in unknown_keys:  # Kustomize accepts any key in a patch's `options`
             self._add_gap(
-                f"line {part.origin.place.line} has an unknown key{_name_suffix(part)}", is_refused=holder != "options"
+                f"line {part.origin.place.line} has an unknown key{_name_suffix(part)}", is_rejected=holder != "options"
             )
         for key in filter(spec.__getitem__, _NOT_READ):
             self._add_gap(f"archlint doesn't support `{key}`", BUILD_ADVICE)
@@ -159,14 +159,14 @@ class Layer:
         for entry in self._list_entries(spec, "vars"):
             replacements.declare(build, entry)
 
-    def _add_gap(self, reason: str, advice: str = "", *, is_refused: bool = False) -> None:
+    def _add_gap(self, reason: str, advice: str = "", *, is_rejected: bool = False) -> None:
         """Record a gap: something in this kustomization that was not read, or that Kustomize rejects."""
-        self._build.gaps[Gap(self._path, "kustomization", reason, advice, is_refused)] = None
+        self._build.gaps[Gap(self._path, "kustomization", reason, advice, is_rejected)] = None
 
     def _report_build_failure(self, reason: str) -> None:
         """Record that Kustomize fails here, but only if the build is known to have the same objects as Kustomize."""
         if self._build.is_exact and not self._build.gaps:
-            self._add_gap(reason, is_refused=True)
+            self._add_gap(reason, is_rejected=True)
 
     def _report_missing_target(self, wanted: Part, reason: str) -> None:
         """Record that a patch or count found no object. If names have variables, mark the workloads unknown instead."""
@@ -228,7 +228,7 @@ class Layer:
         # Kustomize may still find a path that lies outside the repository, or that the search excludes.
         is_absent = path is not None and is_certain(entry) and self._repository.is_absent(path, KUSTOMIZATION_NAMES)
         reason = f"line {entry.origin.place.line} refers to {problem}"
-        return Gap(self._path, form, reason, is_refused=is_absent, key=key_of_location(entry.text()))
+        return Gap(self._path, form, reason, is_rejected=is_absent, key=key_of_location(entry.text()))
 
     def _open_file(self, name: str) -> SourceFile | None:
         """Return the file with this path from the kustomization's folder, or None if it does not exist."""

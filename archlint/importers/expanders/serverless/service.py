@@ -16,7 +16,7 @@ from archlint.importers.expanders.serverless.functions import (
 )
 from archlint.importers.expanders.serverless.provenance import Tracer
 from archlint.importers.expanders.serverless.variables import Service, Variables
-from archlint.importers.reading.expanded import LABEL, STACK, Deployed, ExpandedFile, merged, placed
+from archlint.importers.reading.expanded import LABEL, STACK, DeployedTemplate, ExpandedFile, merged, placed
 from archlint.importers.reading.extents import extent_of_span, extent_of_values
 from archlint.importers.selection.gaps import Gap
 from archlint.production.certainty import is_certain
@@ -62,7 +62,7 @@ def template_of(source: Service, stage: str) -> tuple[SourceFile, list[Gap]]:
         "Outputs": outputs,
     }
     tracer = Tracer(source, stage)
-    deployed = Deployed(ExpandedFile(file, [placed(template, service.origin)]), {})
+    deployed = DeployedTemplate(ExpandedFile(file, [placed(template, service.origin)]), {})
     deployed.variable_inputs = tracer.unresolved_in([provider, *sections.values()])
     return deployed, list(_gaps(source.document, sections, tracer))
 

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 
 from archlint.importers.expanders.serverless.variables import Service, Variables
-from archlint.importers.selection.environments import Wanted, read_path
+from archlint.importers.selection.environments import WantedEnvironment, read_path
 from archlint.production.parts import Part, nested_mappings
 from archlint.records import dataclass
 
@@ -29,7 +29,7 @@ class StageSigns:
     """These are elsewhere in the file, and can only mean an environment. `live` can mean anything."""
 
 
-def stage_signs(service: Service, wanted: Wanted, paths: Sequence[str] = ()) -> StageSigns:
+def stage_signs(service: Service, wanted: WantedEnvironment, paths: Sequence[str] = ()) -> StageSigns:
     """Return the signs of a service's stage. `paths` are the files in its folder. Raises SourceError."""
     document = service.document
     probe = _Probe(service, wanted.spellings)
@@ -47,7 +47,7 @@ def stage_signs(service: Service, wanted: Wanted, paths: Sequence[str] = ()) -> 
 
 
 def choose_stage(
-    wanted: Wanted,
+    wanted: WantedEnvironment,
     services: Sequence[StageSigns],
     neighbours: Collection[StageSigns] = (),
     deployed: Collection[str] = (),

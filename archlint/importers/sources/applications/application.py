@@ -11,7 +11,7 @@ from functools import cached_property
 from archlint.importers.drafting.technologies import of_image
 from archlint.importers.sources.applications import dependencies
 from archlint.importers.sources.applications.code import Code, Files
-from archlint.importers.sources.applications.commands import Start, starts
+from archlint.importers.sources.applications.commands import StartupTrace, starts
 from archlint.importers.sources.applications.dockerfile import Image, read_image
 from archlint.importers.sources.applications.folders import Source
 from archlint.importers.sources.applications.texts import Text
@@ -39,7 +39,7 @@ class Application:
         deployed = program.environment
         self.of_image = _effective_image_variables(self.image, deployed)
         environment = Environment(self.of_image | dict(deployed.variables), deployed.hidden)
-        start = Start(self.file, sh_is_dash=self.image.sh_is_dash)
+        start = StartupTrace(self.file, sh_is_dash=self.image.sh_is_dash)
         command = start.main_command(self._start_words(), environment)
         self.commands = [started for started in start.commands if started.is_certain]
         self.words = command.words if command else ()
@@ -217,7 +217,7 @@ def _effective_image_variables(image: Image, deployed: Environment) -> dict[str,
 
 
 @dataclass(frozen=True, slots=True)
-class Use:
+class LibraryUse:
     """A library that an application uses; for a library that makes calls, one of those calls.
 
     `origin` shows the use. `name` is the name of a client. `stated` has the settings of a route or call site by key.

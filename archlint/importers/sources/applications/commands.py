@@ -112,7 +112,7 @@ def _common_environment(environments: Sequence[Environment]) -> Environment:
     return Environment(variables, hidden.pop() if len(hidden) == 1 else "file")
 
 
-class Start:
+class StartupTrace:
     """A trace of the commands that run when a container starts.
 
     `find` returns the file at a path in the container. `sh_is_dash`: `sh` is Debian's, whose `-c` never execs.

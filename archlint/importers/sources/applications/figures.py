@@ -9,7 +9,7 @@ from fnmatch import fnmatchcase
 from functools import cached_property
 
 from archlint.importers.drafting.quantities import duration, seconds_of
-from archlint.importers.sources.applications.application import Use
+from archlint.importers.sources.applications.application import LibraryUse
 from archlint.importers.sources.applications.formats import plain, properties, python_settings, ruby, source
 from archlint.importers.sources.applications.formats.expressions import CORES
 from archlint.importers.sources.applications.formats.lookups import Lookup
@@ -19,7 +19,7 @@ from archlint.production.parts import Origin
 from archlint.production.programs import Value
 from archlint.records import dataclass
 
-READERS: Mapping[str, Callable[[Use], Lookup]] = {
+READERS: Mapping[str, Callable[[LibraryUse], Lookup]] = {
     "flags": plain.flags,
     "flags-variable": plain.flags_variable,
     "variables": plain.variables,
@@ -60,7 +60,7 @@ class Doubt:
 
 
 @dataclass(frozen=True, slots=True)
-class Figure:
+class LibraryValue:
     """The value of one setting, as the manifest writes it.
 
     If `value` is None, `doubt` says why it is unknown, and `usual` has the default. `per_core` is a count for each
@@ -77,22 +77,22 @@ class Figure:
     """Whether the value is written at `origin`, rather than being a default or derived from other values."""
 
 
-class Figures:
+class LibraryValues:
     """The values of a library's settings for one use."""
 
-    def __init__(self, use: Use) -> None:
+    def __init__(self, use: LibraryUse) -> None:
         self.use = use
         self._lookups = [READERS[name](use) for name in use.library.reads]
 
     @cached_property
-    def by_field(self) -> dict[str, Figure]:
+    def by_field(self) -> dict[str, LibraryValue]:
         """Return the value for each manifest field, from the first applicable setting that has one.
 
         If no setting has a value, the result's `doubt` says why.
         """
         if self.applies is False:
             return {}
-        values: dict[str, Figure] = {}
+        values: dict[str, LibraryValue] = {}
         for setting in self.use.library.settings:
             if setting.gives is None or setting.gives == "address":
                 continue
@@ -120,7 +120,7 @@ class Figures:
         values = (value for look_up in self._lookups if (value := look_up(setting)) is not None)
         return next((value for value in values if value.text), None)
 
-    def _resolve(self, setting: Setting) -> Figure | None:
+    def _resolve(self, setting: Setting) -> LibraryValue | None:
         """Return a setting's configured value, its default, or why it is unknown. Return None if it doesn't apply."""
         holds = self._any_condition_holds(setting.when)
         if holds is False:
@@ -132,36 +132,38 @@ class Figures:
             str(converted) for text in defaults if (converted := _to_manifest_value(text, setting)) is not None
         )
         if holds is None or self.applies is None:
-            return Figure(setting, None, use.origin, Doubt("some of its settings aren't in these files"), default_text)
+            return LibraryValue(
+                setting, None, use.origin, Doubt("some of its settings aren't in these files"), default_text
+            )
         if configured is not None:
             if setting.words.get(configured.text) == "per-core":
-                return Figure(setting, None, configured.origin, per_core=1)
+                return LibraryValue(setting, None, configured.origin, per_core=1)
             if configured.text.endswith(CORES):
                 factor = configured.text.removesuffix(CORES) or "1"
                 per_core = float(factor) if _NUMBER.fullmatch(factor) else None
-                return Figure(setting, None, configured.origin, per_core=per_core)
+                return LibraryValue(setting, None, configured.origin, per_core=per_core)
             if not configured.is_known:
                 reason = f"the value of `{setting.name}` isn't in these files"
-                return Figure(setting, None, configured.origin, Doubt(reason), default_text)
+                return LibraryValue(setting, None, configured.origin, Doubt(reason), default_text)
             if overriding_file := self._overriding_source(setting):
-                return Figure(
+                return LibraryValue(
                     setting, None, configured.origin, Doubt(f"{overriding_file} may override `{setting.name}`")
                 )
             value = _to_manifest_value(configured.text, setting)
-            return Figure(setting, value, configured.origin, is_read=not configured.origin.basis)
+            return LibraryValue(setting, value, configured.origin, is_read=not configured.origin.basis)
         if not defaults and setting.per_core is None:
             return None
         if doubt := self._why_default_is_uncertain(setting, defaults):
-            return Figure(setting, None, use.origin, doubt, default_text)
+            return LibraryValue(setting, None, use.origin, doubt, default_text)
         value = _to_manifest_value(defaults[0], setting) if defaults else None
         if use.library.calls == "python-sites" and value == "none":
-            return Figure(setting, value, use.origin.noted(f"`{setting.name}` is not set"))
+            return LibraryValue(setting, value, use.origin.noted(f"`{setting.name}` is not set"))
         is_common = str(setting.gives).startswith(use.library.common)
         origin = use.origin.based_on(f"default of {use.library.name}{COMMON if is_common else ''}")
         is_settable = setting.keys or setting.flags or setting.variables or str(setting.gives).startswith("calls.retr")
         if not is_settable:  # it follows from other settings
             origin = use.origin.noted(f"standard {use.library.name} behaviour")
-        return Figure(setting, value, origin, per_core=setting.per_core)
+        return LibraryValue(setting, value, origin, per_core=setting.per_core)
 
     def _why_default_is_uncertain(self, setting: Setting, defaults: tuple[str, ...]) -> Doubt | None:
         """Return why a setting's default may not hold, or None if it is certain."""

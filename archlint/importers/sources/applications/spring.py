@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterator
 
 from archlint.importers.drafting.addresses import addresses
-from archlint.importers.sources.applications.application import Use
-from archlint.importers.sources.applications.figures import Figures
+from archlint.importers.sources.applications.application import LibraryUse
+from archlint.importers.sources.applications.figures import LibraryValues
 from archlint.importers.sources.applications.formats.properties import Properties, properties_of
 from archlint.importers.sources.applications.formats.source import evaluate_in_file, expression_end
 from archlint.importers.sources.applications.texts import Text
@@ -55,7 +55,7 @@ def _annotations(text: Text, word: str, properties: Properties) -> Iterator[tupl
         )
 
 
-def feign(use: Use) -> Iterator[Use]:
+def feign(use: LibraryUse) -> Iterator[LibraryUse]:
     """Yield a use for each annotated Feign or Quarkus client, with its address."""
     application = use.application
     if application.code:
@@ -66,10 +66,10 @@ def feign(use: Use) -> Iterator[Use]:
                     arguments |= _retryer(use, arguments.get("configuration"))
                     client = replace(use, origin=names[0].origin, name=names[0].text, stated=arguments, sources=(text,))
                     # Without an address, a client looks up its name in the registry.
-                    yield replace(client, address=Figures(client).address or names[-1])
+                    yield replace(client, address=LibraryValues(client).address or names[-1])
 
 
-def _retryer(use: Use, configuration: Value | None) -> dict[str, Value]:
+def _retryer(use: LibraryUse, configuration: Value | None) -> dict[str, Value]:
     """Return the attempts of the `Retryer` bean in a client's configuration, or else in a global one, by key."""
     texts = use.application.code.having(("Retryer",)) if use.application.code else []
     class_line = f"class {configuration.text.partition('.')[0]}" if configuration else None
@@ -87,7 +87,7 @@ def _retryer(use: Use, configuration: Value | None) -> dict[str, Value]:
     return {"retryer": Value(attempts, file.origin(*match.span()))}
 
 
-def annotated(use: Use) -> Iterator[Use]:
+def annotated(use: LibraryUse) -> Iterator[LibraryUse]:
     """Yield a use for each of the library's annotations that wraps a Feign client's methods.
 
     The `sources` of each use are those methods.
@@ -107,7 +107,7 @@ def annotated(use: Use) -> Iterator[Use]:
                         )
 
 
-def _methods_wrapped_by(client: Use, text: Text, start: int, end: int) -> tuple[Text, ...]:
+def _methods_wrapped_by(client: LibraryUse, text: Text, start: int, end: int) -> tuple[Text, ...]:
     """Return the source of the client's methods that the annotation at a span applies to.
 
     On the interface, these are all methods; on a method, that method; on a caller, the methods that it calls.
@@ -134,7 +134,7 @@ def _methods_wrapped_by(client: Use, text: Text, start: int, end: int) -> tuple[
     )
 
 
-def gateway(use: Use) -> Iterator[Use]:
+def gateway(use: LibraryUse) -> Iterator[LibraryUse]:
     """Yield a use for each route of Spring Cloud Gateway, with its address, retries and timeout."""
     properties = properties_of(use.application)
     for key in filter(_ROUTE.fullmatch, sorted(properties.keys())):

@@ -10,8 +10,8 @@ from archlint.importers.drafting.declared import links_from
 from archlint.importers.drafting.draft import Component, Draft, Section
 from archlint.importers.drafting.names import as_name
 from archlint.importers.selection.record import DeclaredLink
-from archlint.importers.sources.applications.application import Application, Use
-from archlint.importers.sources.applications.figures import Figures
+from archlint.importers.sources.applications.application import Application, LibraryUse
+from archlint.importers.sources.applications.figures import LibraryValues
 from archlint.importers.sources.applications.secret_addresses import address_names_at, links_named_by, only_link
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.libraries.building import languages
@@ -61,7 +61,7 @@ class Targets:
         component = next((self._draft.find(name) for name in names if name), None)
         return None if component is None or component.name == application.program.component else component
 
-    def outside(self, route: Use) -> Component | None:
+    def outside(self, route: LibraryUse) -> Component | None:
         """Return the target of a route that no file deploys, added as an external if it is new, or None.
 
         It is named after its host, or else after the variable or client that leads to it.
@@ -103,10 +103,10 @@ class Targets:
             if target is not None and self.speaks(target, technologies)
         ]
 
-    def store(self, use: Use, component: Component) -> Connection | None:
+    def store(self, use: LibraryUse, component: Component) -> Connection | None:
         """Return the store that a library uses, with the application's address for it, or None."""
         application = use.application
-        settings = Figures(use)
+        settings = LibraryValues(use)
         technologies = _technologies(use, settings)
         address_variables = () if technologies <= _CACHES else _ADDRESS_VARIABLES
         candidates = (settings.address, *map(application.environment.variables.get, address_variables))
@@ -152,7 +152,7 @@ class Targets:
         return self.speaks(target, technologies)
 
     def _declared_store(
-        self, use: Use, caller: Component, technologies: set[str], address: Value | None
+        self, use: LibraryUse, caller: Component, technologies: set[str], address: Value | None
     ) -> DeclaredLink | None:
         """Return the declared call that a pool is for: the only one, the one its address names, or the only write."""
         calls = self.declared(caller, "calls", technologies)
@@ -166,7 +166,7 @@ class Targets:
             self.note_unused_settings(use, caller, links)
         return chosen
 
-    def declared_service(self, route: Use, caller: Component, target: Component | None) -> DeclaredLink | None:
+    def declared_service(self, route: LibraryUse, caller: Component, target: Component | None) -> DeclaredLink | None:
         """Return the declared call that a client makes, or None. `target` is the component at its address."""
         calls = links_from(caller, "calls", self._draft)
         if target is None and caller.section != "jobs":
@@ -186,7 +186,7 @@ class Targets:
         target = self._draft.matching(link.target)
         return not link.topic and (target.section if target else link.target_section) in SERVING_SECTIONS
 
-    def note_unused_settings(self, use: Use, owner: Component, links: Iterable[DeclaredLink]) -> None:
+    def note_unused_settings(self, use: LibraryUse, owner: Component, links: Iterable[DeclaredLink]) -> None:
         targets = listed_names(dict.fromkeys(link.target for link in links), most=6)
         message = (
             f"the files don't show which of {targets} the {use.library.name} settings in '{owner.name}' are for. "
@@ -194,13 +194,13 @@ class Targets:
         )
         self._draft.note(message, use.origin, kind="ambiguous-target", subjects=[owner.name, use.library.name])
 
-    def job_queue(self, use: Use, worker: Component) -> Component | None:
+    def job_queue(self, use: LibraryUse, worker: Component) -> Component | None:
         """Return the server that holds a job library's queues, or None.
 
         It is the server at the library's address. If that is a secret, it is the only server of the only technology
         that the library can use.
         """
-        address = Figures(use).address
+        address = LibraryValues(use).address
         technologies = set(use.library.stores)
         if address is not None and (server := self.at(address, use.application)) is not None:
             return server
@@ -224,7 +224,7 @@ class Targets:
             if (":" in value.text or "=" in value.text) and self.at(value, application) is store
         )
 
-    def _store_for_secret_address(self, use: Use, technologies: set[str]) -> Component | None:
+    def _store_for_secret_address(self, use: LibraryUse, technologies: set[str]) -> Component | None:
         """Return the store for an address that is a secret: the only one that nothing uses, or a new one, or None."""
         assert use.application.source is not None
         folder = use.application.source.folder
@@ -239,12 +239,12 @@ class Targets:
             store.state("model", "relational", use.origin)
         return store
 
-    def _name_for_secret_store(self, use: Use) -> str:
+    def _name_for_secret_store(self, use: LibraryUse) -> str:
         assert use.application.source is not None
         is_first = self._draft.find("database") is None
         return "database" if is_first else as_name(f"{use.application.source.folder}-database")
 
-    def _guessed_store(self, use: Use, technologies: set[str]) -> Component | None:
+    def _guessed_store(self, use: LibraryUse, technologies: set[str]) -> Component | None:
         """Return the database of the application's folder, or else the only one that nothing uses, or None."""
         assert use.application.source is not None
         if store := self._store_by_folder.get(use.application.source.folder):
@@ -257,19 +257,19 @@ class Targets:
         stores = (part for part in self._draft if part.section == "datastores" and part not in claimed)
         return [store for store in stores if self.speaks(store, technologies)]
 
-    def remember(self, use: Use, store: Component) -> None:
+    def remember(self, use: LibraryUse, store: Component) -> None:
         """Record a store as the database of all workloads from the application's folder."""
         if use.application.source is not None and not use.library.stores:
             self._store_by_folder.setdefault(use.application.source.folder, store)
 
 
-def external_name(route: Use) -> str:
+def external_name(route: LibraryUse) -> str:
     """Return the name for a route's target that no file deploys: its host, or else its variable or client."""
     client_name = _ADDRESS_SUFFIX.sub("", route.name).replace("_", "-")
     return as_name(_known_host(route) or (client_name.lower() if client_name.isupper() else client_name))
 
 
-def _known_host(route: Use) -> str | None:
+def _known_host(route: LibraryUse) -> str | None:
     addresses = named_hosts(route.address.text.partition(" ")[0] if route.address else "")
     return next((address.host for address in addresses if UNKNOWN_TEXT not in address.host), None)
 
@@ -279,13 +279,13 @@ def protocols_of(lineage: Iterable[str]) -> set[str]:
     return {_SAME_PROTOCOL.get(slug, slug) for slug in lineage}
 
 
-def job_stores_of(use: Use) -> frozenset[str]:
+def job_stores_of(use: LibraryUse) -> frozenset[str]:
     """Return the technologies in which a job library can keep its queues."""
     # A library with adapters, such as Active Job, lists none.
     return frozenset(use.library.stores) or _RELATIONAL | _CACHES
 
 
-def _technologies(use: Use, settings: Figures) -> set[str]:
+def _technologies(use: LibraryUse, settings: LibraryValues) -> set[str]:
     """Return the store technologies of a use: the library's, or else the configured one, or else its drivers'."""
     if use.library.stores:
         return set(use.library.stores)

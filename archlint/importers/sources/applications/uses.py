@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 from itertools import islice
 
 from archlint.importers.sources.applications import spring
-from archlint.importers.sources.applications.application import Application, Use
+from archlint.importers.sources.applications.application import Application, LibraryUse
 from archlint.importers.sources.applications.code import Code
 from archlint.importers.sources.applications.commands import starts
 from archlint.importers.sources.applications.formats import grpc, proxies, traefik
@@ -33,7 +33,7 @@ _CLIENT = re.compile("AddHttpClient")
 _MAX_CLIENTS = 20
 
 
-def uses_of(application: Application) -> Iterator[Use]:
+def uses_of(application: Application) -> Iterator[LibraryUse]:
     """Yield a use for each known library that the application uses."""
     code = application.code
     for language in languages().values():
@@ -41,7 +41,7 @@ def uses_of(application: Application) -> Iterator[Use]:
             is_possible = code is not None and (code.language == language.name or not language.sources)
             is_possible = is_possible or bool(library.commands)
             if is_possible and (origin := _evidence_of_use(application, library)) is not None:
-                yield Use(application, library, origin, _library_version(application, library))
+                yield LibraryUse(application, library, origin, _library_version(application, library))
 
 
 def _evidence_of_use(application: Application, library: Library) -> Origin | None:
@@ -81,17 +81,19 @@ def _library_version(application: Application, library: Library) -> str | None:
     return next((package.version for package in packages if package and package.version), None)
 
 
-def calls_of(use: Use) -> Iterator[Use]:
+def calls_of(use: LibraryUse) -> Iterator[LibraryUse]:
     """Yield one use of the library for each route, client or call site, with its address."""
     return _FINDERS[use.library.calls or ""](use)
 
 
-def _route_finder(read: Callable[[Use], Iterator[proxies.Route]]) -> Callable[[Use], Iterator[Use]]:
+def _route_finder(
+    read: Callable[[LibraryUse], Iterator[proxies.Route]],
+) -> Callable[[LibraryUse], Iterator[LibraryUse]]:
     """Wrap a reader of proxy routes in a function that yields one use for each route."""
     return lambda use: (replace(use, origin=host.origin, address=host, stated=stated) for host, stated in read(use))
 
 
-def _python_call_sites(use: Use) -> Iterator[Use]:
+def _python_call_sites(use: LibraryUse) -> Iterator[LibraryUse]:
     """Yield a use for each Python call of the library that has a URL, or a secret one, among its arguments."""
     for module, site, call_arguments in constructor_sites(use):
         arguments = call_arguments or {}
@@ -109,7 +111,7 @@ def _python_call_sites(use: Use) -> Iterator[Use]:
         yield replace(site, address=address, stated=settings, sources=(module.text,))
 
 
-def _clients_in_code(use: Use) -> Iterator[Use]:
+def _clients_in_code(use: LibraryUse) -> Iterator[LibraryUse]:
     """Yield a use for each place where the code creates a client of the library, with the client's address."""
     code = use.application.code
     if code is None:
@@ -133,7 +135,7 @@ def _clients_of_dotnet(code: Code) -> list[tuple[Text, int]]:
     return [(text, match.start()) for text in texts for match in _CLIENT.finditer(text.code)]
 
 
-def _client_with_addresses(client: Use, text: Text, offset: int) -> Iterator[Use]:
+def _client_with_addresses(client: LibraryUse, text: Text, offset: int) -> Iterator[LibraryUse]:
     """Yield a copy of the client for each address that the statement at `offset` names.
 
     If the statement names none, use the only address in the file. If the file has none, name the client after the file.
@@ -163,7 +165,7 @@ def _client_name_from_path(path: str) -> str:
     return folders[-1] if folders and name.lower() in ("client", "connection", "base", "api", "http", "index") else name
 
 
-def _addresses_in(text: Text, start: int, end: int, use: Use) -> list[tuple[str, Value]]:
+def _addresses_in(text: Text, start: int, end: int, use: LibraryUse) -> list[tuple[str, Value]]:
     """Return the addresses that a span of code names, each with the name of its variable ("" for a literal).
 
     A variable whose value is not in the files counts only if there is no other address.
@@ -189,7 +191,7 @@ def _mentions_variable(code: str, variable: str) -> bool:
     return re.search(rf"(?<!\w){re.escape(variable).replace('__', '(?:__|:)')}(?!\w)", code) is not None
 
 
-def _grpc_clients(use: Use) -> Iterator[Use]:
+def _grpc_clients(use: LibraryUse) -> Iterator[LibraryUse]:
     """Yield a use for each host that a gRPC `methodConfig` in the code applies to."""
     code = use.application.code
     if code is None:
@@ -210,7 +212,7 @@ def _grpc_clients(use: Use) -> Iterator[Use]:
                 yield from _client_with_addresses(client, text, offset)
 
 
-def topics_of(use: Use) -> Iterator[Value]:
+def topics_of(use: LibraryUse) -> Iterator[Value]:
     """Yield the topic names that the code passes to the library's subscribe calls."""
     application = use.application
     if application.code:
@@ -225,7 +227,7 @@ def topics_of(use: Use) -> Iterator[Value]:
                         )
 
 
-def _topic_names(use: Use, text: Text, arguments: str, *, is_annotation: bool) -> list[str]:
+def _topic_names(use: LibraryUse, text: Text, arguments: str, *, is_annotation: bool) -> list[str]:
     """Return the topics in the arguments of a subscribe call: in its `topic` key, or else its first argument."""
     has_keys = is_annotation or re.match(r"\s*[\w.]*\{", arguments)
     start = max(0, arguments.lower().find("topic")) if has_keys else 0
@@ -237,7 +239,7 @@ def _topic_names(use: Use, text: Text, arguments: str, *, is_annotation: bool) -
     return evaluate_in_file(use, text, as_list).text.split()
 
 
-_FINDERS: Mapping[str, Callable[[Use], Iterator[Use]]] = {
+_FINDERS: Mapping[str, Callable[[LibraryUse], Iterator[LibraryUse]]] = {
     "python-sites": _python_call_sites,
     "named": _clients_in_code,
     "feign": spring.feign,

@@ -12,7 +12,7 @@ from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.references import References
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.sources.asyncapi.documents import read_document
-from archlint.importers.sources.asyncapi.drafting import Drafting
+from archlint.importers.sources.asyncapi.drafting import AsyncApiDrafter
 from archlint.production.parts import Part, SourceFile
 
 _VERSION = re.compile(r"\d+\.\d+(\.\d+)?\S*")
@@ -30,7 +30,7 @@ def _is_asyncapi_document(part: Part) -> bool:
 
 def draft_from(sources: Sources, draft: Draft) -> None:
     references = References(sources, draft)
-    drafting = Drafting(draft, references)
+    drafting = AsyncApiDrafter(draft, references)
     for file in sources.files:
         for part in filter(_is_asyncapi_document, file.documents):
             version = part["asyncapi"]

@@ -16,7 +16,7 @@ _PARAMETER = re.compile(r"\{([^{}]*)\}")
 
 
 @dataclass(slots=True)
-class Group:
+class BrokerServers:
     """The servers that are one broker."""
 
     servers: list[Server] = field(default_factory=list)
@@ -32,13 +32,13 @@ class Brokers:
 
     def __init__(self, draft: Draft) -> None:
         self._draft = draft
-        self._by_host: dict[str, Group] = {}
-        self._unplaced: dict[str, Group] = {}
-        self._taken: dict[str, Group] = {}
+        self._by_host: dict[str, BrokerServers] = {}
+        self._unplaced: dict[str, BrokerServers] = {}
+        self._taken: dict[str, BrokerServers] = {}
 
     def collect(self, server: Server) -> None:
         """Add a server to the group that shares one of its hosts, or to a new group."""
-        group = next((self._by_host[host] for host in server.hosts if host in self._by_host), Group())
+        group = next((self._by_host[host] for host in server.hosts if host in self._by_host), BrokerServers())
         group.servers.append(server)
         for host in server.hosts:
             self._by_host[host] = group
@@ -71,21 +71,23 @@ class Brokers:
         noted = origin if name == address else origin.noted(f"its address is {address}")
         return f"{broker.name}/{name}", broker.topic(name, noted)
 
-    def _group_of_server(self, server: Server) -> Group:
+    def _group_of_server(self, server: Server) -> BrokerServers:
         if server.hosts:
             return self._by_host[server.hosts[0]]
         # A server without a host is assumed to be the only broker of its protocol.
-        return self._only_group_of_family(server.family) or self._unplaced.setdefault(server.family, Group([server]))
+        return self._only_group_of_family(server.family) or self._unplaced.setdefault(
+            server.family, BrokerServers([server])
+        )
 
-    def _only_group_of_family(self, family: str) -> Group | None:
+    def _only_group_of_family(self, family: str) -> BrokerServers | None:
         """Return the only broker that has a host and speaks this protocol family, or None."""
-        groups: list[Group] = []
+        groups: list[BrokerServers] = []
         for group in self._by_host.values():
             if (not family or group.servers[0].family == family) and not any(group is known for known in groups):
                 groups.append(group)
         return groups[0] if len(groups) == 1 else None
 
-    def _candidate_names(self, group: Group) -> Iterator[str]:
+    def _candidate_names(self, group: BrokerServers) -> Iterator[str]:
         """Yield possible names for a broker, the best first, forever."""
         hosts = sorted({host for server in group.servers for host in server.hosts})
         # Prefer a broker that another source has already drafted.

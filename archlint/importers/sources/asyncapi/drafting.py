@@ -25,7 +25,7 @@ from archlint.phrases import listed_names
 from archlint.production.parts import Part
 
 
-class Drafting:
+class AsyncApiDrafter:
     """A drafter that collects all documents first, because names of brokers and routes of messages depend on all."""
 
     def __init__(self, draft: Draft, references: References) -> None:

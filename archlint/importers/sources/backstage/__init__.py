@@ -14,9 +14,9 @@ def recognises(file: SourceFile) -> bool:
 
 
 def draft_from(sources: Sources, draft: Draft) -> None:
-    from archlint.importers.sources.backstage.drafting import Drafting
+    from archlint.importers.sources.backstage.drafting import BackstageDrafter
 
-    Drafting(Catalogue(draft).read(sources), draft).run()
+    BackstageDrafter(Catalogue(draft).read(sources), draft).run()
 
 
 IMPORTER = Importer(

@@ -22,7 +22,7 @@ _NOT_RUN = frozenset(
 """Types of components and resources that are built or read, and run only inside other components."""
 
 
-class Drafting:
+class BackstageDrafter:
     def __init__(self, entities: Mapping[Reference, Entity], draft: Draft) -> None:
         self._entities = entities
         self._draft = draft
@@ -155,7 +155,7 @@ class Drafting:
         if tags:
             component.state("tags", tags, entity.part.at("metadata", "tags").origin)
 
-    def _section_and_kind(self, entity: Entity) -> tuple[Section, kinds.Kind | None]:
+    def _section_and_kind(self, entity: Entity) -> tuple[Section, kinds.ComponentKind | None]:
         """Return the section of the manifest for an entity, and the kind that its `spec.type` names."""
         type_ = entity.spec["type"].text() or ""
         kind = kinds.kind_of_type(type_)

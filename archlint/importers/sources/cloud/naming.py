@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.resource_kinds import Kind
+from archlint.importers.drafting.resource_kinds import ResourceKind
 from archlint.importers.drafting.resources import Resource
 
 _GENERIC_LABELS = frozenset(
@@ -16,7 +16,7 @@ _GENERIC_LABELS = frozenset(
 _ORDER = ("services", "datastores", "caches", "brokers", "networks", "externals", "jobs", "clients")
 
 
-def name_components(kinds: Iterable[tuple[Resource, Kind]], draft: Draft) -> None:
+def name_components(kinds: Iterable[tuple[Resource, ResourceKind]], draft: Draft) -> None:
     """Give each resource a component with a unique name, services first.
 
     A component of that name and section that another source has drafted is reused.

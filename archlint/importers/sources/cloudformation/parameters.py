@@ -12,10 +12,10 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.importers.drafting.configuration import words_of
 from archlint.importers.drafting.importer import DATA_FILES
-from archlint.importers.reading.expanded import Deployed
+from archlint.importers.reading.expanded import DeployedTemplate
 from archlint.importers.reading.tokens import is_set_by_pipeline
 from archlint.importers.selection import environments
-from archlint.importers.selection.evidence import Restricted, Template
+from archlint.importers.selection.evidence import RestrictedToEnvironments, Template
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.cloudformation.intrinsics import function_of
 from archlint.importers.sources.cloudformation.template import definition_of, is_template
@@ -34,12 +34,14 @@ _PARAMETER_FILE_WORDS = word_set("file of parameters")
 def production_templates(repository: Repository, files: Mapping[str, SourceFile]) -> Iterator[SourceFile]:
     """Yield the templates of production, each with its parameters."""
     templates: dict[str, Part] = {}
-    for path in repository.select(files, FORM):
+    for path in repository.rejected_among(files, FORM):
         template = next(filter(is_template, files[path].documents))
         names = [name for section in ("Resources", "Parameters") for name, _ in template[section].items()]
         if repository.keeps(Template(path, FORM, names)):
             templates[path] = template
-    restricted = (Restricted(path, FORM, _allowed_environments(template)) for path, template in templates.items())
+    restricted = (
+        RestrictedToEnvironments(path, FORM, _allowed_environments(template)) for path, template in templates.items()
+    )
     templates = {kept.path: templates[kept.path] for kept in repository.keep(restricted)}
     parameter_files = _parameter_files(repository, templates)
     from_var_files: Parameters = {}
@@ -58,7 +60,7 @@ def production_templates(repository: Repository, files: Mapping[str, SourceFile]
         values |= from_var_files
         # If a pipeline token fills an environment parameter, assume that it names the wanted environment.
         values |= {name: part for name, part in environment.items() if is_set_by_pipeline(values[name].text())}
-        yield Deployed(files[path], values)
+        yield DeployedTemplate(files[path], values)
 
 
 def _allowed_environments(template: Part) -> list[str]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from archlint.importers.drafting.sources import Sources
-from archlint.importers.reading.expanded import Deployed
+from archlint.importers.reading.expanded import DeployedTemplate
 from archlint.importers.sources.cloudformation.exports import Exports
 from archlint.importers.sources.cloudformation.intrinsics import UNKNOWN
 from archlint.importers.sources.cloudformation.template import Template, is_template
@@ -22,11 +22,11 @@ def templates_of(sources: Sources) -> list[Template]:
     exports = Exports()
     documents = [(file, part) for file in sources.files for part in file.documents if is_template(part)]
     templates = [
-        Template(part, str(index), exports, file.parameters if isinstance(file, Deployed) else None)
+        Template(part, str(index), exports, file.parameters if isinstance(file, DeployedTemplate) else None)
         for index, (file, part) in enumerate(documents)
     ]
     for template, (file, _) in zip(templates, documents, strict=True):
-        if isinstance(file, Deployed):
+        if isinstance(file, DeployedTemplate):
             template.variable_inputs = file.variable_inputs
     for parent in templates:
         _link_nested_stacks(parent, templates, exports, sources)

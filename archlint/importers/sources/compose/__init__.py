@@ -83,7 +83,7 @@ def choose(repository: Repository, files: Mapping[str, SourceFile], draft: Draft
 
 def draft_from(sources: Sources, draft: Draft) -> None:
     """Write the services of each Compose project into the draft."""
-    from archlint.importers.sources.compose.drafting import Drafting
+    from archlint.importers.sources.compose.drafting import ComposeDrafter
 
     taken_names: dict[str, None] = {}
     stacks = list(_stacks(sources))
@@ -93,7 +93,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             project.add(stack)
         except SourceError as error:
             draft.error(str(error), file=error.file)
-        Drafting(project, sources, draft, taken_names, alone=len(stacks) == 1).run()
+        ComposeDrafter(project, sources, draft, taken_names, alone=len(stacks) == 1).run()
 
 
 def _stacks(sources: Sources) -> Iterator[Stack]:

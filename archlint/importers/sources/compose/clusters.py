@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from archlint.importers.drafting.names import common_prefix
-from archlint.importers.sources.compose.connections import Reach
+from archlint.importers.sources.compose.connections import ServiceConnection
 from archlint.importers.sources.compose.recognition import HOLDS_DATA, Kind
 from archlint.importers.sources.compose.service import Service
 
@@ -26,7 +26,7 @@ _REPLICA_SET = ("--replSet", "--replset")
 
 
 def clusters_of(
-    services: Mapping[str, Service], kinds: Mapping[str, Kind], reaches: Mapping[str, Sequence[Reach]]
+    services: Mapping[str, Service], kinds: Mapping[str, Kind], reaches: Mapping[str, Sequence[ServiceConnection]]
 ) -> dict[str, list[str]]:
     """Return the services of each cluster that has several members, keyed by its first member."""
     # Union-find, in which each cluster's root is its earliest service.
@@ -68,7 +68,7 @@ def _find_root(parent: dict[str, str], key: str) -> str:
 
 
 def _candidate_pairs(
-    services: Mapping[str, Service], kinds: Mapping[str, Kind], reaches: Mapping[str, Sequence[Reach]]
+    services: Mapping[str, Service], kinds: Mapping[str, Kind], reaches: Mapping[str, Sequence[ServiceConnection]]
 ) -> Iterator[tuple[str, str]]:
     """Yield pairs of services that may be in one cluster: one has the other's address, or both share a cluster id."""
     for key in kinds:

@@ -32,7 +32,7 @@ _PEER_VARIABLE = re.compile(r"master|primary|replica|seed|cluster|quorum|zookeep
 
 
 @dataclass(frozen=True, slots=True)
-class Reach:
+class ServiceConnection:
     """The fact that a service has the address of the service `to`. `technology` is what the address implies."""
 
     to: str
@@ -42,7 +42,7 @@ class Reach:
     scheme: str | None = None
 
 
-class Directory:
+class HostDirectory:
     """The host names under which the services of a project reach each other."""
 
     def __init__(self, services: Mapping[str, Service], configs: Layers) -> None:
@@ -124,7 +124,7 @@ def _links(service: Service) -> Iterator[tuple[str, str, Origin]]:
             yield key, alias or key, part.origin
 
 
-def reaches_of(service: Service, directory: Directory) -> Iterator[Reach]:
+def reaches_of(service: Service, directory: HostDirectory) -> Iterator[ServiceConnection]:
     """Yield the services whose address this service has, each once for telemetry and once for other use."""
     seen: set[tuple[str, bool]] = set()
     for reach in _all_reaches(service, directory):
@@ -133,8 +133,8 @@ def reaches_of(service: Service, directory: Directory) -> Iterator[Reach]:
             yield reach
 
 
-def _all_reaches(service: Service, directory: Directory) -> Iterator[Reach]:
-    """Yield a `Reach` for each address in a service's variables, arguments, configs, mounts and links."""
+def _all_reaches(service: Service, directory: HostDirectory) -> Iterator[ServiceConnection]:
+    """Yield a `ServiceConnection` for each address in a service's variables, arguments, configs, mounts and links."""
     image_technology = of_image(service.image_text)
     is_store = image_technology is not None and image_technology.section in ("datastores", "caches", "brokers")
     for variable in service.environment.values():
@@ -145,23 +145,23 @@ def _all_reaches(service: Service, directory: Directory) -> Iterator[Reach]:
         for address in configured_addresses(variable.key, variable.text.value):
             technology = _technology(address)
             for key in directory.find(address.host, service):
-                yield Reach(key, variable.origin, telemetry, technology, address.scheme)
+                yield ServiceConnection(key, variable.origin, telemetry, technology, address.scheme)
     yield from _reaches_in_arguments(service, directory)
     for text, origin in directory.configs_of(service):
         for address in addresses(text.value):
             for key in directory.find(address.host, service):
-                yield Reach(key, origin, scrapes(text.value), _technology(address), address.scheme)
+                yield ServiceConnection(key, origin, scrapes(text.value), _technology(address), address.scheme)
     for address, origin, is_scraped in addresses_in_mounts(service, directory.configs):
         for key in directory.find(address.host, service):
-            yield Reach(key, origin, is_scraped, _technology(address), address.scheme)
+            yield ServiceConnection(key, origin, is_scraped, _technology(address), address.scheme)
     for linked, _, origin in _links(service):
         for key in directory.find(linked, service):
-            yield Reach(key, origin)
+            yield ServiceConnection(key, origin)
     owner = _network_owner(service)
     mode = service.spec["network_mode"].last
     if owner is not None and mode is not None:
         for key in directory.find(owner, service):
-            yield Reach(key, mode.origin.noted("shares its network namespace"))
+            yield ServiceConnection(key, mode.origin.noted("shares its network namespace"))
 
 
 def _technology(address: Address) -> str | None:
@@ -171,7 +171,7 @@ def _technology(address: Address) -> str | None:
     return PORTS.get(address.port) if address.port is not None else None
 
 
-def _reaches_in_arguments(service: Service, directory: Directory) -> Iterator[Reach]:
+def _reaches_in_arguments(service: Service, directory: HostDirectory) -> Iterator[ServiceConnection]:
     previous = ""
     for part, word in service.arguments:
         flag, equals, value = word.partition("=")
@@ -183,7 +183,7 @@ def _reaches_in_arguments(service: Service, directory: Directory) -> Iterator[Re
             candidates = addresses(word)
         for address in candidates:
             for key in directory.find(address.host, service):
-                yield Reach(key, part.origin, False, _technology(address), address.scheme)
+                yield ServiceConnection(key, part.origin, False, _technology(address), address.scheme)
         previous = word
 
 

@@ -10,7 +10,7 @@ from archlint.files.paths import is_absolute, with_slashes
 from archlint.importers.drafting.addresses import configured_addresses
 from archlint.importers.drafting.resources import Cloud
 from archlint.importers.reading.expanded import placed
-from archlint.importers.sources.compose.connections import Directory
+from archlint.importers.sources.compose.connections import HostDirectory
 from archlint.importers.sources.compose.layers import Layers
 from archlint.importers.sources.compose.mounts import mounted_files
 from archlint.importers.sources.compose.project import Project
@@ -37,7 +37,7 @@ _SETTINGS = (
 
 
 def deployed(
-    project: Project, scope: str, services: Mapping[str, Service], directory: Directory, *, in_swarm: bool
+    project: Project, scope: str, services: Mapping[str, Service], directory: HostDirectory, *, in_swarm: bool
 ) -> Production:
     """Return the resources, settings and host references of a project's services and volumes."""
     production = Production()

@@ -17,8 +17,8 @@ from archlint.importers.drafting.startup import state_heap_from_files
 from archlint.importers.drafting.technologies import collects_telemetry, is_for_operators, of_slug, store_behind
 from archlint.importers.sources.compose.clusters import cluster_name, clusters_of
 from archlint.importers.sources.compose.connections import (
-    Directory,
-    Reach,
+    HostDirectory,
+    ServiceConnection,
     address_hints,
     hint_for,
     is_about_telemetry,
@@ -60,12 +60,12 @@ _COMPLETED = "service_completed_successfully"
 class _Connections:
     """What a service knows of others: their addresses, hints from variable names, and `depends_on` by technology."""
 
-    addresses: dict[str, Reach]
+    addresses: dict[str, ServiceConnection]
     hints: Mapping[str, Origin]
     technologies: Counter[str | None]
 
 
-class Drafting:
+class ComposeDrafter:
     """Writes one project into the draft. `taken` are the names that other projects of the import have."""
 
     def __init__(
@@ -97,11 +97,11 @@ class Drafting:
             if dependency["condition"].known() == _COMPLETED
         }
         kinds = {key: kind_of(service, key in run_to_completion) for key, service in self._services.items()}
-        directory = Directory(self._services, self._project.section("configs"))
+        directory = HostDirectory(self._services, self._project.section("configs"))
         reaches = {key: list(reaches_of(service, directory)) for key, service in self._services.items()}
         for proxy, reach in proxy_routes(self._services):
             reaches[proxy].append(reach)
-        typed_reaches: dict[str, list[Reach]] = {key: [] for key in kinds}
+        typed_reaches: dict[str, list[ServiceConnection]] = {key: [] for key in kinds}
         for reach in chain.from_iterable(reaches.values()):
             if reach.technology:
                 typed_reaches[reach.to].append(reach)
@@ -131,7 +131,7 @@ class Drafting:
         self._note_unset_addresses()
         self._note_unconnected(reaches)
 
-    def _add_data_directories(self, directory: Directory) -> None:
+    def _add_data_directories(self, directory: HostDirectory) -> None:
         for key, service in self._services.items():
             component = self._components[self._first_member(key)]
             if component.section in HOLDS_DATA:
@@ -139,7 +139,7 @@ class Drafting:
                 if data := data_directory_of(component, service, self._program(key, directory), address):
                     data_directories_of(self._draft.production).append(data)
 
-    def _program(self, key: str, directory: Directory) -> Program:
+    def _program(self, key: str, directory: HostDirectory) -> Program:
         """Return the `Program` of the service `key`."""
         service = self._services[key]
 
@@ -330,12 +330,12 @@ class Drafting:
         if not (is_default and (self._is_deployed_elsewhere or has_several_profiles)):
             component.state(INSTANCES, sum(count for count, *_ in known), origin, default=is_default)
 
-    def _connect(self, key: str, reaches: Sequence[Reach], directory: Directory) -> None:
+    def _connect(self, key: str, reaches: Sequence[ServiceConnection], directory: HostDirectory) -> None:
         """Add the calls and dependencies of the service `key`, from its addresses, `depends_on` and variable names."""
         component = self._components[self._first_member(key)]
         service = self._services[key]
         known_targets = {reach.to: reach for reach in reversed(reaches) if reach.to in self._services}
-        by_target: dict[str, Reach] = {}
+        by_target: dict[str, ServiceConnection] = {}
         for reach in reaches:
             if reach.to not in known_targets or self._first_member(reach.to) == self._first_member(key):
                 continue
@@ -356,7 +356,7 @@ class Drafting:
             if name not in by_target and self._first_member(name) != self._first_member(key):
                 hint = hint_for(connections.hints, name, None)
                 if hint is not None and directory.share_a_network(service, self._services[name]):
-                    by_target[name] = Reach(name, hint, is_about_telemetry(hint))
+                    by_target[name] = ServiceConnection(name, hint, is_about_telemetry(hint))
         for reach in by_target.values():
             self._add_edge(component, service, reach.to, reach)
 
@@ -387,9 +387,9 @@ class Drafting:
         if name not in reaches and not runs_to_completion:
             hint = hint_for(connections.hints, name, slug if connections.technologies[slug] == 1 else None)
             if hint is not None:
-                reaches[name] = Reach(name, hint, is_about_telemetry(hint))
+                reaches[name] = ServiceConnection(name, hint, is_about_telemetry(hint))
         if component.section == "clients":
-            reaches.setdefault(name, Reach(name, origin))
+            reaches.setdefault(name, ServiceConnection(name, origin))
             return
         if (
             not runs_to_completion
@@ -397,7 +397,7 @@ class Drafting:
             and name not in reaches
             and not self._services[name].is_worker
         ):
-            reaches[name] = Reach(name, origin.noted("started first, so it is assumed to be used"))
+            reaches[name] = ServiceConnection(name, origin.noted("started first, so it is assumed to be used"))
         is_needed_at_runtime = (
             (kind.section in HOLDS_DATA or slug == "pgbouncer") and slug != "zookeeper" and not runs_to_completion
         )
@@ -425,7 +425,7 @@ class Drafting:
         """Return whether an edge from the component to the service `name` is a `depends_on` instead of a call."""
         return component.section in HOLDS_DATA or self._kinds[name].section in ("brokers", "jobs")
 
-    def _add_edge(self, component: Component, service: Service, key: str, reach: Reach) -> None:
+    def _add_edge(self, component: Component, service: Service, key: str, reach: ServiceConnection) -> None:
         """Add the call or dependency for an address of the service `key`. Monitoring edges are not required."""
         target = self._names[key]
         origin = reach.origin
@@ -448,7 +448,7 @@ class Drafting:
         else:
             component.call(target, origin)
 
-    def _note_unconnected(self, reaches: Mapping[str, Sequence[Reach]]) -> None:
+    def _note_unconnected(self, reaches: Mapping[str, Sequence[ServiceConnection]]) -> None:
         """Add a note on the services that name no other service and that no other names."""
         # Their connections are elsewhere: in their code, or in other files.
         connected = {reach.to for others in reaches.values() for reach in others}
@@ -481,7 +481,7 @@ class Drafting:
             self._draft.note(message, origin, kind="unset-addresses", subjects=first_subjects(list(names)))
 
 
-def _kind_by_addresses(kind: Kind, service: Service, reaches: Sequence[Reach]) -> Kind:
+def _kind_by_addresses(kind: Kind, service: Service, reaches: Sequence[ServiceConnection]) -> Kind:
     """Return the kind with the store technology that other services' addresses imply, if it has none yet."""
     if kind.technology is not None or kind.section not in ("datastores", "services"):
         return kind

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from archlint.importers.selection.environments import Wanted, kind_of, words_of
+from archlint.importers.selection.environments import WantedEnvironment, kind_of, words_of
 from archlint.importers.sources.compose.service import Service
 from archlint.knowledge.words import word_set
 
@@ -12,7 +12,7 @@ _DISABLING_WORDS = word_set("profile that never starts")
 """Words in the names of profiles that switch a service off."""
 
 
-def may_be_active(profile: str, wanted: Wanted) -> bool:
+def may_be_active(profile: str, wanted: WantedEnvironment) -> bool:
     """Return False if a profile's name shows that it is switched off, for manual tasks or for another environment."""
     words = words_of(profile)
     if not _DISABLING_WORDS.isdisjoint(words):

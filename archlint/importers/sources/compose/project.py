@@ -11,7 +11,7 @@ from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.sources import Sources, report
 from archlint.importers.reading.expanded import ExpandedFile
 from archlint.importers.reading.extents import extent_of_files, extent_of_values
-from archlint.importers.selection.environments import Wanted
+from archlint.importers.selection.environments import WantedEnvironment
 from archlint.importers.selection.gaps import Gap, key_of_location
 from archlint.importers.sources.compose.development import is_for_development
 from archlint.importers.sources.compose.environment import variables_of
@@ -80,7 +80,7 @@ class Project:
         self._top: list[Part] = []
         self.profiles: set[str] = set()
         """The active profiles."""
-        self.wanted = Wanted(sources.inventory.choice.environment)
+        self.wanted = WantedEnvironment(sources.inventory.choice.environment)
         self._env_file = ".env"
         """The file in which the user can set the variables of the wanted environment."""
         self._knows_profiles = False

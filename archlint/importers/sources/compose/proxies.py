@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from archlint.importers.sources.compose.connections import Reach
+from archlint.importers.sources.compose.connections import ServiceConnection
 from archlint.importers.sources.compose.service import Service
 from archlint.production.parts import Origin
 from archlint.production.programs import Value
@@ -18,8 +18,8 @@ _PROXIES: Mapping[str, re.Pattern[str]] = {
 """By the name of the image: the labels, or variables, by which a service asks to be reached through the proxy."""
 
 
-def proxy_routes(services: Mapping[str, Service]) -> Iterator[tuple[str, Reach]]:
-    """Yield the key of each proxy with a `Reach` to each service that it routes to."""
+def proxy_routes(services: Mapping[str, Service]) -> Iterator[tuple[str, ServiceConnection]]:
+    """Yield the key of each proxy with a `ServiceConnection` to each service that it routes to."""
     for key, service in services.items():
         _, image_name = service.program
         pattern = _PROXIES.get(image_name)
@@ -27,7 +27,7 @@ def proxy_routes(services: Mapping[str, Service]) -> Iterator[tuple[str, Reach]]
             for other in services.values():
                 origin = None if other is service else _routing_label(other, pattern)
                 if origin is not None:
-                    yield key, Reach(other.key, origin)
+                    yield key, ServiceConnection(other.key, origin)
 
 
 def labels_behind_proxy(proxy: Service, services: Mapping[str, Service]) -> dict[str, dict[str, Value]]:

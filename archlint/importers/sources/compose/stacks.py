@@ -58,7 +58,9 @@ class Projects:
         self._wanted = repository.wanted
         self._verdicts: dict[str, Entry] = {}
         """Why each development file is left out. Ignored for files that a chosen project uses."""
-        non_empty = repository.select((path for path, file in files.items() if file.documents), FORM, are_read=False)
+        non_empty = repository.rejected_among(
+            (path for path, file in files.items() if file.documents), FORM, are_read=False
+        )
         self._paths = [file.path for file in repository.keep(ComposeFile(path, FORM) for path in non_empty)]
         self._bases = [path for path in self._paths if _BASE_WORDS.issuperset(distinctive_words(path))]
 
@@ -69,7 +71,7 @@ class Projects:
         used_paths = {path for layers in candidates for path in self._files_used_by(layers)}
         repository = self._repository
         projects = [self._describe_project(layers) for layers in candidates if layers[-1] not in used_paths]
-        rejected = repository.judge(projects)
+        rejected = repository.rejected_among(projects)
         for project, verdict in rejected.items():
             # The files of a project that is rejected for another reason are recorded as spare layers below.
             if verdict.role == "development":
@@ -81,7 +83,7 @@ class Projects:
                 not covers_whole_system(repository, project),
             )
         )
-        repository.select([project.path for project in chosen], FORM)
+        repository.rejected_among([project.path for project in chosen], FORM)
         for path in self._paths:
             if any(path in project.paths for project in chosen):
                 repository.deploys(path, FORM)
@@ -277,7 +279,7 @@ class Projects:
     def _verdict_on(self, path: str) -> Entry | None:
         """Return selection's reason to leave a file out as a layer, or None if it keeps the file."""
         layer = Layer(path, FORM, facts_of(self._documents([path])))
-        return self._repository.judge([layer]).get(layer)
+        return self._repository.rejected_among([layer]).get(layer)
 
     def _keep_or_record_verdict(self, path: str) -> bool:
         """Return whether selection keeps a file as a layer. If not, store its reason."""

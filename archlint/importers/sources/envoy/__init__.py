@@ -15,7 +15,7 @@ from archlint.importers.sources.envoy.clusters import Cluster, draft_cluster, ho
 from archlint.importers.sources.envoy.fields import duration_of, field_at, settings_of
 from archlint.importers.sources.envoy.uses import (
     TELEMETRY_KEYS,
-    Use,
+    ClusterUse,
     clusters_named_in,
     filters_of,
     technologies_of,
@@ -63,7 +63,7 @@ def _draft_proxy(document: Part, file: SourceFile, is_only_file: bool, draft: Dr
         clusters[cluster.name] = cluster
     uses = [use for listener in listeners for use in uses_of(listener)]
     uses += [
-        Use(cluster, used_at, aside=True)
+        ClusterUse(cluster, used_at, aside=True)
         for key in TELEMETRY_KEYS
         for cluster, used_at in clusters_named_in(field_at(document, key))
     ]
@@ -108,7 +108,7 @@ def _state_idle_timeout(listeners: Sequence[Part], proxy: Component) -> None:
                 proxy.state("idle_timeout", duration_of(idle), idle.origin)
 
 
-def _note_gaps(document: Part, uses: Sequence[Use], clusters: dict[str, Cluster], draft: Draft) -> None:
+def _note_gaps(document: Part, uses: Sequence[ClusterUse], clusters: dict[str, Cluster], draft: Draft) -> None:
     """Add notes on unused clusters, routes to unknown clusters, and local rate limits."""
     static = field_at(document, "static_resources")
     used = {use.cluster for use in uses} | {

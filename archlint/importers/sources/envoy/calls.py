@@ -8,12 +8,12 @@ from archlint.importers.drafting.draft import Component, Draft, Statement
 from archlint.importers.drafting.quantities import duration, share
 from archlint.importers.sources.envoy.clusters import Cluster
 from archlint.importers.sources.envoy.fields import duration_of, field_at, retry_conditions, seconds_in
-from archlint.importers.sources.envoy.uses import Use
+from archlint.importers.sources.envoy.uses import ClusterUse
 from archlint.importers.sources.envoy.words import retried_on
 from archlint.production.parts import Origin, Part
 
 
-def state_use(proxy: Component, cluster: Cluster, use: Use, draft: Draft) -> None:
+def state_use(proxy: Component, cluster: Cluster, use: ClusterUse, draft: Draft) -> None:
     """Draft a call from the proxy to each target of a cluster, or a dependency if the target is a broker."""
     for target in cluster.targets:
         component = draft.find(target)

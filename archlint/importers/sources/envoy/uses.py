@@ -25,7 +25,7 @@ TELEMETRY_KEYS = ("access_log", "tracing", "stats_sinks", "http_tracer")
 
 
 @dataclass(frozen=True, slots=True)
-class Use:
+class ClusterUse:
     """One use of a cluster. `shared` is the route's virtual host; `aside` means that no request waits for it."""
 
     cluster: str
@@ -43,7 +43,7 @@ def filters_of(listener: Part) -> Iterator[Part]:
         yield from chain["filters"].each()
 
 
-def technologies_of(listener: Part) -> Iterator[tuple[Use, tuple[Section, str]]]:
+def technologies_of(listener: Part) -> Iterator[tuple[ClusterUse, tuple[Section, str]]]:
     """Yield each use of a cluster by a listener that has a protocol filter, with the section and technology."""
     filters = list(filters_of(listener))
     names = " ".join(
@@ -53,10 +53,10 @@ def technologies_of(listener: Part) -> Iterator[tuple[Use, tuple[Section, str]]]
         if word in names or word.replace("_", "") in names.lower():
             for network_filter in filters:
                 for cluster, origin in clusters_named_in(network_filter):
-                    yield Use(cluster, origin), (section, slug)
+                    yield ClusterUse(cluster, origin), (section, slug)
 
 
-def uses_of(listener: Part) -> Iterator[Use]:
+def uses_of(listener: Part) -> Iterator[ClusterUse]:
     """Yield each use of a cluster by the routes, filters and telemetry of a listener."""
     for network_filter in filters_of(listener):
         settings = settings_of(network_filter)
@@ -71,13 +71,13 @@ def uses_of(listener: Part) -> Iterator[Use]:
             is_off = field_at(filter_settings, "filter_enabled", "default_value", "numerator").integer() == 0
             if not is_off:
                 for cluster, origin in clusters_named_in(filter_settings):
-                    yield Use(cluster, origin, required=required)
+                    yield ClusterUse(cluster, origin, required=required)
         for key in TELEMETRY_KEYS:
             for cluster, origin in clusters_named_in(field_at(settings, key)):
-                yield Use(cluster, origin, aside=True)
+                yield ClusterUse(cluster, origin, aside=True)
         if not field_at(settings, "route_config") and not field_at(settings, "http_filters"):
             for cluster, origin in clusters_named_in(settings):
-                yield Use(cluster, origin)
+                yield ClusterUse(cluster, origin)
 
 
 def _repeats_a_write(route: Part, host: Part) -> bool:
@@ -100,17 +100,17 @@ def _method_matchers(headers: Part) -> list[Part]:
     return [header for header in headers.each() if header["name"].text() == ":method"]
 
 
-def _uses_in_route(route: Part, host: Part) -> Iterator[Use]:
+def _uses_in_route(route: Part, host: Part) -> Iterator[ClusterUse]:
     action = route["route"]
     repeats_a_write = _repeats_a_write(route, host)
     for cluster, origin in clusters_named_in(field_at(action, "request_mirror_policies")):
-        yield Use(cluster, origin, aside=True)
+        yield ClusterUse(cluster, origin, aside=True)
     name = action["cluster"]
     if name.text():
-        yield Use(name.text() or "", name.origin, action, host, repeats_a_write=repeats_a_write)
+        yield ClusterUse(name.text() or "", name.origin, action, host, repeats_a_write=repeats_a_write)
     for weighted in field_at(action, "weighted_clusters")["clusters"].each():
         if weighted["weight"].integer() != 0 and weighted["name"].text():
-            yield Use(
+            yield ClusterUse(
                 weighted["name"].text() or "", weighted["name"].origin, action, host, repeats_a_write=repeats_a_write
             )
 

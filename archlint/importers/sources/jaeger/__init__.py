@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.importer import Importer
-from archlint.importers.drafting.observed import Graph
+from archlint.importers.drafting.observed import ObservedGraph
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.sources.jaeger.drafting import Tracing
 from archlint.importers.sources.jaeger.spans import (
@@ -64,7 +64,7 @@ def _spans_of_any_format(part: Part) -> Iterator[Span]:
 
 
 def draft_from(sources: Sources, draft: Draft) -> None:
-    graph = Graph()
+    graph = ObservedGraph()
     spans: list[Span] = []
     for part in (part for file in sources.files for part in file.documents):
         if _has_dependencies(part):
@@ -77,7 +77,7 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     tracing.draft_messages()
 
 
-def _add_dependencies(part: Part, graph: Graph) -> None:
+def _add_dependencies(part: Part, graph: ObservedGraph) -> None:
     for entry in _dependency_list(part).each():
         parent = entry["parent"]
         child = entry["child"]

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.observed import Graph, is_outside
+from archlint.importers.drafting.observed import ObservedGraph, is_outside
 from archlint.importers.drafting.quantities import duration
 from archlint.importers.sources.jaeger.naming import PeerNames
 from archlint.importers.sources.jaeger.peers import Message, Peer, message_of, peer_of, protocol_of, writes
@@ -23,7 +23,7 @@ PERCENTILES = ((0.5, "p50", MIN_TRACES), (0.95, "p95", MIN_TRACES), (0.99, "p99"
 class Tracing:
     """A reader that turns the spans of all files into components, calls and messages."""
 
-    def __init__(self, spans: Sequence[Span], graph: Graph, draft: Draft) -> None:
+    def __init__(self, spans: Sequence[Span], graph: ObservedGraph, draft: Draft) -> None:
         self._traces = Traces(spans)
         self._graph = graph
         self._draft = draft

@@ -18,7 +18,7 @@ from __future__ import annotations
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.sources import Sources
-from archlint.importers.reading.expanded import Applied
+from archlint.importers.reading.expanded import AppliedObjects
 from archlint.importers.reading.extents import extent_of_values
 from archlint.importers.selection.environments import cluster_in
 from archlint.importers.selection.evidence import Member
@@ -92,7 +92,7 @@ def _gap_for(item: Object, advice: str) -> Gap:
 
 def _target_of(file: SourceFile) -> Target:
     """Return the roots and the cluster to which the objects of a file are applied."""
-    return file.target if isinstance(file, Applied) else Target((file.name,), cluster_in(file.name))
+    return file.target if isinstance(file, AppliedObjects) else Target((file.name,), cluster_in(file.name))
 
 
 def _objects_of_other_environments(objects: Objects, sources: Sources) -> list[Object]:

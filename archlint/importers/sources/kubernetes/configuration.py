@@ -19,7 +19,7 @@ from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.technologies import store_behind
 from archlint.importers.drafting.telemetry import is_telemetry, scrapes
 from archlint.importers.sources.kubernetes.directory import Directory, Target
-from archlint.importers.sources.kubernetes.recognition import Runs
+from archlint.importers.sources.kubernetes.recognition import ContainerTechnology
 from archlint.importers.sources.kubernetes.single_pods import only_addresses, reached_target
 from archlint.importers.sources.kubernetes.workloads import Workload
 from archlint.name_words import words_of_name
@@ -56,7 +56,7 @@ _MAX_TEXT_LENGTH = 1024 * 1024
 
 
 @dataclass(frozen=True, slots=True)
-class Evidence:
+class GivenAddress:
     """An address that a pod is given, with its origin. `about` is the name of the variable or flag, or ""."""
 
     address: Address
@@ -90,7 +90,7 @@ def recognise_stores(workloads: Sequence[Workload], objects: Objects) -> None:
                 continue
             if technology := store_behind(evidence.address.scheme, store.item.name, store.image):
                 store.section = technology.section
-                store.runs = Runs(technology, evidence.origin.noted("inferred from its address"))
+                store.runs = ContainerTechnology(technology, evidence.origin.noted("inferred from its address"))
 
 
 def _has_volume(workload: Workload) -> bool:
@@ -108,7 +108,7 @@ def state_calls(workload: Workload, directory: Directory, objects: Objects, oper
     draft.given_settings.setdefault(component.name, []).append(_settings_of_pod(workload, objects))
     for container in filter(_is_cloud_sql_proxy, workload.containers):
         draft.unresolved_hosts.setdefault(f"{_CLOUD_SQL_PROXY} in '{component.name}'", container.origin)
-    evidence_by_target: dict[Target, Evidence] = {}
+    evidence_by_target: dict[Target, GivenAddress] = {}
     for evidence in _addresses_of_pod(workload, objects):
         target = directory.host(evidence.address.host, workload.namespace)
         if target is None and _HOST_SETTING.fullmatch(evidence.about):
@@ -172,12 +172,12 @@ def _is_cloud_sql_proxy(container: Part) -> bool:
     return any(name in (container["image"].text() or "") for name in ("cloud-sql-proxy", "cloudsql-docker/gce-proxy"))
 
 
-def _is_telemetry(evidence: Evidence) -> bool:
+def _is_telemetry(evidence: GivenAddress) -> bool:
     """Return whether an address is scraped, or is in a variable for telemetry."""
     return evidence.is_scraped or is_telemetry(evidence.about)
 
 
-def _add_call(component: Component, target: Target, evidence: Evidence, is_optional: bool) -> None:
+def _add_call(component: Component, target: Target, evidence: GivenAddress, is_optional: bool) -> None:
     """Add a call to the target with its protocol, unless there is one. With `is_optional`, no request waits for it."""
     if component.holds("calls", target.name):
         return
@@ -195,7 +195,7 @@ def _add_call(component: Component, target: Target, evidence: Evidence, is_optio
         call.state("async", True, note)
 
 
-def _addresses_of_pod(workload: Workload, objects: Objects) -> Iterator[Evidence]:
+def _addresses_of_pod(workload: Workload, objects: Objects) -> Iterator[GivenAddress]:
     """Yield the addresses in the variables and arguments of a workload's containers, and in its mounted files."""
     for container in workload.containers:
         yield from _addresses_of_container(container, workload.namespace, objects)
@@ -203,7 +203,7 @@ def _addresses_of_pod(workload: Workload, objects: Objects) -> Iterator[Evidence
         yield from _addresses_of_file(file)
 
 
-def _addresses_of_init_containers(workload: Workload, objects: Objects) -> Iterator[Evidence]:
+def _addresses_of_init_containers(workload: Workload, objects: Objects) -> Iterator[GivenAddress]:
     """Yield the addresses that a workload's init containers are given or wait for. Sidecars are left out."""
     for container in workload.pod["initContainers"].each():
         if container["restartPolicy"].text() == "Always":
@@ -213,7 +213,7 @@ def _addresses_of_init_containers(workload: Workload, objects: Objects) -> Itera
             text = part.text() or ""
             for pattern in (_HOST_IN_COMMAND, _HOST_THEN_PORT):
                 for host in pattern.findall(text[:_MAX_TEXT_LENGTH]):
-                    yield Evidence(Address(host), container.origin, "")
+                    yield GivenAddress(Address(host), container.origin, "")
 
 
 def _expanded_environment(
@@ -228,12 +228,12 @@ def _expanded_environment(
     return variables, origins
 
 
-def _addresses_of_container(container: Part, namespace: str, objects: Objects) -> Iterator[Evidence]:
+def _addresses_of_container(container: Part, namespace: str, objects: Objects) -> Iterator[GivenAddress]:
     """Yield the addresses in the environment and the arguments of a container."""
     variables, origins = _expanded_environment(container, namespace, objects)
     for name, text in variables.items():
         for address in _addresses_in_setting(name, text):
-            yield Evidence(address, origins[name], name)
+            yield GivenAddress(address, origins[name], name)
     previous = ""
     for part in _command_and_args(container):
         argument = part.text()
@@ -241,7 +241,7 @@ def _addresses_of_container(container: Part, namespace: str, objects: Objects) -
             continue
         text = expand_variables(argument, variables) if "$(" in argument else argument
         for name, address in _addresses_in_argument(text, previous):
-            yield Evidence(address, part.origin, name)
+            yield GivenAddress(address, part.origin, name)
         previous = argument
 
 
@@ -358,12 +358,12 @@ def _config_maps(volume: Part) -> Iterator[str]:
             yield name
 
 
-def _addresses_of_file(value: Part) -> Iterator[Evidence]:
+def _addresses_of_file(value: Part) -> Iterator[GivenAddress]:
     text = value.text()
     if text is None or len(text) > _MAX_TEXT_LENGTH:
         return
     file_addresses, is_scraped = _addresses_in(text)
-    yield from (Evidence(address, value.origin, "", is_scraped) for address in file_addresses)
+    yield from (GivenAddress(address, value.origin, "", is_scraped) for address in file_addresses)
 
 
 def _without_comment_lines(text: str) -> str:

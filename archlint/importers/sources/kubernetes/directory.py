@@ -144,7 +144,7 @@ class Directory:
 
 
 @dataclass(slots=True)
-class Outside:
+class ExternalService:
     """A Service that leads to a host outside the cluster."""
 
     item: Object
@@ -168,7 +168,7 @@ def register_services(
 ) -> list[Object]:
     """Register all Services in the directory. Return those that lead to no workload, operator or outside host."""
     unselected = list[Object]()
-    external_services = list[Outside]()
+    external_services = list[ExternalService]()
     ambiguous = list[Object]()
     # Equal selectors share one result from `pods.selected`, so its ID is the cache key.
     names_by_selection: dict[int, list[str]] = {}
@@ -208,7 +208,7 @@ def register_services(
         elif external and _is_cluster_host(external):
             directory.alias(service.namespace, service.name, external)
         elif external or _has_endpoints(service, objects):
-            external_services.append(Outside(service, external or "", service.name))
+            external_services.append(ExternalService(service, external or "", service.name))
     draft_external_services(external_services, directory, taken_names, draft)
     several = "pods from several workloads, so archlint uses only the first in alphabetical order"
     note_objects(draft, ambiguous, f"selects {several}", f"select {several}")
@@ -315,7 +315,7 @@ def _differ_by_a_typo(selector: Labels, labels: Labels) -> bool:
 
 
 def draft_external_services(
-    services: Sequence[Outside], directory: Directory, taken_names: Set[str], draft: Draft
+    services: Sequence[ExternalService], directory: Directory, taken_names: Set[str], draft: Draft
 ) -> None:
     """Add an external component with a unique name for each Service that leads outside, and register it."""
     for outside in services:

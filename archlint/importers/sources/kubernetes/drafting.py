@@ -37,7 +37,7 @@ from archlint.importers.sources.kubernetes.merging import merge_workloads
 from archlint.importers.sources.kubernetes.naming import assign_names
 from archlint.importers.sources.kubernetes.nodes import state_claims, state_host_port, state_spot
 from archlint.importers.sources.kubernetes.operators.resource import DraftContext
-from archlint.importers.sources.kubernetes.pods import Defaults, state_pod
+from archlint.importers.sources.kubernetes.pods import LimitRangeDefaults, state_pod
 from archlint.importers.sources.kubernetes.programs import TEMPORARY_VOLUME_TYPES, program_of
 from archlint.importers.sources.kubernetes.retried_writes import state_retried_writes
 from archlint.importers.sources.kubernetes.scaling import (
@@ -177,7 +177,7 @@ def _state_components(
     unread: Mapping[deployed.Workload, list[NoEffect]],
 ) -> None:
     """Set the fields of each workload's component: scaling, technology, deploy, disk, settings, pod and owner."""
-    defaults: dict[str, Defaults] = {}
+    defaults: dict[str, LimitRangeDefaults] = {}
     for group in versions:
         first = group[0]
         state_scaling(group, scaling)
@@ -197,7 +197,7 @@ def _state_components(
             state_standalone(group, objects)
             state_fixed_primary(first, objects)
         if first.namespace not in defaults:
-            defaults[first.namespace] = Defaults(objects, first.namespace)
+            defaults[first.namespace] = LimitRangeDefaults(objects, first.namespace)
         state_claims(first, objects)
         state_host_port(first)
         state_lifecycle(first)
@@ -209,7 +209,7 @@ def _state_components(
 
 
 def _ineffective_settings(
-    workload: Workload, scaling: Scaling, strays: Strays[Workload], defaults: Defaults
+    workload: Workload, scaling: Scaling, strays: Strays[Workload], defaults: LimitRangeDefaults
 ) -> Iterator[NoEffect]:
     """Yield the autoscaling and placement settings of a workload that have no effect, where that matters."""
     scaler = scaling.of(workload)

@@ -9,7 +9,7 @@ from archlint.importers.drafting.names import as_name, slug
 from archlint.production.objects import DEFAULT
 
 
-class Named(Protocol):
+class NameRequest(Protocol):
     """Something that becomes a component: the name that it asks for, and its namespace and kind."""
 
     name: str
@@ -21,9 +21,9 @@ class Named(Protocol):
     def kind(self) -> str: ...
 
 
-def assign_names(things: Iterable[Named]) -> None:
+def assign_names(things: Iterable[NameRequest]) -> None:
     """Give each thing a unique `name`. Equal names get the namespace as a prefix, and then the kind as a suffix."""
-    by_name: dict[str, list[Named]] = {}
+    by_name: dict[str, list[NameRequest]] = {}
     for thing in things:
         thing.name = as_name(thing.name) or slug(thing.kind)
         by_name.setdefault(thing.name, []).append(thing)
@@ -33,7 +33,7 @@ def assign_names(things: Iterable[Named]) -> None:
             _disambiguate(name, namesakes, taken_names)
 
 
-def _disambiguate(name: str, namesakes: list[Named], taken_names: set[str]) -> None:
+def _disambiguate(name: str, namesakes: list[NameRequest], taken_names: set[str]) -> None:
     """Rename things that ask for the same name, by adding the namespace, the kind and, last, an index."""
     has_several_namespaces = len({thing.namespace for thing in namesakes}) > 1
     seen: set[str] = set()

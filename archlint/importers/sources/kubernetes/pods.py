@@ -23,7 +23,7 @@ HOST_KEYS = frozenset({"kubernetes.io/hostname", "failure-domain.beta.kubernetes
 ZONE_KEYS = frozenset({"topology.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/zone"})
 
 
-def state_pod(workload: Workload, defaults: Defaults) -> None:
+def state_pod(workload: Workload, defaults: LimitRangeDefaults) -> None:
     """Set the probes, placement, grace period, CPU, memory and priority of a workload's pods."""
     component = workload.at
     pod = workload.pod
@@ -102,7 +102,7 @@ def _state_probe_target(probe: Statement, definition: Part, container: Part) -> 
 # Processor and memory
 
 
-class Defaults:
+class LimitRangeDefaults:
     """The requests and limits that the LimitRanges of a namespace give to containers that set none."""
 
     def __init__(self, objects: Objects, namespace: str) -> None:
@@ -121,7 +121,7 @@ class Defaults:
         return next(candidates, None)
 
 
-def _state_compute(component: Component, workload: Workload, defaults: Defaults) -> None:
+def _state_compute(component: Component, workload: Workload, defaults: LimitRangeDefaults) -> None:
     """Set the CPU and memory requests and limits of a pod, or `none` where the main container has none."""
     if not workload.shows_all_containers:
         return
@@ -141,7 +141,7 @@ def _state_compute(component: Component, workload: Workload, defaults: Defaults)
             component.state("scheduling.requests", "none", absence_origin.noted("no requests"))
 
 
-def _state_sums(component: Component, workload: Workload, section: str, defaults: Defaults) -> bool:
+def _state_sums(component: Component, workload: Workload, section: str, defaults: LimitRangeDefaults) -> bool:
     """Set the "requests" or "limits" of CPU and memory to sums over all containers, where each has a value.
 
     Returns whether the main container has any of them: those of a sidecar do not apply to it.
@@ -169,7 +169,7 @@ def _state_sums(component: Component, workload: Workload, section: str, defaults
 
 
 def _container_resource(
-    container: Part, section: str, resource: str, defaults: Defaults
+    container: Part, section: str, resource: str, defaults: LimitRangeDefaults
 ) -> tuple[Decimal | None, Origin]:
     """Return a container's request or limit of a resource, or the namespace's default or None, with its origin."""
     part = container["resources"][section][resource]

@@ -63,14 +63,14 @@ _PORTS: Mapping[int, tuple[tuple[str, str], ...]] = MappingProxyType(
 
 
 @dataclass(frozen=True, slots=True)
-class Runs:
+class ContainerTechnology:
     """The technology that a container runs, and the origin of the evidence."""
 
     technology: KnownTechnology
     origin: Origin
 
 
-def recognise_technology(main: Part) -> Runs | None:
+def recognise_technology(main: Part) -> ContainerTechnology | None:
     """Return the known technology that a container runs; None if it is unknown, idle, or only a client of a store."""
     if is_idle(main) or main["name"].text() in _WITHOUT_DATA:
         return None
@@ -79,7 +79,11 @@ def recognise_technology(main: Part) -> Runs | None:
     if technology is None:
         return _technology_by_port(main) or _technology_by_data_folder(main)
     command = main["command"][0].text() or main["args"][0].text() or ""
-    return None if _CLIENTS.fullmatch(command) or _is_sentinel(main) else Runs(technology, main["image"].origin)
+    return (
+        None
+        if _CLIENTS.fullmatch(command) or _is_sentinel(main)
+        else ContainerTechnology(technology, main["image"].origin)
+    )
 
 
 def is_idle(main: Part) -> bool:
@@ -95,7 +99,7 @@ def _is_sentinel(main: Part) -> bool:
     return "--sentinel" in words or any(variable["value"].flag() for variable in switches)
 
 
-def _technology_by_port(main: Part) -> Runs | None:
+def _technology_by_port(main: Part) -> ContainerTechnology | None:
     """Return the technology that a container's port and names show together, or None."""
     has_data = bool(_mounted_data_folders(main))
     names = (image_name(main), main["name"].text() or "", main["command"][0].text() or "")
@@ -114,17 +118,19 @@ def _technology_by_port(main: Part) -> Runs | None:
             if word in words and (technology := of_slug(slug)) is not None:
                 origin = port["containerPort"].origin.noted(f"inferred from its port and the word `{word}`")
                 version = _version_built_on(slug, main)
-                return Runs(replace(technology, version=version), main["image"].origin if version else origin)
+                return ContainerTechnology(
+                    replace(technology, version=version), main["image"].origin if version else origin
+                )
     return None
 
 
-def _technology_by_data_folder(main: Part) -> Runs | None:
+def _technology_by_data_folder(main: Part) -> ContainerTechnology | None:
     """Return the server whose data folder a container mounts, if it is named like a database and has no ports."""
     if main["ports"] or main["command"] or not _STORE.search(main["name"].text() or ""):
         return None
     for slug, path in _mounted_data_folders(main):
         if not _COMPANION_IMAGE.search(image_name(main)) and (technology := of_slug(slug)):
-            return Runs(technology, path.origin.noted("inferred from its name and data folder"))
+            return ContainerTechnology(technology, path.origin.noted("inferred from its name and data folder"))
     return None
 
 

@@ -79,7 +79,7 @@ class Scaler:
 
 
 @dataclass(frozen=True, slots=True)
-class Bounds:
+class ReplicaBounds:
     """The fewest and most pods of a workload. Both are equal if nothing scales it."""
 
     least: int
@@ -148,17 +148,21 @@ class Scaling:
         """Return the HorizontalPodAutoscaler or KEDA scaler of a workload, or None."""
         return self._scalers.get((workload.namespace, workload.item.plain_kind, workload.item.name))
 
-    def bounds(self, workload: Workload) -> Bounds | None:
+    def bounds(self, workload: Workload) -> ReplicaBounds | None:
         """Return the fewest and most pods of a workload, or None if that cannot be known, as for a DaemonSet."""
         scaler = self.of(workload) or _knative_scaler(workload)
         if scaler is not None:
-            return None if scaler.least is None else Bounds(scaler.least, scaler.most, scaler.at_least, scaler.at_most)
+            return (
+                None
+                if scaler.least is None
+                else ReplicaBounds(scaler.least, scaler.most, scaler.at_least, scaler.at_most)
+            )
         if workload.kind in ("Job", "CronJob"):
             spec = workload.item.spec if workload.kind == "Job" else workload.item.spec.at("jobTemplate", "spec")
             count = spec["parallelism"].integer()
-            return Bounds(count, count, spec["parallelism"].origin) if count is not None and count > 0 else None
+            return ReplicaBounds(count, count, spec["parallelism"].origin) if count is not None and count > 0 else None
         if workload.kind == "Pod":
-            return Bounds(1, 1, workload.origin.noted("a single pod"))
+            return ReplicaBounds(1, 1, workload.origin.noted("a single pod"))
         if workload.kind not in SCALED or workload.namespace in self._uncertain_namespaces:
             return None
         replicas = workload.item.spec["replicas"]
@@ -167,11 +171,11 @@ class Scaling:
                 return None
             if _has_custom_rollout_percentage(workload):
                 return None
-            return Bounds(1, 1, workload.origin.noted("`replicas` defaults to 1"))
+            return ReplicaBounds(1, 1, workload.origin.noted("`replicas` defaults to 1"))
         count = replicas.integer()
         if count is None or count < 0:
             return None
-        return Bounds(count, count, replicas.origin.also_at(workload.item.spec.written_key("replicas")))
+        return ReplicaBounds(count, count, replicas.origin.also_at(workload.item.spec.written_key("replicas")))
 
 
 def _has_custom_rollout_percentage(workload: Workload) -> bool:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.importers.drafting.draft import Component, Section
 from archlint.importers.drafting.technologies import WORKERS, collects_telemetry, is_for_operators, is_load_generator
-from archlint.importers.sources.kubernetes.recognition import Runs, is_idle, recognise_technology
+from archlint.importers.sources.kubernetes.recognition import ContainerTechnology, is_idle, recognise_technology
 from archlint.production import workloads as deployed
 from archlint.production.objects import Objects
 from archlint.records import dataclass
@@ -17,7 +17,7 @@ class Workload(deployed.Workload):
     """A workload during drafting. `name` is that of its component, and `runs` is its known technology."""
 
     section: Section
-    runs: Runs | None
+    runs: ContainerTechnology | None
     name: str = ""
     service: str | None = None
     component: Component | None = None
@@ -77,7 +77,7 @@ def _classify_workload(workload: deployed.Workload) -> Workload:
     """Return the workload with its section (job, client, store or service) and its technology."""
     kind = workload.kind
     main = workload.main
-    recognised: Runs | None = None
+    recognised: ContainerTechnology | None = None
     section: Section = "services"
     if kind in deployed.WORKING or (kind == "Pod" and workload.pod["restartPolicy"].text() in ("Never", "OnFailure")):
         section = "jobs"

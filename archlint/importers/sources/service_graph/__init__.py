@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.importer import Importer
-from archlint.importers.drafting.observed import Graph
+from archlint.importers.drafting.observed import ObservedGraph
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.sources.service_graph.kiali import is_kiali, read_kiali
 from archlint.importers.sources.service_graph.metrics import (
@@ -30,7 +30,7 @@ def recognises(file: SourceFile) -> bool:
 
 
 def draft_from(sources: Sources, draft: Draft) -> None:
-    graph = Graph()
+    graph = ObservedGraph()
     for file in sources.files:
         if is_exposition(file):
             read_series(series_in_exposition(file), graph, draft)

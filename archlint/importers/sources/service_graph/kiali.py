@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.observed import Graph, is_outside
+from archlint.importers.drafting.observed import ObservedGraph, is_outside
 from archlint.importers.drafting.quantities import duration, rate
 from archlint.production.parts import Part
 from archlint.records import dataclass
@@ -34,12 +34,12 @@ def is_kiali(part: Part) -> bool:
     return bool(part["graphType"].text()) and nodes.is_list and all(node["data"]["nodeType"] for node in nodes.each())
 
 
-def read_kiali(part: Part, graph: Graph, draft: Draft) -> None:
+def read_kiali(part: Part, graph: ObservedGraph, draft: Draft) -> None:
     _Kiali(part, graph, draft).read()
 
 
 class _Kiali:
-    def __init__(self, part: Part, graph: Graph, draft: Draft) -> None:
+    def __init__(self, part: Part, graph: ObservedGraph, draft: Draft) -> None:
         self._part = part
         self._graph = graph
         self._draft = draft

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.importers.drafting.draft import Draft, Section
-from archlint.importers.drafting.observed import Graph, store_by_name
+from archlint.importers.drafting.observed import ObservedGraph, store_by_name
 from archlint.production.parts import Origin, Part, SourceFile
 from archlint.records import dataclass
 
@@ -125,7 +125,7 @@ def _parse_number(text: str) -> float | None:
     return number if number == number else None  # NaN isn't equal to itself
 
 
-def read_series(series: Iterable[Series], graph: Graph, draft: Draft) -> None:
+def read_series(series: Iterable[Series], graph: ObservedGraph, draft: Draft) -> None:
     """Add a call to the graph for each non-zero series. Add a note on those without caller or callee."""
     incomplete = 0
     for counter in series:
@@ -139,7 +139,7 @@ def read_series(series: Iterable[Series], graph: Graph, draft: Draft) -> None:
         draft.note(message, kind="incomplete-series", subjects=[])
 
 
-def _add_call(series: Series, client: str, server: str, graph: Graph) -> None:
+def _add_call(series: Series, client: str, server: str, graph: ObservedGraph) -> None:
     """Add the client, the server and the call of one series to the graph."""
     # `connection_type` marks an end that sends no spans itself.
     kind = series.labels.get("connection_type", "")

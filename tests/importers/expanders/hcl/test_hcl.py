@@ -9,7 +9,7 @@ import pytest
 
 from archlint.engine.session import Request
 from archlint.importers.expanders.hcl.undrafted import is_undrafted
-from archlint.importers.importing import Asked
+from archlint.importers.importing import SourceRequest
 from archlint.importers.sources.cloud.drafting import RELATIONS
 from archlint.queries.drafted import check_from
 
@@ -277,7 +277,7 @@ def test_a_plan_wins_over_the_hcl_that_it_was_made_from(searched, path):
 def test_ignore_comments_work_where_the_finding_stands(searched, line, is_ignored):
     text = 'variable "days" {}\nresource "aws_db_instance" "orders" {\n  backup_retention_period = var.days\n}\n'
     searched({"main.tf": text, "prod.tfvars": f"{line}\n"})
-    report, _ = check_from([Asked("terraform", (".",))], Request(today=datetime.date(2026, 11, 15)))
+    report, _ = check_from([SourceRequest("terraform", (".",))], Request(today=datetime.date(2026, 11, 15)))
     files = [finding.file for finding in report.unsuppressed if finding.code == "OPS010"]
     assert files == ([] if is_ignored else ["prod.tfvars"])
 

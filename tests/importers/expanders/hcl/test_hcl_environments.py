@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from archlint.files.errors import UsageError
-from archlint.importers.importing import Asked, import_sources
+from archlint.importers.importing import SourceRequest, import_sources
 
 STACK = {"modules/stack/main.tf": 'variable "size" {}\nresource "aws_instance" "web" { count = var.size }\n'}
 
@@ -93,7 +93,7 @@ def test_two_signs_show_an_environment_whatever_runs_next_to_it(searched, files,
 
 def test_whoever_names_the_folder_of_an_environment_gets_its_members(searched, tmp_path):
     searched({".git/HEAD": "", "dev/main.tf": machines("api_dev", 2, 'env = "dev"')})
-    assert sizes_of(import_sources([Asked("auto", ("dev",))])) == [2]
+    assert sizes_of(import_sources([SourceRequest("auto", ("dev",))])) == [2]
 
 
 def deployment(name: str, size: int, labels: str = "") -> str:

@@ -90,7 +90,7 @@ def test_what_is_missing_costs_one_value(tmp_path, action):
     rendered = Rendered(tmp_path, {"Chart.yaml": CHART, "templates/a.yaml": config_map(action) + "  other: 1\n"})
     assert rendered["ConfigMap", "settings"]["data"].value == {"result": UNKNOWN, "other": 1}
     stops = any(words in action for words in ("required", "database", "include"))
-    assert [entry.is_refused for entry in rendered.repository.inventory.of("unread")] == [True] * stops
+    assert [entry.is_rejected for entry in rendered.repository.inventory.of("unread")] == [True] * stops
 
 
 def test_the_short_way_to_quote_gives_what_the_library_gives():

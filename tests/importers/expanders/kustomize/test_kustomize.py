@@ -214,7 +214,7 @@ def test_a_custom_resource_follows_a_new_name_only_by_a_configuration(tmp_path, 
 
 
 @pytest.mark.parametrize(
-    ("text", "words", "is_refused"),
+    ("text", "words", "is_rejected"),
     [
         ("patchs: []", "line 2 has an unknown key: `patchs`", True),
         ("images: [{name: a, tag: b}]", "unknown key: `tag`", True),
@@ -235,8 +235,8 @@ def test_a_custom_resource_follows_a_new_name_only_by_a_configuration(tmp_path, 
         ),
     ],
 )
-def test_what_is_not_understood_is_listed_with_whether_kustomize_stops_too(tmp_path, text, words, is_refused):
+def test_what_is_not_understood_is_listed_with_whether_kustomize_stops_too(tmp_path, text, words, is_rejected):
     files = {"copy.yaml": deployment("shop"), "tab.yaml": "metadata:\n\tname: a\n"}
     [gap] = built(tmp_path, {**files, "kustomization.yaml": f"resources: [all.yaml]\n{text}"}).gaps
     assert words in gap.reason
-    assert gap.is_refused == is_refused
+    assert gap.is_rejected == is_rejected

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from archlint.importers.importing import Asked, import_sources
+from archlint.importers.importing import SourceRequest, import_sources
 
 SERVICE = """\
 service: album
@@ -127,7 +127,7 @@ def test_variables_that_never_end_are_refused(searched, monkeypatch, custom):
 
 def test_a_service_can_be_named(searched):
     album(searched)
-    imported = import_sources([Asked("serverless", ("album/serverless.yml",))])
+    imported = import_sources([SourceRequest("serverless", ("album/serverless.yml",))])
     assert set(imported.finished.data["brokers"]) == {"Pictures", "news"}
 
 

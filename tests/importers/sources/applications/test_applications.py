@@ -12,7 +12,7 @@ from textwrap import dedent
 import pytest
 
 from archlint.engine.session import Request
-from archlint.importers.importing import Asked
+from archlint.importers.importing import SourceRequest
 from archlint.queries.drafted import check_from
 
 DB = "postgresql://shop:hunter2secret@db:5432/shop"
@@ -1037,7 +1037,7 @@ def test_figures(name, searched):
 def checked(searched, files):
     searched(files)
     request = Request(paths=(".",), today=datetime.date(2026, 11, 15))
-    return check_from([Asked("auto", (".",))], request, objective="99.9%")[0]
+    return check_from([SourceRequest("auto", (".",))], request, objective="99.9%")[0]
 
 
 def found(report, code):

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from archlint.importers.drafting.kinds import Kind, kind_of_type
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.drafting.kinds import ComponentKind, kind_of_type
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.importers.sources.backstage.catalogue import Reference, parse_reference
 from archlint.manifest.loading import load
 
@@ -22,7 +22,7 @@ def entity(kind: str, name: str, spec: str = "{}", more: str = "") -> str:
 
 def imported(folder: Path, text: str, name: str = "catalog-info.yaml") -> Imported:
     (folder / name).write_text(text)
-    found = import_sources([Asked("backstage", (str(folder / name),))])
+    found = import_sources([SourceRequest("backstage", (str(folder / name),))])
     assert not found.components or load(found.text().encode(), "draft").problems == ()
     return found
 
@@ -161,21 +161,21 @@ def test_the_system_that_all_components_name(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("type_", "kind"),
     [
-        ("database", Kind("datastores")),
-        ("s3-bucket", Kind("datastores", "s3")),
-        ("bucket", Kind("datastores", None, objects=True)),
-        ("kafka-topic", Kind("brokers", "kafka")),
-        ("PostgresInstance", Kind("datastores", "postgresql")),
-        ("sqs-queue", Kind("brokers", "sqs")),
-        ("queue", Kind("brokers")),
-        ("redis", Kind("caches", "redis")),
-        ("aws-rds", Kind("datastores", "rds")),
-        ("mssql", Kind("datastores", "sql-server")),
+        ("database", ComponentKind("datastores")),
+        ("s3-bucket", ComponentKind("datastores", "s3")),
+        ("bucket", ComponentKind("datastores", None, objects=True)),
+        ("kafka-topic", ComponentKind("brokers", "kafka")),
+        ("PostgresInstance", ComponentKind("datastores", "postgresql")),
+        ("sqs-queue", ComponentKind("brokers", "sqs")),
+        ("queue", ComponentKind("brokers")),
+        ("redis", ComponentKind("caches", "redis")),
+        ("aws-rds", ComponentKind("datastores", "rds")),
+        ("mssql", ComponentKind("datastores", "sql-server")),
         ("mystery", None),
         ("", None),
     ],
 )
-def test_kinds_of_types(type_: str, kind: Kind | None) -> None:
+def test_kinds_of_types(type_: str, kind: ComponentKind | None) -> None:
     assert kind_of_type(type_) == kind
 
 

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from archlint.importers.importing import Asked, import_sources
+from archlint.importers.importing import SourceRequest, import_sources
 from tests.support.deployments.terraform_plans import plan, refers
 
 
@@ -16,7 +16,7 @@ def draft(tmp_path):
         source = "cloudformation" if isinstance(content, str) else "terraform"
         file = tmp_path / "source.yaml"
         file.write_text(f"Resources:\n{content}" if isinstance(content, str) else json.dumps(content))
-        imported = import_sources([Asked(source, (str(file),))], flows=False)
+        imported = import_sources([SourceRequest(source, (str(file),))], flows=False)
         assert not imported.errors
         sections = [part for part in imported.finished.data.values() if isinstance(part, dict)]
         notes = "\n".join(remark.message for remark in imported.remarks)

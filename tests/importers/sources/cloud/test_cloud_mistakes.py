@@ -8,7 +8,7 @@ import pytest
 
 from archlint.engine.reporting.causes import merge_repeats
 from archlint.engine.session import Request
-from archlint.importers.importing import Asked
+from archlint.importers.importing import SourceRequest
 from archlint.queries.drafted import check_from
 
 
@@ -19,7 +19,7 @@ def found(tmp_path, monkeypatch):
     def find(name, text, *codes):
         (tmp_path / name).write_text(text)
         request = Request(paths=(".",), today=datetime.date(2026, 11, 20))
-        report, imported = check_from([Asked("auto", (".",))], request)
+        report, imported = check_from([SourceRequest("auto", (".",))], request)
         assert (imported.errors, report.faults) == ((), ())
         assert not [finding.message for finding in report.findings if finding.code.startswith("MAN00")]
         shown = (finding for finding in merge_repeats(report.findings) if finding.code in codes)

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 from tests.support.counting import counted_calls
 
 FIXTURES = Path(__file__).parents[4] / "fixtures" / "imports" / "cloudformation"
@@ -19,7 +19,7 @@ EDGES = ("calls", "depends_on", "publishes", "consumes")
 def drafted(template: str | dict[str, Any], folder: Path, name: str = "template.yaml") -> Imported:
     path = folder / name
     path.write_text(template if isinstance(template, str) else json.dumps(template))
-    return import_sources([Asked("cloudformation", (str(path),))])
+    return import_sources([SourceRequest("cloudformation", (str(path),))])
 
 
 def of_resources(resources: dict[str, Any], folder: Path, **top: Any) -> dict[str, Any]:
@@ -39,7 +39,7 @@ def counts(imported: Imported) -> tuple[tuple[int, ...], int]:
     [("orders.yaml", (6, 1, 0, 6, 2, 1), 16), ("web.json", (1, 3, 1, 0, 3, 0), 4)],
 )
 def test_components_and_edges_are_as_counted_by_hand(name: str, components: tuple[int, ...], edges: int) -> None:
-    assert counts(import_sources([Asked("cloudformation", (str(FIXTURES / name),))])) == (components, edges)
+    assert counts(import_sources([SourceRequest("cloudformation", (str(FIXTURES / name),))])) == (components, edges)
 
 
 @pytest.mark.tier("ci")
@@ -121,7 +121,7 @@ def test_a_value_that_another_template_exports_is_followed(tmp_path: Path) -> No
         "    Properties:\n      Events:\n        Work:\n          Type: SQS\n"
         "          Properties: {Queue: !ImportValue shop-work}\n"
     )
-    imported = import_sources([Asked("auto", (str(tmp_path),))])
+    imported = import_sources([SourceRequest("auto", (str(tmp_path),))])
     assert list(imported.sources) == ["cloudformation"]
     assert imported.finished.data["services"]["Worker"]["consumes"][0]["from"] == "Work/Work"
 
@@ -164,7 +164,7 @@ def test_exports_that_import_themselves_are_not_known(tmp_path: Path) -> None:
 def test_one_function_and_one_queue_of_a_name_are_told_apart(tmp_path: Path) -> None:
     for name, type in (("a", "AWS::Lambda::Function"), ("b", "AWS::SQS::Queue"), ("c", "AWS::Lambda::Function")):
         (tmp_path / f"{name}.json").write_text(json.dumps({"Resources": {"Orders": {"Type": type}}}))
-    data = import_sources([Asked("cloudformation", (str(tmp_path),))]).finished.data
+    data = import_sources([SourceRequest("cloudformation", (str(tmp_path),))]).finished.data
     assert list(data["services"]) == ["a-Orders", "c-Orders"]
     assert list(data["brokers"]) == ["Orders"]
 
@@ -247,7 +247,7 @@ def test_templates_that_are_uploaded_under_their_paths_are_found(tmp_path: Path)
         "      TemplateURL: !Sub https://${AWS::Region}.example.org/parts/web.yaml\n"
         "      Parameters: {Queue: !Ref Work}\n"
     )
-    data = import_sources([Asked("cloudformation", (str(tmp_path),))]).finished.data
+    data = import_sources([SourceRequest("cloudformation", (str(tmp_path),))]).finished.data
     assert data["services"]["F"]["depends_on"] == [{"on": "Work"}]
 
 

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from archlint.engine.session import Request, run
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.importers.sources.compose.interpolation import UNKNOWN, interpolate
 from archlint.manifest.loading import load
 
@@ -24,7 +24,7 @@ def written(folder: Path, **files: str) -> None:
 
 
 def imported_from(folder: Path, *paths: str) -> Imported:
-    imported = import_sources([Asked("compose", tuple(str(folder / path) for path in paths or (".",)))], "test")
+    imported = import_sources([SourceRequest("compose", tuple(str(folder / path) for path in paths or (".",)))], "test")
     if imported.components:
         assert load(imported.text().encode(), "draft").problems == ()
     return imported
@@ -281,7 +281,7 @@ def test_all_that_compose_starts_shares_a_host_unless_swarm_spreads_it(tmp_path:
     written(tmp_path, compose_yaml="services: {web: {image: web, ports: ['80']}, db: {image: postgres}}")
     data = imported_from(tmp_path).finished.data
     assert data["services"]["web"]["domains"] == data["datastores"]["db"]["domains"] == {"host": "compose-host"}
-    asked = [Asked("compose", (str(tmp_path),))]
+    asked = [SourceRequest("compose", (str(tmp_path),))]
     assert "domains" not in import_sources(asked, flows=False).finished.data["services"]["web"], "added to a manifest"
     written(tmp_path, compose_yaml="services: {web: {image: web, deploy: {placement: {max_replicas_per_node: 1}}}}")
     assert "domains" not in imported_from(tmp_path).finished.data["services"]["web"]

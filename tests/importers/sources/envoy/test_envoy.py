@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.manifest.loading import load
 
 CLUSTER = (
@@ -26,7 +26,7 @@ def proxy(route: str, *clusters: str) -> str:
     return f"static_resources: {{listeners: [{listener(route)}], clusters: [{', '.join(clusters)}]}}\n"
 
 
-def imported(*asked: Asked) -> Imported:
+def imported(*asked: SourceRequest) -> Imported:
     found = import_sources(asked, "test")
     assert found.components == 0 or load(found.text().encode(), "draft").problems == ()
     return found
@@ -34,7 +34,7 @@ def imported(*asked: Asked) -> Imported:
 
 def drafted(folder: Path, text: str, name: str = "envoy.yaml") -> Imported:
     (folder / name).write_text(text)
-    return imported(Asked("envoy", (str(folder / name),)))
+    return imported(SourceRequest("envoy", (str(folder / name),)))
 
 
 def test_a_route_without_a_limit_has_the_default_one(tmp_path: Path) -> None:
@@ -56,7 +56,7 @@ def test_a_host_that_another_source_describes_is_that_component(tmp_path: Path) 
     )
     (tmp_path / "envoy.yaml").write_text(proxy("{cluster: a}", CLUSTER.format(name="a", host="cart.default.svc")))
     paths = {name: (str(tmp_path / f"{name}.yaml"),) for name in ("envoy", "k8s")}
-    found = imported(Asked("envoy", paths["envoy"]), Asked("kubernetes", paths["k8s"]))
+    found = imported(SourceRequest("envoy", paths["envoy"]), SourceRequest("kubernetes", paths["k8s"]))
     assert list(found.finished.data["services"]) == ["basket", "envoy"]
     assert found.finished.data["services"]["envoy"]["calls"][0]["to"] == "basket"
 
@@ -77,7 +77,7 @@ def test_proxies_of_one_name_take_that_of_their_folder(tmp_path: Path) -> None:
         (tmp_path / folder).mkdir()
         text = proxy("{cluster: a}", CLUSTER.format(name="a", host="a"))
         (tmp_path / folder / "envoy.yaml").write_text(text)
-    found = imported(Asked("envoy", (str(tmp_path),)))
+    found = imported(SourceRequest("envoy", (str(tmp_path),)))
     assert list(found.finished.data["services"]) == ["a", "east-envoy", "west-envoy"]
 
 

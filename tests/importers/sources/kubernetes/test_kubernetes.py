@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from archlint.engine.session import Request, run
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.importers.sources.kubernetes.cron import interval
 from archlint.manifest.loading import load
 from archlint.plugin import INFO, WARNING
@@ -22,7 +22,7 @@ SECTIONS = ("clients", "services", "datastores", "caches", "brokers", "externals
 
 
 def imported(*paths: Path) -> Imported:
-    found = import_sources([Asked("kubernetes", tuple(map(str, paths)))], "test")
+    found = import_sources([SourceRequest("kubernetes", tuple(map(str, paths)))], "test")
     if found.components:
         assert load(found.text().encode(), "draft").problems == ()
     return found

@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from archlint.engine.session import Request
-from archlint.importers.importing import Asked
+from archlint.importers.importing import SourceRequest
 from archlint.plugin import INFO
 from archlint.queries.drafted import check_from
 from tests.support.trees import children
@@ -125,7 +125,7 @@ def facts(value, route=()):
 def judged(documents, folder):
     (folder / "all.yaml").write_text(yaml.safe_dump_all(documents))
     request = Request(today=datetime.date(2026, 11, 15), allow_empty=True)
-    report, imported = check_from([Asked("kustomize", (str(folder),))], request, objective="99.9%")
+    report, imported = check_from([SourceRequest("kustomize", (str(folder),))], request, objective="99.9%")
     data = {section: part for section, part in imported.finished.data.items() if section != "flows"}
     # Without its image a store is a service, of which the same facts hold.
     stated = {

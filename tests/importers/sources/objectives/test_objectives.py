@@ -8,13 +8,13 @@ from typing import Any
 
 import pytest
 
-from archlint.importers.importing import Asked, Imported, import_sources
+from archlint.importers.importing import Imported, SourceRequest, import_sources
 from archlint.manifest.loading import load
 
 
 def imported(source: str, folder: Path, text: str) -> Imported:
     (folder / "slo.yaml").write_text(text)
-    found = import_sources([Asked(source, (str(folder / "slo.yaml"),))], "test")
+    found = import_sources([SourceRequest(source, (str(folder / "slo.yaml"),))], "test")
     assert not found.components or load(found.text().encode(), "draft").problems == ()
     return found
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.importers.importing import Asked, import_sources
+from archlint.importers.importing import SourceRequest, import_sources
 
 KAMAL = """\
 <% require "dotenv" %>
@@ -179,7 +179,7 @@ def test_a_file_that_does_not_parse_is_unread(searched, name, text):
 def test_a_file_can_be_named(searched, source, name, text):
     searched({name: text})
     for asked in (source, "auto"):
-        imported = import_sources([Asked(asked, (name,))])
+        imported = import_sources([SourceRequest(asked, (name,))])
         assert (imported.errors, list(imported.sources)) == ((), [source])
 
 

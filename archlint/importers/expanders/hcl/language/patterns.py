@@ -10,7 +10,7 @@ from typing import Any
 from archlint.importers.expanders.hcl.language.limits import Budget, LimitError, check_size
 
 MAX_PATTERN = 1_000
-MAX_TRIES = 50_000_000
+MAX_MATCH_ATTEMPTS = 50_000_000
 _ATTEMPTS_PER_STEP = 200
 _CLASSES = {
     "[:alnum:]": "A-Za-z0-9", "[:alpha:]": "A-Za-z", "[:digit:]": "0-9", "[:lower:]": "a-z", "[:upper:]": "A-Z",
@@ -56,7 +56,7 @@ def _compile_within_budget(pattern: str, text: str, budget: Budget) -> re.Patter
         warnings.simplefilter("ignore")  # they would quote the pattern
         starts = 1 if pattern.startswith("^") and "|" not in pattern else len(text) + 1
         attempts = _max_paths(import_module("re._parser").parse(pattern), len(text)) * starts
-        if attempts > MAX_TRIES:
+        if attempts > MAX_MATCH_ATTEMPTS:
             raise LimitError(_TOO_SLOW)
         budget.spend(attempts // _ATTEMPTS_PER_STEP)
         return re.compile(pattern, re.ASCII)
@@ -79,5 +79,5 @@ def _max_paths(parsed: Any, length: int) -> int:
             paths *= _max_paths(argument[-1], length)
         elif kind.startswith(("ASSERT", "GROUPREF", "ATOMIC")):
             raise re.error("Terraform has no such construct")
-        paths = min(paths, MAX_TRIES + 1)
+        paths = min(paths, MAX_MATCH_ATTEMPTS + 1)
     return paths

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
-from archlint.importers.sources.applications.application import Use
+from archlint.importers.sources.applications.application import LibraryUse
 from archlint.importers.sources.applications.texts import Text
 from archlint.knowledge.libraries.library import Setting
 from archlint.production.parts import UNKNOWN_TEXT
@@ -14,12 +14,12 @@ Lookup = Callable[[Setting], Value | None]
 """Returns None if the place does not contain the setting. An unknown value also ends the search."""
 
 
-def by_key(use: Use, get: Callable[[str], Value | None]) -> Lookup:
+def by_key(use: LibraryUse, get: Callable[[str], Value | None]) -> Lookup:
     """Return a lookup that tries each key of a setting with `get`. `{name}` in a key is the client's name."""
     return lambda setting: next(filter(None, (get(key.replace("{name}", use.name)) for key in setting.keys)), None)
 
 
-def unknown_lookup(use: Use) -> Lookup:
+def unknown_lookup(use: LibraryUse) -> Lookup:
     """Return a lookup that gives an unknown value for each key, for a place that exists but cannot be read."""
     return by_key(use, lambda _: use.unknown)
 
@@ -49,7 +49,7 @@ def flag_value(words: Sequence[Value], flags: Sequence[str]) -> Value | None:
     return last_value
 
 
-def configuration_file(use: Use) -> Text | None:
+def configuration_file(use: LibraryUse) -> Text | None:
     """Return a library's configuration file: the one that a flag names, or else the first of the usual ones.
 
     Return an unknown text if the file may exist but is not found, and None if there is none.
@@ -83,7 +83,7 @@ def configuration_file(use: Use) -> Text | None:
     return None if application.source or not library.files else unknown
 
 
-def rails_environment(use: Use) -> str:
+def rails_environment(use: LibraryUse) -> str:
     """Return the Rails environment that the deployment names, or else `production`."""
     variables = use.application.environment.variables
     flag = flag_value(use.application.words, ("-e", "--environment"))

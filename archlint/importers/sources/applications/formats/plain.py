@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 
 from archlint.importers.drafting.configuration import words_of
-from archlint.importers.sources.applications.application import Use
+from archlint.importers.sources.applications.application import LibraryUse
 from archlint.importers.sources.applications.formats.lookups import (
     Lookup,
     by_key,
@@ -23,12 +23,12 @@ _UWSGI_VARIABLE = re.compile(r"\$\((\w{1,80})\)")
 _OPTIONS = re.compile(r"[?&;]")
 
 
-def flags(use: Use) -> Lookup:
+def flags(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in the flags of the application's command line."""
     return _flag_lookup(use.application.words[1:])
 
 
-def flags_variable(use: Use) -> Lookup:
+def flags_variable(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in the environment variable that holds extra flags for the library."""
     value = use.application.variable(use.library.flags_variable or "")
     return _flag_lookup([Value(word, value.origin) for word in words_of([value.text])] if value else ())
@@ -44,17 +44,17 @@ def _flag_lookup(words: Sequence[Value]) -> Lookup:
     return lambda setting: (flag_value(words, setting.flags) or unknown_word) if setting.flags else None
 
 
-def variables(use: Use) -> Lookup:
+def variables(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in the application's environment variables."""
     return lambda setting: next(filter(None, map(use.application.variable, setting.variables)), None)
 
 
-def route(use: Use) -> Lookup:
+def route(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in what the route or call site of this use declares."""
     return by_key(use, use.stated.get)
 
 
-def ini(use: Use) -> Lookup:
+def ini(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in the library's ini file. The last value wins; one under a uWSGI `if` is unknown."""
     text = configuration_file(use)
     separator = ":" if text is not None and text.name.endswith((".yaml", ".yml")) else "="
@@ -76,7 +76,7 @@ def ini(use: Use) -> Lookup:
     return unknown_lookup(use) if values.keys() & {"ini", "include", "inherit"} else by_key(use, values.get)
 
 
-def visible_address(use: Use) -> Lookup:
+def visible_address(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in the options of the connection string. It never reads a password."""
     address = use.address
     text = address.text if address else ""
@@ -90,7 +90,7 @@ def visible_address(use: Use) -> Lookup:
     return look_up
 
 
-def address(use: Use) -> Lookup:
+def address(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in the connection string. All are unknown if that string is missing or hidden."""
     is_hidden = use.address is None or (use.address.text.endswith(UNKNOWN_TEXT) and "=" not in use.address.text)
     return unknown_lookup(use) if is_hidden else visible_address(use)

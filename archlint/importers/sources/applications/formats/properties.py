@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from functools import lru_cache
 
 from archlint.importers.reading.rewritten import read_edited
-from archlint.importers.sources.applications.application import Application, Use
+from archlint.importers.sources.applications.application import Application, LibraryUse
 from archlint.importers.sources.applications.formats.lookups import Lookup, by_key
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT, Part, SourceError
@@ -160,7 +160,7 @@ def properties_of(application: Application) -> Properties:
     return Properties(application)
 
 
-def properties(use: Use) -> Lookup:
+def properties(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in the application's Spring or Quarkus properties."""
     return by_key(use, properties_of(use.application).get)
 
@@ -187,7 +187,7 @@ def appsettings_of(application: Application) -> dict[str, Value]:
     }
 
 
-def appsettings(use: Use) -> Lookup:
+def appsettings(use: LibraryUse) -> Lookup:
     """Return a lookup that gives the only database connection string in `appsettings` as the address."""
     pairs = appsettings_of(use.application).items()
     connection_strings = [

@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 
-from archlint.importers.sources.applications.application import Use
+from archlint.importers.sources.applications.application import LibraryUse
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT
 from archlint.production.programs import Value
@@ -30,7 +30,7 @@ class _Directive:
     inner: list[_Directive] = field(default_factory=list)
 
 
-def _fill_variables(text: str, use: Use) -> str:
+def _fill_variables(text: str, use: LibraryUse) -> str:
     """Return the text with the application's environment variables filled in, and without outer quotes."""
 
     def variable_value(match: re.Match[str]) -> str:
@@ -40,7 +40,7 @@ def _fill_variables(text: str, use: Use) -> str:
     return _VARIABLE.sub(variable_value, text).strip("\"'")
 
 
-def _parse_directives(text: Text, use: Use, terminator: str) -> list[_Directive]:
+def _parse_directives(text: Text, use: LibraryUse, terminator: str) -> list[_Directive]:
     """Parse a file into a tree of directives. `terminator` ends a directive that has no block."""
     open_blocks: list[list[_Directive]] = [[]]
     words: list[re.Match[str]] = []
@@ -61,7 +61,7 @@ def _parse_directives(text: Text, use: Use, terminator: str) -> list[_Directive]
     return open_blocks[0]
 
 
-def nginx(use: Use) -> Iterator[Route]:
+def nginx(use: LibraryUse) -> Iterator[Route]:
     """Yield the upstream host and settings of each route in the application's nginx files."""
     # The image's own nginx.conf includes `conf.d`, which the image fills from `templates`.
     files = {
@@ -107,7 +107,7 @@ def nginx(use: Use) -> Iterator[Route]:
 
 
 def _routes_in_block(
-    block: _Directive, inherited: Mapping[str, Value], upstreams: Mapping[str, list[_Directive]], use: Use
+    block: _Directive, inherited: Mapping[str, Value], upstreams: Mapping[str, list[_Directive]], use: LibraryUse
 ) -> Iterator[Route]:
     """Yield a route for each server of each `proxy_pass` in an nginx block, with the inherited settings."""
     settings = {**inherited, **{child.name: child.value for child in block.inner if not child.inner}}
@@ -135,7 +135,7 @@ def _routes_in_block(
             yield from ((server, default_attempts | settings | upstream_settings) for server in servers)
 
 
-def haproxy(use: Use) -> Iterator[Route]:
+def haproxy(use: LibraryUse) -> Iterator[Route]:
     """Yield the address and settings of each server in the application's HAProxy files."""
     for _, text in use.application.container_files_matching(use.library.files):
         defaults: dict[str, Value] = {}
@@ -168,7 +168,7 @@ def haproxy(use: Use) -> Iterator[Route]:
             yield server, server_settings
 
 
-def caddy(use: Use) -> Iterator[Route]:
+def caddy(use: LibraryUse) -> Iterator[Route]:
     """Yield the host and settings of each `reverse_proxy` and `php_fastcgi` upstream in the Caddy files."""
     waiting = [
         entry

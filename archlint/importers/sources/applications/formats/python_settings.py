@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
 
-from archlint.importers.sources.applications.application import Application, Use
+from archlint.importers.sources.applications.application import Application, LibraryUse
 from archlint.importers.sources.applications.formats.expressions import Evaluated, Name
 from archlint.importers.sources.applications.formats.lookups import (
     Lookup,
@@ -28,7 +28,7 @@ def modules_of(application: Application) -> Modules:
     return Modules(application)
 
 
-def value_at(names: Mapping[str, Evaluated], key: str, use: Use) -> Value | None:
+def value_at(names: Mapping[str, Evaluated], key: str, use: LibraryUse) -> Value | None:
     """Return the value at a dotted path of keys in nested dicts, or None. A key may itself contain dots."""
     first, _, rest = key.partition(".")
     evaluated = names.get(key) or names.get(first)
@@ -46,7 +46,7 @@ def value_at(names: Mapping[str, Evaluated], key: str, use: Use) -> Value | None
     return None
 
 
-def file(use: Use) -> Lookup:
+def file(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in the top-level names of the library's Python configuration file."""
     text = configuration_file(use)
     if text is None:
@@ -55,7 +55,7 @@ def file(use: Use) -> Lookup:
     return by_key(use, lambda key: value_at(module.names, key, use) or (use.unknown if module.is_open else None))
 
 
-def constructor_sites(use: Use) -> Iterator[tuple[Module, Use, Mapping[str, Evaluated] | None]]:
+def constructor_sites(use: LibraryUse) -> Iterator[tuple[Module, LibraryUse, Mapping[str, Evaluated] | None]]:
     """Yield the module, the use at that place, and the arguments of each call of the library's constructors."""
     code = use.application.code
     if code is None:
@@ -72,7 +72,7 @@ def constructor_sites(use: Use) -> Iterator[tuple[Module, Use, Mapping[str, Eval
             continue
         module = modules_of(use.application).of(text)
         for node, arguments in module.calls(constructors):
-            yield module, Use(use.application, use.library, module.place(node), use.version), arguments
+            yield module, LibraryUse(use.application, use.library, module.place(node), use.version), arguments
         for name in constructors:
             if name.isupper() and name in text.code:
                 for options in module.assigned(name):
@@ -83,7 +83,7 @@ def constructor_sites(use: Use) -> Iterator[tuple[Module, Use, Mapping[str, Eval
                     yield module, use, options.value if isinstance(options.value, dict) else None
 
 
-def call(use: Use) -> Lookup:
+def call(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in the arguments of the library's constructor calls, which must all agree."""
     calls = [(site, arguments) for _, site, arguments in constructor_sites(use)]
 
@@ -95,7 +95,7 @@ def call(use: Use) -> Lookup:
     return by_key(use, value_of_key)
 
 
-def django(use: Use) -> Lookup:
+def django(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in Django's settings module.
 
     An option that cannot be evaluated keeps its default, unless its key is quoted somewhere in the source.
@@ -112,7 +112,7 @@ def django(use: Use) -> Lookup:
     return by_key(use, value_of_key)
 
 
-def celery(use: Use) -> Lookup:
+def celery(use: LibraryUse) -> Lookup:
     """Return a lookup of Celery's settings: from `config_from_object`, then what the source sets on the app."""
     code = use.application.code
     modules = modules_of(use.application)
@@ -151,7 +151,7 @@ def celery(use: Use) -> Lookup:
     return by_key(use, value_of_key)
 
 
-def _settings_of_longest_task(use: Use, names: Mapping[str, Evaluated]) -> dict[str, Evaluated]:
+def _settings_of_longest_task(use: LibraryUse, names: Mapping[str, Evaluated]) -> dict[str, Evaluated]:
     """Return the settings of the late-acknowledged task with the longest time limit.
 
     Return nothing if that limit is below the application's default.

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from archlint.importers.reading.placeholders import read_template
-from archlint.importers.sources.applications.application import Use
+from archlint.importers.sources.applications.application import LibraryUse
 from archlint.importers.sources.applications.formats.expressions import Evaluated, Evaluator
 from archlint.importers.sources.applications.formats.lookups import (
     Lookup,
@@ -25,14 +25,14 @@ _TAG = re.compile(r"<%(=?)-?([^\n]{0,500}?)-?%>")
 _BLOCK = re.compile(r"<%-?\s{0,4}(?:(if|unless|case)|end)\b")
 
 
-def _evaluator(use: Use) -> Evaluator:
+def _evaluator(use: LibraryUse) -> Evaluator:
     """Return an evaluator for the application's environment, with `RAILS_ENV` set."""
     stated = use.application.environment
     variables = {**stated.variables, "RAILS_ENV": Value(rails_environment(use), use.origin)}
     return Evaluator(Environment(variables, stated.hidden), use.origin)
 
 
-def puma(use: Use) -> Lookup:
+def puma(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in Puma's configuration file."""
     text = configuration_file(use)
     if text is not None and not text.is_known:
@@ -88,7 +88,7 @@ def _branch_is_taken(keyword: str, condition: str, evaluator: Evaluator) -> bool
     return None if holds is None else holds == (keyword == "if")
 
 
-def rails_yaml(use: Use) -> Lookup:
+def rails_yaml(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in a Rails YAML file, where the environment's section overrides the top level.
 
     Of several databases, the primary one is used.

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.importers.sources.applications.application import Use
+from archlint.importers.sources.applications.application import LibraryUse
 from archlint.importers.sources.applications.formats.expressions import Evaluated, Evaluator, Name, Seconds
 from archlint.importers.sources.applications.formats.lookups import Lookup, by_key, common_value
 from archlint.importers.sources.applications.texts import Text
@@ -42,7 +42,7 @@ def expression_end(text: str, start: int, stops: str = ",;\n") -> int:
 class _Constants(Evaluator):
     """An evaluator that knows the names which the file, or the configuration files, assign exactly once."""
 
-    def __init__(self, use: Use, text: Text) -> None:
+    def __init__(self, use: LibraryUse, text: Text) -> None:
         super().__init__(use.application.environment, use.origin)
         self._use = use
         self._text = text
@@ -112,7 +112,7 @@ def _expression_at(text: Text, start: int) -> str:
     return text.code[start : expression_end(text.code, start)]
 
 
-def _assigned_expressions(use: Use, text: Text, name: str) -> Iterator[str]:
+def _assigned_expressions(use: LibraryUse, text: Text, name: str) -> Iterator[str]:
     """Yield the source of each expression that sets the key or field `name` in a file."""
     for match in re.finditer(rf"""(?<![\w$]){re.escape(name)}\b(["']?[ \t]{{0,40}}[:=](?![=>]))?""", text.code):
         if tags := _GO_TAGS.match(text.code, match.end()):
@@ -124,7 +124,7 @@ def _assigned_expressions(use: Use, text: Text, name: str) -> Iterator[str]:
                 yield expression
 
 
-def _applies_to_environment(use: Use, text: Text, offset: int) -> bool:
+def _applies_to_environment(use: LibraryUse, text: Text, offset: int) -> bool:
     """Return whether an offset is outside all sections for other environments, such as those of a knexfile."""
     stated = use.application.environment.variables.get("NODE_ENV")
     environment = stated.text if stated is not None and stated.is_known else "production"
@@ -134,12 +134,12 @@ def _applies_to_environment(use: Use, text: Text, offset: int) -> bool:
     )
 
 
-def evaluate_in_file(use: Use, text: Text, expression: str) -> Evaluated:
+def evaluate_in_file(use: LibraryUse, text: Text, expression: str) -> Evaluated:
     """Evaluate an expression with the constants of a source file."""
     return _Constants(use, text).of_other(expression)
 
 
-def _values_of_key(use: Use, text: Text, key: str, start: int, end: int) -> Iterator[Value]:
+def _values_of_key(use: LibraryUse, text: Text, key: str, start: int, end: int) -> Iterator[Value]:
     """Yield the value of each mention of a key in a span of source. It is unknown where none is set: `{ max }`."""
     code = text.code
     for match in re.compile(rf"(?<![\w-]){re.escape(key)}(?![\w.-])(?:{_SETS})?").finditer(code, start, end):
@@ -158,7 +158,7 @@ def _values_of_key(use: Use, text: Text, key: str, start: int, end: int) -> Iter
         yield Value(value.value.dotted if is_backoff_name else value.text, value.origin or origin)
 
 
-def _constructor_argument_spans(use: Use, texts: list[Text]) -> Iterator[tuple[Text, int, int]]:
+def _constructor_argument_spans(use: LibraryUse, texts: list[Text]) -> Iterator[tuple[Text, int, int]]:
     """Yield the file, start and end of the arguments of each call of the library's constructors."""
     for text in texts:
         for name in use.library.constructors:
@@ -170,7 +170,7 @@ def _constructor_argument_spans(use: Use, texts: list[Text]) -> Iterator[tuple[T
                     yield text, match.end(), end
 
 
-def source(use: Use) -> Lookup:
+def source(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in source code: in later assignments, or in the constructors' arguments."""
     code = use.application.code
     constructors = use.library.constructors
@@ -203,7 +203,7 @@ def source(use: Use) -> Lookup:
     return by_key(use, value_of_key)
 
 
-def _value_in_arguments(use: Use, key: str, text: Text, start: int, end: int) -> Value | None:
+def _value_in_arguments(use: LibraryUse, key: str, text: Text, start: int, end: int) -> Value | None:
     """Return a key's value in a constructor's arguments, or in the options object that they name, or None."""
     value = common_value(_values_of_key(use, text, key, start, end))
     arguments = text.code[start:end]

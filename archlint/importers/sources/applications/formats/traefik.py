@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from archlint.importers.sources.applications.application import Use
+from archlint.importers.sources.applications.application import LibraryUse
 from archlint.importers.sources.applications.formats.properties import flattened
 from archlint.importers.sources.applications.formats.proxies import Route
 from archlint.production.parts import SourceError
@@ -15,7 +15,7 @@ _SERVER = re.compile(r"http\.services\.([^.]{1,200})\.loadbalancer\.servers\[\d{
 _ROUTER = re.compile(r"http\.routers\.([^.]{1,200})\.middlewares")
 
 
-def routes(use: Use) -> Iterator[Route]:
+def routes(use: LibraryUse) -> Iterator[Route]:
     """Yield the address and settings of each server that Traefik routes to."""
     files, is_all_read = _read_configuration(use)
     labelled = {
@@ -32,7 +32,7 @@ def routes(use: Use) -> Iterator[Route]:
         yield Value(host, next(iter(labels.values())).origin), unread | _settings_of_service(labels, shared)
 
 
-def _read_configuration(use: Use) -> tuple[dict[str, Value], bool]:
+def _read_configuration(use: LibraryUse) -> tuple[dict[str, Value], bool]:
     """Return the keys that Traefik's variables, flags and files set, and whether all files could be read."""
     application = use.application
     is_all_read = True

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.names import as_name
-from archlint.importers.sources.applications.application import Use
+from archlint.importers.sources.applications.application import LibraryUse
 from archlint.importers.sources.applications.code import Code
 from archlint.importers.sources.applications.jobs.model import RetriedJob, Span
 from archlint.importers.sources.applications.jobs.payments import Payment, repeated_payments
@@ -23,7 +23,7 @@ class Payments:
         self._searched: set[tuple[Code, str]] = set()
         self._stated: set[Span] = set()
 
-    def state(self, worker: Component, use: Use, *, retries_by_default: bool) -> None:
+    def state(self, worker: Component, use: LibraryUse, *, retries_by_default: bool) -> None:
         """Find the payments that the retried jobs of a worker repeat, and set each of them once."""
         code = use.application.code
         if code is None or (code, use.library.id) in self._searched:
@@ -59,7 +59,7 @@ class Payments:
         return provider
 
 
-def _retried_jobs(code: Code, use: Use, retries_by_default: bool) -> Iterator[RetriedJob]:
+def _retried_jobs(code: Code, use: LibraryUse, retries_by_default: bool) -> Iterator[RetriedJob]:
     """Return the jobs in Ruby or Python code that the library of this use retries."""
     # The readers are imported late, because few runs need a Ruby parser.
     if code.language == "ruby":

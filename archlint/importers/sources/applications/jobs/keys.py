@@ -13,7 +13,7 @@ _CONVERSION = re.compile(r"(?:str|int)\((.+)\)|(.+)(?:\.hex|\.to_s|\(\d*\)|\[:\d
 _CHOICE = re.compile(r" (?:or|if|\?) |\|\|")
 
 
-def changes_with_each_try(key: str, function: Function, library: PaymentLibrary) -> bool:
+def changes_with_each_attempt(key: str, function: Function, library: PaymentLibrary) -> bool:
     """Return whether the source expression `key` is built from a random value or the clock.
 
     A random value that is only a fallback or an argument may be stored, so it does not count.

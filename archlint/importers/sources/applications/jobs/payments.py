@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 
 from archlint.importers.sources.applications.jobs.errors import errors_after_payment
-from archlint.importers.sources.applications.jobs.keys import changes_with_each_try
+from archlint.importers.sources.applications.jobs.keys import changes_with_each_attempt
 from archlint.importers.sources.applications.jobs.model import (
     Function,
     Invocation,
@@ -75,7 +75,7 @@ def _pays_without_key(chain: Chain, method: PaymentMethod, library: PaymentLibra
     keywords = call.keywords()
     if keywords is None:
         return False
-    if _is_given(library.key, keywords) and not changes_with_each_try(keywords[library.key], function, library):
+    if _is_given(library.key, keywords) and not changes_with_each_attempt(keywords[library.key], function, library):
         return False
     if method.only_with and not _is_given(method.only_with, keywords):
         return False

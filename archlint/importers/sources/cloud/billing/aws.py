@@ -11,7 +11,7 @@ from archlint.importers.sources.cloud.billing.bill import (
     Bill,
     BillersByType,
     Item,
-    Pool,
+    MachinePool,
     copy_settings,
     number,
     parse_cpu_count,
@@ -112,7 +112,7 @@ def _bill_autoscaling_group(resource: Resource, bill: Bill) -> None:
     bill.set("capacity_type", None if number(share, 100) == 100 else "spot")
 
 
-def _pool_of_node_group(group: Resource, cloud: Cloud) -> Pool:
+def _pool_of_node_group(group: Resource, cloud: Cloud) -> MachinePool:
     """Return the machine type, sizes and disks of an EKS node group."""
     launched = _launch_template_bodies(group.get("launch_template"), cloud)
     scaling = group.at("scaling_config")
@@ -132,7 +132,9 @@ def _pool_of_node_group(group: Resource, cloud: Cloud) -> Pool:
         default_size = None if group.get("scaling_config") else 2
         least = number(scaling.get("min_size"), default_size)
     disks = _items_per_machine(*launched, root=number(group.get("disk_size"), NODE_GB))
-    return Pool(machine, least if group.is_counted else None, number(scaling.get("max_size"), least), tuple(disks))
+    return MachinePool(
+        machine, least if group.is_counted else None, number(scaling.get("max_size"), least), tuple(disks)
+    )
 
 
 def _bill_eks_cluster(resource: Resource, bill: Bill) -> None:

@@ -12,7 +12,7 @@ from archlint.importers.sources.cloud.billing.bill import (
     Bill,
     BillersByType,
     Item,
-    Pool,
+    MachinePool,
     number,
     parse_cpu_count,
     sold_as,
@@ -51,7 +51,7 @@ def _bill_virtual_machine(resource: Resource, bill: Bill) -> None:
     bill.each(_managed_disk_item(disk, None) for disk in resource.get("data_disk", "storage_data_disk").blocks())
 
 
-def _read_node_pool(pool: Value) -> Pool:
+def _read_node_pool(pool: Value) -> MachinePool:
     """Return the machine type, sizes and disk of an AKS node pool."""
     machine = text(pool.get("vm_size"), "unknown")
     # An `s` in the size's name, as in `Standard_D2s_v3`, means that it supports premium storage.
@@ -63,7 +63,7 @@ def _read_node_pool(pool: Value) -> Pool:
         machine += " spot"
     most = number(pool.get("max_count"))
     least = number(pool.get("min_count" if most else "node_count") or pool.get("min_count"), 1)
-    return Pool(machine, least, most or least, (_disk_item(kind, size),))
+    return MachinePool(machine, least, most or least, (_disk_item(kind, size),))
 
 
 def _bill_aks_cluster(resource: Resource, bill: Bill) -> None:
@@ -81,14 +81,14 @@ def _service_plan_of(app: Resource, cloud: Cloud) -> Resource | None:
     return cloud.single(app.get("service_plan_id", "app_service_plan_id"), *PLAN_TYPES)
 
 
-def _workers_of_plan(plan: Resource) -> Pool:
+def _workers_of_plan(plan: Resource) -> MachinePool:
     """Return the machines of an App Service plan as a pool."""
     machine = text(plan.get("sku_name") or plan.at("sku").get("size"), "unknown")
     system = plan.get("os_type").text() or plan.get("kind").text() or ("Linux" if plan.get("reserved").flag() else "")
     count = number(plan.get("worker_count") or plan.at("sku").get("capacity"), 1)
     if system.lower() != "linux":
         machine += " windows"
-    return Pool(machine, count, count)
+    return MachinePool(machine, count, count)
 
 
 def _apps_on_plan(plan: Resource, cloud: Cloud) -> list[Resource]:

@@ -28,7 +28,7 @@ def text(value: Value, default: str) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Pool:
+class MachinePool:
     """A group of equal machines. `machine` may end with words for its variant. `disks` are per machine."""
 
     machine: str
@@ -107,7 +107,7 @@ class Bill:
         if value and self.stated(f"settings.{key}") is None:
             self._statement.entry("settings", key, value, self._origin)
 
-    def pools(self, key: str, pools: Sequence[Pool]) -> None:
+    def pools(self, key: str, pools: Sequence[MachinePool]) -> None:
         """Add the machines and disks of the pools to the bill.
 
         Add only the disks if the component's instances and its setting `key` already describe the machines.
@@ -123,7 +123,7 @@ class Bill:
                     most = pool.most or 0
                     self.add(item, None if size is None else size * least, (size or 0) * most)
 
-    def _matches_stated_instances(self, key: str, pools: Sequence[Pool]) -> bool:
+    def _matches_stated_instances(self, key: str, pools: Sequence[MachinePool]) -> bool:
         """Return whether the component's instances and its setting `key` already describe all the pools."""
         fixed = self.stated(INSTANCES)
         minimum = fixed if isinstance(fixed, int) else self.stated(f"{INSTANCES}.min")

@@ -9,7 +9,7 @@ from archlint.importers.sources.cloud.billing.bill import (
     Bill,
     BillersByType,
     Item,
-    Pool,
+    MachinePool,
     number,
     parse_cpu_count,
     sold_as,
@@ -64,7 +64,7 @@ def _bill_instance_group(resource: Resource, bill: Bill) -> None:
         _bill_machine(template.body, bill)
 
 
-def _read_node_pool(pool: Value, zones: int, is_default: bool = False) -> Pool:
+def _read_node_pool(pool: Value, zones: int, is_default: bool = False) -> MachinePool:
     """Return the machine type, sizes and disks of a GKE node pool that runs in this many zones."""
     config = pool.at("node_config")
     machine = text(config.get("machine_type"), "e2-medium")
@@ -73,7 +73,7 @@ def _read_node_pool(pool: Value, zones: int, is_default: bool = False) -> Pool:
     if text(config.get("image_type"), "").upper().startswith("WINDOWS"):
         machine += " windows"
     least, most = nodes_of(pool, zones, is_default) or (None, None)
-    return Pool(machine, least, most, (*_disk_items(config, NODE_GB, "pd-balanced"), *_attached_items(config)))
+    return MachinePool(machine, least, most, (*_disk_items(config, NODE_GB, "pd-balanced"), *_attached_items(config)))
 
 
 def _bill_gke_cluster(resource: Resource, bill: Bill) -> None:

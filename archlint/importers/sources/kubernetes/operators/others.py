@@ -32,7 +32,7 @@ KeyPath = tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Shape:
+class OperatorSchema:
     """The paths of the settings in one kind of resource.
 
     `services` and `copies` are the names of the Services for the primary and for replicas, with `{}` for the resource's
@@ -59,9 +59,9 @@ _JVM_VARIABLES = ("ES_JAVA_OPTS", "OPENSEARCH_JAVA_OPTS")
 _CLAIM = ("volumeClaimTemplates", EACH, "spec", "resources", "requests", "storage")
 _DISK = ("resources", "requests", "storage")
 
-SHAPES: Mapping[str, Shape] = MappingProxyType(
+SHAPES: Mapping[str, OperatorSchema] = MappingProxyType(
     {
-        "RabbitmqCluster.rabbitmq.com": Shape(
+        "RabbitmqCluster.rabbitmq.com": OperatorSchema(
             "brokers",
             "rabbitmq",
             ("replicas",),
@@ -70,7 +70,7 @@ SHAPES: Mapping[str, Shape] = MappingProxyType(
             ("image",),
             otherwise=1,
         ),
-        "RedisFailover.databases.spotahome.com": Shape(
+        "RedisFailover.databases.spotahome.com": OperatorSchema(
             "caches",
             "redis",
             ("redis", "replicas"),
@@ -82,7 +82,7 @@ SHAPES: Mapping[str, Shape] = MappingProxyType(
             otherwise=3,
         ),
         **{
-            f"{kind}.redis.redis.opstreelabs.in": Shape(
+            f"{kind}.redis.redis.opstreelabs.in": OperatorSchema(
                 "caches",
                 "redis",
                 nodes,
@@ -99,7 +99,7 @@ SHAPES: Mapping[str, Shape] = MappingProxyType(
                 ("RedisReplication", ("clusterSize",), None),
             )
         },
-        "Prometheus.monitoring.coreos.com": Shape(
+        "Prometheus.monitoring.coreos.com": OperatorSchema(
             "datastores",
             "prometheus",
             ("replicas",),
@@ -107,8 +107,8 @@ SHAPES: Mapping[str, Shape] = MappingProxyType(
             ("storage", "volumeClaimTemplate", "spec", *_DISK),
             otherwise=1,
         ),
-        "Dragonfly.dragonflydb.io": Shape("caches", "dragonfly", ("replicas",), version=("image",)),
-        "Elasticsearch.elasticsearch.k8s.elastic.co": Shape(
+        "Dragonfly.dragonflydb.io": OperatorSchema("caches", "dragonfly", ("replicas",), version=("image",)),
+        "Elasticsearch.elasticsearch.k8s.elastic.co": OperatorSchema(
             "datastores",
             "elasticsearch",
             ("nodeSets", EACH, "count"),
@@ -116,7 +116,7 @@ SHAPES: Mapping[str, Shape] = MappingProxyType(
             ("nodeSets", EACH, *_CLAIM),
             roles=("config", "node.roles"),
         ),
-        "OpenSearchCluster.opensearch.opster.io": Shape(
+        "OpenSearchCluster.opensearch.opster.io": OperatorSchema(
             "datastores",
             "opensearch",
             ("nodePools", EACH, "replicas"),
@@ -124,7 +124,7 @@ SHAPES: Mapping[str, Shape] = MappingProxyType(
             version=("general", "version"),
             roles=("roles",),
         ),
-        "MongoDBCommunity.mongodbcommunity.mongodb.com": Shape(
+        "MongoDBCommunity.mongodbcommunity.mongodb.com": OperatorSchema(
             "datastores",
             "mongodb",
             ("members",),
@@ -132,7 +132,7 @@ SHAPES: Mapping[str, Shape] = MappingProxyType(
             ("statefulSet", "spec", *_CLAIM),
             settings=("additionalMongodConfig",),
         ),
-        "PerconaServerMongoDB.psmdb.percona.com": Shape(
+        "PerconaServerMongoDB.psmdb.percona.com": OperatorSchema(
             "datastores",
             "mongodb",
             ("replsets", EACH, "size"),
@@ -141,7 +141,7 @@ SHAPES: Mapping[str, Shape] = MappingProxyType(
             disk=("replsets", EACH, "volumeSpec", "persistentVolumeClaim", *_DISK),
             backup=("backup",),
         ),
-        "PerconaXtraDBCluster.pxc.percona.com": Shape(
+        "PerconaXtraDBCluster.pxc.percona.com": OperatorSchema(
             "datastores",
             "mysql",
             ("pxc", "size"),
@@ -151,14 +151,14 @@ SHAPES: Mapping[str, Shape] = MappingProxyType(
             copies=("{}-haproxy-replicas",),
             backup=("backup",),
         ),
-        "InnoDBCluster.mysql.oracle.com": Shape(
+        "InnoDBCluster.mysql.oracle.com": OperatorSchema(
             "datastores",
             "mysql",
             ("instances",),
             disk=("datadirVolumeClaimTemplate", *_DISK),
             backup=("backupSchedules",),
         ),
-        "MariaDB.k8s.mariadb.com": Shape(
+        "MariaDB.k8s.mariadb.com": OperatorSchema(
             "datastores",
             "mariadb",
             ("replicas",),
@@ -168,7 +168,7 @@ SHAPES: Mapping[str, Shape] = MappingProxyType(
             otherwise=1,
             copies=("{}-secondary",),
         ),
-        "PostgresCluster.postgres-operator.crunchydata.com": Shape(
+        "PostgresCluster.postgres-operator.crunchydata.com": OperatorSchema(
             "datastores",
             "postgresql",
             ("instances", EACH, "replicas"),
@@ -178,7 +178,7 @@ SHAPES: Mapping[str, Shape] = MappingProxyType(
             ("patroni", "dynamicConfiguration", "postgresql", "parameters"),
             copies=("{}-replicas",),
         ),
-        "CassandraDatacenter.cassandra.datastax.com": Shape(
+        "CassandraDatacenter.cassandra.datastax.com": OperatorSchema(
             "datastores",
             "cassandra",
             ("size",),
@@ -187,14 +187,14 @@ SHAPES: Mapping[str, Shape] = MappingProxyType(
             ("serverVersion",),
             settings=("config", "cassandra-yaml"),
         ),
-        "ScyllaCluster.scylla.scylladb.com": Shape(
+        "ScyllaCluster.scylla.scylladb.com": OperatorSchema(
             "datastores",
             "scylladb",
             ("datacenter", "racks", EACH, "members"),
             ("{}-client",),
             ("datacenter", "racks", EACH, "storage", "capacity"),
         ),
-        "CrdbCluster.crdb.cockroachlabs.com": Shape(
+        "CrdbCluster.crdb.cockroachlabs.com": OperatorSchema(
             "datastores",
             "cockroachdb",
             ("nodes",),
@@ -202,7 +202,7 @@ SHAPES: Mapping[str, Shape] = MappingProxyType(
             ("dataStore", "pvc", "spec", *_DISK),
             ("cockroachDBVersion",),
         ),
-        "ZookeeperCluster.zookeeper.pravega.io": Shape(
+        "ZookeeperCluster.zookeeper.pravega.io": OperatorSchema(
             "datastores",
             "zookeeper",
             ("replicas",),
@@ -228,7 +228,7 @@ def resources_of(objects: Objects) -> Iterator[Resource]:
 
 
 def _state_store(resource: Resource, component: Component, around: DraftContext) -> None:
-    """Set the technology, nodes, disk, failover, settings, backup and voters of a resource, by its `Shape`."""
+    """Set the technology, nodes, disk, failover, settings, backup and voters of a resource, by its `OperatorSchema`."""
     shape = SHAPES[resource.item.kind]
     spec = resource.spec
     version = _first_value_at(spec, shape.version)
@@ -266,7 +266,7 @@ def _state_heap(component: Component, sets: Part) -> None:
         state_memory(component, resources)
 
 
-def _state_voters(component: Component, sets: Part, shape: Shape) -> None:
+def _state_voters(component: Component, sets: Part, shape: OperatorSchema) -> None:
     """Record how many nodes of a search cluster may be its master, if that is not all of them."""
     voting = [node_set for node_set in sets.each() if _may_lead(node_set.at(*shape.roles))]
     if voting and len(voting) < len(list(sets.each())):
@@ -279,7 +279,7 @@ def _may_lead(roles: Part) -> bool:
     return not roles.is_list or may_lead(" ".join(role.text() or "" for role in roles.each()))
 
 
-def _state_nodes(resource: Resource, component: Component, shape: Shape) -> None:
+def _state_nodes(resource: Resource, component: Component, shape: OperatorSchema) -> None:
     """Set the instances of a resource to the sum of its node sets, or else to the operator's default."""
     spec = resource.spec
     # A node set without a count has one member.

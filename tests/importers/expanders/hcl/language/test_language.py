@@ -9,7 +9,7 @@ import pytest
 
 from archlint.importers.expanders.hcl.language.values import as_plain_data, is_known
 from archlint.importers.expanders.hcl.root_scopes import RootScopes
-from archlint.importers.expanders.hcl.roots import Roots
+from archlint.importers.expanders.hcl.roots import TerraformRoots
 from archlint.importers.selection.files import Files
 from archlint.importers.selection.record import Inventory
 from archlint.importers.selection.repository import Repository
@@ -20,7 +20,7 @@ RECORDED = json.loads((LANGUAGE / "expected.json").read_text(encoding="utf-8"))
 
 def locals_of(folder: Path):
     repository = Repository(str(folder), Files(), Inventory())
-    roots = Roots(repository)
+    roots = TerraformRoots(repository)
     return RootScopes(roots.modules, roots.survey, roots.budget).scope(repository.folder).name("local").data
 
 
