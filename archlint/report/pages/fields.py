@@ -119,10 +119,11 @@ def _walk_fields(route: str, schema: Schema, definitions: Schema, within: tuple[
 def _main_field(schema: Schema) -> str:
     """Return the key whose value may stand alone in place of the mapping, or "" if there is no short form."""
     for arm in schema.get("anyOf", [schema]):
-        name: str = arm.get("$ref", "").removeprefix(_REFERENCE)
+        name = arm.get("$ref", "").removeprefix(_REFERENCE)
         if name.endswith(OR_SHORT):
-            first_form = SHORT_FORMS[name.removesuffix(OR_SHORT)][0]
-            return first_form[0]
+            main_field, _, _ = SHORT_FORMS[name.removesuffix(OR_SHORT)]
+            key: str = main_field[0]
+            return key
     return ""
 
 
