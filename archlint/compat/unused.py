@@ -172,7 +172,7 @@ def hottest_of(spec: object) -> float | None:
     share = None if isinstance(key, str) else hottest_share_of(key)
     if share is None:
         return None
-    return share.figure / (1 if states_order(spec) else stated(key, "split") or 1)
+    return share.value / (1 if states_order(spec) else stated(key, "split") or 1)
 
 
 def is_split(spec: object) -> bool:

@@ -16,7 +16,7 @@ Rules:
   keeps its location in a real file. A value that can't be resolved is `UNKNOWN`.
 - Any skipped part of production is passed to `skip` as a `Gap`, with the lines and files that feed it.
 - Readers report evidence, and the table in `selection/rules.py` decides. A reader passes paths to
-  `Repository.rejected_among`, or records from `selection/evidence.py` to `keep`, `rejected_among` or `choose`, and follows
+  `Repository.select`, or records from `selection/evidence.py` to `keep`, `rejected_among` or `choose`, and follows
   the result. It never names a rule, so the configuration's `roles` takes precedence in every source.
 - Everything in a `Production` has an `Address`. `Revisions` pairs the base and head by address, following `moved`
   blocks, moved folders and renamed workloads. An object's `Target` names its cluster, which keeps checks and pairs

@@ -25,7 +25,7 @@ from archlint.queries.impact_flows import (
     pool_text,
     worker_shortage_text,
 )
-from archlint.queries.impact_flows import AffectedFlow as Affected
+from archlint.queries.impact_flows import AffectedFlow as AffectedFlow
 from archlint.queries.impact_losses import LostMessages, idle_consumers, lost_messages
 from archlint.queries.impact_notes import notes, overload_text
 from archlint.queries.impact_timeline import Cause, Stage, causes, overall_state, stages
@@ -76,7 +76,7 @@ class Impact:
 
     lost: tuple[str, ...]
     slow: bool
-    flows: tuple[Affected, ...]
+    flows: tuple[AffectedFlow, ...]
     failed: tuple[CascadingFailure, ...]
     call: tuple[str, ...]
     first: tuple[str, ...]
@@ -115,7 +115,7 @@ class Impact:
         return self._runbooks
 
     @property
-    def failing_at_any_time(self) -> list[Affected]:
+    def failing_at_any_time(self) -> list[AffectedFlow]:
         in_stages = (flow for stage in self.timeline for flow in stage.flows)
         return [flow for flow in (*self.flows, *in_stages) if flow.state in FAILING]
 
@@ -196,19 +196,19 @@ def _first_steps(to_restore: list[Component], recovery: list[str], containment: 
     return (*recovery, *containment)
 
 
-def _awaited_components(end: Cascade, flows: Iterable[Affected]) -> list[Component]:
+def _awaited_components(end: Cascade, flows: Iterable[AffectedFlow]) -> list[Component]:
     """Return the lost components that make a flow late, or that it will soon fail without."""
     awaited = {flow.path[-1] for flow in flows if flow.state in ("late", "at risk") and flow.path}
     return [lost for lost in (*end.loss.components, *end.answers.down_with_domains) if lost.label in awaited]
 
 
-def _flow_states(analyses: Analyses, end: Cascade, waiting: Cascade) -> dict[Entry, Affected]:
+def _flow_states(analyses: Analyses, end: Cascade, waiting: Cascade) -> dict[Entry, AffectedFlow]:
     """Return the state of each flow at the end of a cascade, by its entry."""
     view = FlowStates(analyses, end, waiting)
     return {entry: view.of(entry) for entry in entries(analyses)}
 
 
-def _worst_first(flows: Iterable[Affected]) -> tuple[Affected, ...]:
+def _worst_first(flows: Iterable[AffectedFlow]) -> tuple[AffectedFlow, ...]:
     return tuple(sorted(flows, key=lambda flow: (STATES.index(flow.state), -flow.failing)))
 
 

@@ -110,5 +110,5 @@ def copies_of_entry(cache: Component, excess: float) -> Remedy:
 
 def split_of_entry(cache: Component, excess: float) -> tuple[int, Remedy]:
     """Return into how many keys an entry with `excess` times its limit must be split, and how to declare that."""
-    parts = max(2, math.ceil(excess)) * int(key_of(cache).split.figure)
+    parts = max(2, math.ceil(excess)) * int(key_of(cache).split.value)
     return parts, quoted_edit(f"partition_key.split: {parts}", cache)

@@ -139,7 +139,7 @@ def finer_key(hotspot: Hotspot) -> Remedy:
 def spread_routing(index: Component, relief: Relief) -> Remedy:
     """Return the advice to spread each routing value of a search index over several shards, without its period."""
     key = key_of(index)
-    parts = relief.parts * int(key.split.figure)
+    parts = relief.parts * int(key.split.value)
     shards = stated(index.spec, "shards") or 1
     needed = max(relief.count or shards, parts + 1)  # the setting must be below the number of shards
     setting = quote_settings({"index.routing_partition_size": parts}, index)
@@ -209,14 +209,14 @@ def _repair_hot_record(hotspot: Hotspot) -> Remedy:
 def _repair_rising_key(hotspot: Hotspot) -> Remedy:
     """Return the advice for a range-partitioned key whose new values all go to the last range."""
     key = hotspot.key
-    has_hot_value = key.hottest is not None and key.hottest.figure > hotspot.relief.share
+    has_hot_value = key.hottest is not None and key.hottest.value > hotspot.relief.share
     if key.grows == "each-write" and behaves(hotspot.component, "can-hash-keys") and not has_hot_value:
         hashed = quoted_edit("hashed: true", hotspot.component, under=key.field)
         advice = "Hash the key (" + hashed + f" in `{key.field}`). Range reads must then query every shard"
         return either(advice, finer_key(hotspot))
     parts, statement = _split_statement(hotspot)
     if key.has_salt_after_rising_part:
-        parts = max(parts, int(key.split.figure))
+        parts = max(parts, int(key.split.value))
         change, name = _new_key(key)
         salted = replace_key(hotspot.component, f"grows: {key.grows}, split: {parts}", name=name, key=key)
         return either(f"{change}, using {parts} distinct values. " + salted + hotspot.with_more_units)

@@ -117,7 +117,7 @@ def _bucket_of_time(store: Component, load: Load, key: Key, most: float) -> Reme
 
 
 def _split(store: Component, key: Key, excess: float) -> Remedy:
-    parts = round_up(excess * key.split.figure)
+    parts = round_up(excess * key.split.value)
     if parts.value > _MOST_SUFFIXES:
         return ""
     statement = quoted_edit(f"partition_key.split: {parts.text}", store)

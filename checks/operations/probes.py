@@ -219,7 +219,7 @@ def _probes_a_dependency(service: Service, slow: Slow) -> bool:
 
 def _worker_blocking_dependency(service: Service, starved: StarvedProbe) -> Component | None:
     """Return a dependency that can block all workers for longer than the probe waits, or None. Caches come last."""
-    if starved.slots > FEW_WORKERS or starved.timeout > SHORT_TIMEOUT or starved.restarts_after > SHORT_STALL:
+    if starved.workers > FEW_WORKERS or starved.timeout > SHORT_TIMEOUT or starved.restarts_after > SHORT_STALL:
         return None
     calls = (call for call in service.calls if not _ends_within(call, starved.timeout))
     return min(
@@ -243,7 +243,7 @@ def _busy_restart_finding(service: Service, probe_field: str, starved: StarvedPr
         field="health_check",
         severity=WARNING,
         message=(
-            f"The liveness probe for '{name}' competes with requests for {show(starved.slots, 'workers')} and times "
+            f"The liveness probe for '{name}' competes with requests for {show(starved.workers, 'workers')} and times "
             f"out after {timeout}. If a traffic spike or slow calls to '{dependency.label}' keep every worker busy "
             f"for {show(starved.restarts_after, 's')}, the instance is restarted and its load shifts to the others"
         ),
@@ -251,7 +251,7 @@ def _busy_restart_finding(service: Service, probe_field: str, starved: StarvedPr
         summary=f"liveness probe restarts '{name}' under load",
         mistake=True,
         evidence=(
-            Evidence("slots", starved.slots),
+            Evidence("slots", starved.workers),
             Evidence("timeout", starved.timeout, "s"),
             Evidence("time until the restart", starved.restarts_after, "s"),
         ),

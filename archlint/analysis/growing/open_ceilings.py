@@ -139,7 +139,7 @@ class OpenCeilings:
         if most is None or most <= 0 or not lacks_largest_value(store, self._load):
             return
         size = stated(store.spec, "size") or 0.0
-        threshold = most * key_of(store).split.figure
+        threshold = most * key_of(store).split.value
         if not 0 < size <= threshold:
             yield OpenCeiling(
                 store,
@@ -350,6 +350,6 @@ def _ceilings_of_key(component: Component, key: str, ceilings: list[KeyCeiling])
         tightest = min(loaded, key=lambda ceiling: ceiling.share)
         if tightest.share > 0:  # otherwise even a uniform spread overloads it, which a check reports
             reached = 1.0 if stated_key.share_of_writes is None else stated_key.share_of_writes
-            yield as_open(tightest, "key", tightest.share * stated_key.split.figure / reached if reached else math.inf)
+            yield as_open(tightest, "key", tightest.share * stated_key.split.value / reached if reached else math.inf)
     elif idle:
         yield as_open(idle[0], "key alone", idle[0].limit)

@@ -267,7 +267,7 @@ def _throttled(pace: Pace | None, service: Component, count: int) -> Pace | None
     believed = believe(ConsumerGroup(service.label, math.inf if pace is None else pace.rate * count, admitted(service)))
     if believed.shortfall is not None:
         is_exact = pace is not None and pace.proves_room
-        return Pace(believed.figure / count, is_exact=is_exact, shortfall=believed.shortfall)
+        return Pace(believed.value / count, is_exact=is_exact, shortfall=believed.shortfall)
     if pace is None or pace.parallel is None:
         return pace
     return replace(pace, parallel=_throttled(pace.parallel, service, count))
@@ -282,14 +282,14 @@ def pace_of(consume: Consume) -> Pace | None:
     work = work_at_once(consume)
     if work is None:
         return pace
-    believed = believe(ConsumerRate(pace.rate, work.slots, work.time, work.in_calls))
-    return replace(pace, rate=believed.figure, shortfall=believed.shortfall)
+    believed = believe(ConsumerRate(pace.rate, work.concurrency, work.time, work.in_calls))
+    return replace(pace, rate=believed.value, shortfall=believed.shortfall)
 
 
 class WorkAtOnce(NamedTuple):
     """One consumer's maximum concurrency, and the seconds per message. `in_calls` means its calls set that time."""
 
-    slots: float
+    concurrency: float
     time: float
     in_calls: bool
 
@@ -337,7 +337,7 @@ def pace_of_key(consume: Consume) -> Pace | None:
     if believed.shortfall is None:
         return None
     assumes = _serial_batch_assumption(consume) if in_batches else ""
-    return Pace(believed.figure, is_exact=not in_batches, assumes=assumes, shortfall=believed.shortfall)
+    return Pace(believed.value, is_exact=not in_batches, assumes=assumes, shortfall=believed.shortfall)
 
 
 def lacks_time_of_key(consume: Consume) -> bool:

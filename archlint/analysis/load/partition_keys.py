@@ -89,7 +89,7 @@ class Key:
     @property
     def count(self) -> float | None:
         """Return the number of different keys: the values times their split. None if unset."""
-        return self.values * self.split.figure if self.values else None
+        return self.values * self.split.value if self.values else None
 
     @property
     def period(self) -> float | None:
@@ -132,8 +132,8 @@ class Key:
     def after_split(self, share: EffectiveValue, stated_by: str) -> HotKey:
         """Return the hot key whose value has this share before the split."""
         shortfalls = tuple(believed.shortfall for believed in (share, self.split) if believed.shortfall is not None)
-        of_part = share.figure / self.split.figure
-        return HotKey(of_part, self.field, stated_by, self.split.figure, shortfalls, stated_share=of_part)
+        of_part = share.value / self.split.value
+        return HotKey(of_part, self.field, stated_by, self.split.value, shortfalls, stated_share=of_part)
 
     def _with_sparse_index(self, hot: HotKey) -> HotKey:
         """Return the hot key, marked as an assumption if a sparse index would explain its low declared share."""

@@ -25,7 +25,7 @@ ZIPF_FIT = 0.5
 class EffectiveValue(NamedTuple):
     """The effective value of a protection, and the reason if it falls short of the declared one."""
 
-    figure: float
+    value: float
     shortfall: Shortfall | None = None
 
 

@@ -70,9 +70,9 @@ class Slow:
 
 @dataclass(frozen=True, slots=True)
 class StarvedProbe:
-    """A probe that restarts an instance if all `slots` stay busy for longer than `timeout`, `failures` times."""
+    """A probe that restarts an instance if all `workers` stay busy for longer than `timeout`, `failures` times."""
 
-    slots: float
+    workers: float
     timeout: float
     interval: float
     failures: int

@@ -199,7 +199,7 @@ def busiest_share(consume: Consume, serving: int, hot: float = 0.0, *, at_best: 
 
     The key is on a consumer with the most partitions, or `at_best` on one with the fewest.
     """
-    assigned = share_of_busiest(consume, serving).figure
+    assigned = share_of_busiest(consume, serving).value
     if not hot or not partitions_of(given(consume.topic)):  # a queue gives the other keys to whoever is free
         return max(hot, assigned)
     if at_best and (partitions := _assigned_partitions(consume)):

@@ -9,7 +9,7 @@ from archlint.engine.gate.deciding.change import ComparedProduction
 from archlint.engine.gate.edits.edited_sides import SideChecker
 from archlint.engine.gate.file_coverage.notes import changed_policy, gate_notes
 from archlint.engine.gate.file_coverage.uncompared import add_unchecked_files, add_uncompared, add_unread_files
-from archlint.engine.gate.loading.older_errors import with_base_errors_corrected
+from archlint.engine.gate.loading.base_errors import with_base_errors_corrected
 from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.gate.one_production import compare_production, input_for_base
 from archlint.engine.gate.teams.broken_manifests import without_broken_manifests

@@ -183,7 +183,7 @@ class Search:
             yield from importer.choose(repository, recognised, self._draft)
             return
         form = importer.title.removeprefix("a ").removeprefix("an ")
-        for path in repository.rejected_among(recognised, form):
+        for path in repository.select(recognised, form):
             repository.deploys(path, form, role)
             yield recognised[path]
 
@@ -217,9 +217,9 @@ class Search:
         if is_template:
             if _is_compose(text or "") and not repository.keeps(ComposeTemplate(path, "template")):
                 return
-            if repository.rejected_among([path], "template"):
+            if repository.select([path], "template"):
                 repository.skip(Gap(path, "template", "it hasn't been rendered", "render it and check the output"))
-        elif repository.rejected_among([path], "broken file"):
+        elif repository.select([path], "broken file"):
             reason = error.cause if text else "it can't be opened"
             repository.skip(Gap(path, "broken file", reason, is_rejected=isinstance(error, SyntaxFault)))
             self._record_error(error, is_error=True)

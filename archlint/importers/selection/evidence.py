@@ -1,6 +1,6 @@
 """Defines the facts that readers report about things that may deploy. Each rule is about some of these types.
 
-A file or folder that deploys on its own needs no record: `Repository.rejected_among` takes its path.
+A file or folder that deploys on its own needs no record: `Repository.select` takes its path.
 """
 
 from __future__ import annotations

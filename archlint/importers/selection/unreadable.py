@@ -94,7 +94,7 @@ def record_unreadable(repository: Repository) -> None:
             is_nested = any(not outer or folder.startswith(f"{outer}/") for outer in folders)
             if form.output or not is_nested:
                 folders.append(folder)
-        for folder in repository.rejected_among(folders, form.name):
+        for folder in repository.select(folders, form.name):
             _record_form(repository, form, folder)
 
 
@@ -130,7 +130,7 @@ def _record_submodules(repository: Repository) -> None:
             is_searched = folder and f"{folder}/".startswith(f"{repository.folder}/".lstrip("/"))
             if folder and is_searched and not _DEPLOYMENT_WORDS.isdisjoint(words) and not any(repository.below(folder)):
                 folders.append(folder)
-    for folder in repository.rejected_among(folders, "git submodule"):
+    for folder in repository.select(folders, "git submodule"):
         repository.skip(Gap(folder, "git submodule", "it is not checked out", "run `git submodule update --init`"))
 
 
@@ -143,7 +143,7 @@ def _record_links(repository: Repository) -> None:
         may_deploy = not _DEPLOYMENT_WORDS.isdisjoint(words_of(name)) or (label is not None and label.is_certain)
         if may_deploy and not repository.is_claimed(path):
             links.append(path)
-    for path in repository.rejected_among(links, "linked folder"):
+    for path in repository.select(links, "linked folder"):
         repository.skip(Gap(path, "linked folder", repository.unfollowed[path]))
 
 
@@ -166,7 +166,7 @@ def _record_letter_case(repository: Repository) -> None:
             continue
         if file and re.search(content_pattern, file.text):
             correct_names[path] = correct_name
-    for path in repository.rejected_among(correct_names, "misspelt file"):
+    for path in repository.select(correct_names, "misspelt file"):
         repository.skip(
             Gap(path, "misspelt file", "its name has the wrong capitalisation", f"rename it to {correct_names[path]}")
         )
@@ -191,7 +191,7 @@ def _record_encrypted(repository: Repository) -> None:
             is_encrypted = any(entry.path == repository.shown(path) for entry in repository.inventory.of("encrypted"))
             if is_encrypted:
                 paths.append(path)
-    for path in repository.rejected_among(paths, "encrypted manifest"):
+    for path in repository.select(paths, "encrypted manifest"):
         repository.skip(Gap(path, "encrypted manifest", "it is encrypted", "decrypt it, then check again"))
 
 

@@ -11,7 +11,7 @@ from archlint.analysis.operations.allowances import allowance_of
 from archlint.analysis.unhandled_messages import unhandled
 from archlint.phrases import listed
 from archlint.plugin import show
-from archlint.queries.impact import Affected, Impact
+from archlint.queries.impact import AffectedFlow, Impact
 from archlint.queries.impact import impact as impact_of
 from archlint.queries.impact_flows import FAILING, State
 from archlint.queries.impact_messages import deadline_sentences
@@ -62,12 +62,12 @@ def impact_of_losing(component: Component, analyses: Analyses, *, followed: bool
     )
 
 
-def _failing_flow(flow: Flow, share: float) -> Affected:
+def _failing_flow(flow: Flow, share: float) -> AffectedFlow:
     """Return the effect on a flow of which this share of the requests fails, without the path to the cause."""
     budget = allowance_of(flow)
     gone = None if budget is None else budget.allowed / share
     state: State = "down" if share >= 1 else "partly down"
-    return Affected(
+    return AffectedFlow(
         flow=flow.label,
         state=state,
         failing=share,
@@ -130,7 +130,7 @@ def _user_lines(lost: Impact, flows: Mapping[str, Flow]) -> Iterator[RunbookLine
         yield RunbookLine(f"Cascading failure: {failed.reason}.", answers="who")
 
 
-def _failure_text(hit: Affected) -> str:
+def _failure_text(hit: AffectedFlow) -> str:
     """Return a sentence on how much of a flow fails."""
     share = hit.failing_bound
     rate = f" ({show(hit.rate * share, '/s')} at peak)" if hit.rate else ""

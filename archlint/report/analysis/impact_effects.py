@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from archlint.phrases import listed, listed_names
 from archlint.plugin import show
-from archlint.queries.impact import Affected, Impact
+from archlint.queries.impact import AffectedFlow, Impact
 from archlint.queries.impact_flows import FAILING, State
 from archlint.queries.impact_timeline import Stage
 from archlint.report.analysis.table import Cell
@@ -140,7 +140,7 @@ def stage_sentences(impact: Impact) -> Iterator[str]:
         yield f"{stage_title(stage)}: {listed(states, most=5) if states else 'no requests fail yet'}"
 
 
-def effect(flow: Affected, budgets_last: Mapping[str, float]) -> str:
+def effect(flow: AffectedFlow, budgets_last: Mapping[str, float]) -> str:
     """Return the effect on a flow in words: its failed requests, its degraded responses, or the reason."""
     if flow.state not in FAILING:
         share = reduced_share(flow)
@@ -157,17 +157,17 @@ def effect(flow: Affected, budgets_last: Mapping[str, float]) -> str:
     return f"{text}. More may fail: {flow.risk}" if flow.risk else text
 
 
-def reduced_share(flow: Affected) -> str:
+def reduced_share(flow: AffectedFlow) -> str:
     """Return the share of responses that are degraded, or "" if it is negligible."""
     return rough_share(flow.reduced) if flow.reduced >= 0.005 else ""
 
 
-def failing_share(flow: Affected) -> str:
+def failing_share(flow: AffectedFlow) -> str:
     """Return the share of requests that fail with its bound, such as "up to 30%"."""
     return f"{'at least' if flow.risk else 'up to'} {rough_share(flow.failing_bound)}"
 
 
-def failing_rate(flow: Affected) -> str:
+def failing_rate(flow: AffectedFlow) -> str:
     """Return the rate of failed requests at peak, such as "80/s", or "" if that is unknown."""
     if not flow.rate:
         return ""

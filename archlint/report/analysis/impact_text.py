@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from archlint.phrases import listed, listed_names
 from archlint.plugin import show
-from archlint.queries.impact import Affected, Impact
+from archlint.queries.impact import AffectedFlow, Impact
 from archlint.queries.impact_messages import deadline_sentences
 from archlint.queries.impact_timeline import Stage
 from archlint.report import RenderOptions
@@ -65,7 +65,7 @@ def _flow_table(impact: Impact, options: RenderOptions) -> list[str]:
     return table(columns, rows, options) + omitted_lines(impact.flows, options)
 
 
-def _flow_row(overall: Affected, timeline: Sequence[Stage]) -> Row:
+def _flow_row(overall: AffectedFlow, timeline: Sequence[Stage]) -> Row:
     # A stage lists only the flows that change in it.
     changes = [next((flow for flow in stage.flows if flow.flow == overall.flow), None) for stage in timeline]
     if not any(changes):
@@ -84,7 +84,7 @@ def _flow_row(overall: Affected, timeline: Sequence[Stage]) -> Row:
     return overall.flow, *statuses, "; later, ".join(reasons)
 
 
-def _status(flow: Affected) -> Cell:
+def _status(flow: AffectedFlow) -> Cell:
     """Return the flow's state with the requests that it affects, such as "Down (80/s)"."""
     extent = ""
     if flow.state == "down":
@@ -106,7 +106,7 @@ def _error_budget_text(impact: Impact) -> str:
     return f"At the worst failure rate, a full error budget lasts {listed(times, most=5)}." if times else ""
 
 
-def _steps(impact: Impact, affected: Sequence[Affected]) -> Iterator[str]:
+def _steps(impact: Impact, affected: Sequence[AffectedFlow]) -> Iterator[str]:
     if impact.call and affected:
         yield f"Escalate to {_teams_text(impact)}"
     yield from impact.first
@@ -124,7 +124,7 @@ def _teams_text(impact: Impact) -> str:
     return listed(teams, most=5)
 
 
-def _details(impact: Impact, affected: Sequence[Affected]) -> Iterator[str]:
+def _details(impact: Impact, affected: Sequence[AffectedFlow]) -> Iterator[str]:
     """Yield what the table doesn't show: events, further causes, and the effects on clients, jobs and messages."""
     paths = dict.fromkeys(flow.path for flow in affected if len(flow.path) > 1 and flow.state != "slower")
     yield from (f"Failure path: {' -> '.join(path)}" for path in list(paths)[:_MAX_PATHS])

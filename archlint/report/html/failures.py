@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from archlint.phrases import listed
 from archlint.queries.graph import USERS, GraphNode, Line
-from archlint.queries.impact import Affected
+from archlint.queries.impact import AffectedFlow
 from archlint.queries.impact_messages import deadline_sentences
 from archlint.queries.ranking import RankedSet
 from archlint.queries.review import Outage, Review
@@ -154,7 +154,7 @@ def _outage_article(outage: Outage, review: Review) -> Html:
     return tag("article", title, tag("dl", rows), data_outage=outage.name, data_states=states)
 
 
-def _flow_terms(flow: Affected, budgets_last: Mapping[str, float]) -> Iterator[Html]:
+def _flow_terms(flow: AffectedFlow, budgets_last: Mapping[str, float]) -> Iterator[Html]:
     """Yield the entries of a definition list for an affected flow: name, state and effect."""
     yield tag("dt", flow.flow)
     yield tag("dd", STATUSES[flow.state].text, class_="bad" if flow.state in ("down", "partly down") else None)

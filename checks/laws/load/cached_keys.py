@@ -326,7 +326,7 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
         raise NotApplicable
     limit = capacity / nodes
     believed = EffectiveValue(hottest) if is_spread else _possible_rate(cache, hottest, analyses)
-    hottest = believed.figure
+    hottest = believed.value
     surge, rise = analyses.surges.highest(cache)
     if not exceeds(hottest * surge, limit):
         return
@@ -369,12 +369,10 @@ def _possible_rate(cache: Cache, hottest: float, analyses: Analyses) -> Effectiv
     reads = _read_rate(cache, analyses)
     if isinstance(reads, Unknown) or not reads.value:
         return EffectiveValue(hottest)
-    keys = cache.spec.keys and cache.spec.keys * key_of(cache).split.figure
+    keys = cache.spec.keys and cache.spec.keys * key_of(cache).split.value
     share = hottest / reads.value
     believed = believe(HottestShare(share, keys, None))
-    return (
-        EffectiveValue(hottest) if believed.figure == share else believed._replace(figure=believed.figure * reads.value)
-    )
+    return EffectiveValue(hottest) if believed.value == share else believed._replace(value=believed.value * reads.value)
 
 
 def _states_key_distribution(cache: Cache) -> bool:

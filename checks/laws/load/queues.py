@@ -507,7 +507,7 @@ def _finding_at_peak(
         return _peak_backlog_finding(consume, load, peak, active, per_consumer, lag, max(for_lag, for_length))
     backlog = believe(Backlog(topic.label, length or 0.0, for_length, capacity))
     if backlog.shortfall is not None:
-        finding = _peak_backlog_finding(consume, load, peak, active, per_consumer, None, backlog.figure)
+        finding = _peak_backlog_finding(consume, load, peak, active, per_consumer, None, backlog.value)
         return with_shortfalls(finding, [backlog.shortfall])
     if lag is None:
         raise Unknown("max_lag")
@@ -681,13 +681,13 @@ def _slow_consumers_remedy(consume: Consume, active: int, per_consumer: float, a
 def _advise_faster_consumer(consume: Consume, rate: Threshold) -> Remedy:
     """Return the instruction to let one consumer handle this rate, or "" if no single field gives that."""
     work = work_at_once(consume)
-    if work is None or not exceeds(rate.value, work.slots / work.time):
+    if work is None or not exceeds(rate.value, work.concurrency / work.time):
         return "Raise each consumer's throughput to " + edit("per_instance", rate.text) + " (`per_instance`)"
     if consume.spec.per_instance is not None or may_batch(consume) or not stated(consume.spec, "processing.mean"):
         return ""
     if work.in_calls:
         return ""
-    time = round_down(work.slots / rate.value, "s")
+    time = round_down(work.concurrency / rate.value, "s")
     return "Speed up each consumer, then lower `processing.mean` to " + edit("processing.mean", time.text)
 
 
@@ -735,7 +735,7 @@ def _consumer_clears(
         yield Clear("instances", needed_instances, f"{needed_instances:.0f}", severity)
     per_instance = at_least(needed_rate * busiest_share(consume, active), "/s")
     work = work_at_once(consume)
-    is_reachable = work is None or not exceeds(per_instance.value, work.slots / work.time)
+    is_reachable = work is None or not exceeds(per_instance.value, work.concurrency / work.time)
     if is_reachable and not _fills_a_bulkhead(consume, per_instance.value):
         yield Clear("per_instance", per_instance.value, per_instance.text, severity)
 

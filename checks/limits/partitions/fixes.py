@@ -56,7 +56,7 @@ def for_hot_partition(overload: HotPartition, analyses: Analyses) -> Remedy:
     if overload.few_consumers and lane.consume is not None:
         return add_consumers(lane.consume, given(count), analyses) + ", so each partition has its own consumer."
     # Without a count, the technology gives each part of the key its own place.
-    busiest = lane.busiest(overload.key, count and int(lane.parts(overload.partitions).figure))
+    busiest = lane.busiest(overload.key, count and int(lane.parts(overload.partitions).value))
     surged = lane if lane.surge else lane.in_surge(*analyses.surges.highest(component))
     room = NEAR * surged.limit / surged.load
     more = partial(_advise_more_partitions, component, lane, analyses)
@@ -114,7 +114,7 @@ def for_skewed_key(overload: SkewedKey, load: Load) -> Remedy:
 
 def values_needed(overload: TooFewValues) -> int:
     """Return how many values the key needs before its split, to fill the partitions evenly."""
-    return math.ceil(overload.demand / key_of(overload.component).split.figure)
+    return math.ceil(overload.demand / key_of(overload.component).split.value)
 
 
 def for_too_few_values(overload: TooFewValues, load: Load) -> Remedy:

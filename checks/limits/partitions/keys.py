@@ -287,7 +287,7 @@ def _as_shared_by_consumers(overload: HotPartition) -> HotPartition:
     believed = lane.parts(overload.partitions)
     if lane.consume is None or believed.shortfall is None:
         return overload
-    consumers = int(believed.figure)
+    consumers = int(believed.value)
     demand = lane.load * busiest_share(lane.consume, consumers, overload.key.share)
     return replace(overload, demand=demand, partitions=consumers, few_consumers=believed.shortfall)
 
@@ -409,7 +409,7 @@ def too_few_values(component: Component, analyses: Analyses) -> TooFewValues | N
 
     Return None if it has enough, or if the fullest partition is known to have room.
     """
-    values = need(component, "partition_key.cardinality") * key_of(component).split.figure
+    values = need(component, "partition_key.cardinality") * key_of(component).split.value
     partitions = partitions_of(component) or 1
     needed_values = keys_for_even_partitions(partitions)
     if values >= needed_values:

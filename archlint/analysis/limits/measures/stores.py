@@ -131,7 +131,7 @@ def _largest_entry(subject: Subject) -> Found:
     store = subject.component
     key = key_of(store)
     if key.largest is not None and (isinstance(store, Cache) or subject.technology.kinds[0] == "cache"):
-        size = key.largest / key.split.figure
+        size = key.largest / key.split.value
         yield Figure(size, store, "partition_key.largest", "largest_entry", relation=Relation(unit="B"))
 
 

@@ -69,7 +69,7 @@ def cooler_write_keys(component: Component) -> list[HotKey]:
 def with_hottest_share(component: Component, share: float, *, of_writes: bool) -> HotKey:
     """Return the hottest value of the component's own key if `hottest` were this share."""
     key = key_of(component)
-    parts = key.split.figure
+    parts = key.split.value
     hot = HotKey(share / parts, parts=parts, stated_share=share / parts)
     inherited = _with_skew_of_topics(hot, key, component) if of_writes else None
     return inherited or hot
@@ -97,7 +97,7 @@ def hottest_entry_reads(cache: Component, reads: float | None) -> float | None:
         from archlint.analysis.formulas.skew import hottest_share
 
         rate = reads * hottest_share(keys, exponent)
-    return None if rate is None else float(rate) / key_of(cache).split.figure
+    return None if rate is None else float(rate) / key_of(cache).split.value
 
 
 def is_spread_by_key(element: Element) -> bool:

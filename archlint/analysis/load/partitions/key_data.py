@@ -121,9 +121,7 @@ def largest_values(store: Component, load: Load) -> list[KeyData]:
 def largest_values_of_indexes(store: Component) -> list[KeyData]:
     """Return the largest value of each index key that declares it. Such an index is a table of its own."""
     keys = (key for key in keys_of(store).values() if key.is_of_index)
-    return [
-        KeyData("largest", key.largest / key.split.figure, None, None, index_key=key) for key in keys if key.largest
-    ]
+    return [KeyData("largest", key.largest / key.split.value, None, None, index_key=key) for key in keys if key.largest]
 
 
 def data_shared_by_load(store: Component, load: Load) -> float | None:
@@ -158,7 +156,7 @@ def largest_shard(store: Component, load: Load) -> BusiestUnit:
     if largest is None:
         return BusiestUnit("shard", None, count)
     stated_by = {"largest": "largest", "mean": "cardinality"}.get(largest.origin, "hottest")
-    key = HotKey(largest.share or 0.0, stated_by=stated_by, parts=key_of(store).split.figure, assumes=largest.assumes)
+    key = HotKey(largest.share or 0.0, stated_by=stated_by, parts=key_of(store).split.value, assumes=largest.assumes)
     return BusiestUnit("shard", key, count)
 
 
@@ -210,7 +208,7 @@ def retention_of(store: Component) -> float:
 
 def _stated_largest(store: Component, key: Key, largest: float) -> KeyData:
     total = stated(store.spec, "size")
-    size = (largest if total is None else min(largest, total)) / key.split.figure
+    size = (largest if total is None else min(largest, total)) / key.split.value
     share = size / total if total else None
     records = stated(store.spec, "records")
     return KeyData("largest", size, share * records if share and records else None, share)
@@ -222,7 +220,7 @@ def _largest_after_growth(store: Component, key: Key, largest: float, load: Load
     if inflow is None or not key.count or _time_of_growth(store, key) != LONGEST_GROWTH:
         return None
     even = Inflow(inflow.rate, 1 / key.count, inflow.assumes)
-    size = largest / key.split.figure + even.rate * even.share * LONGEST_GROWTH
+    size = largest / key.split.value + even.rate * even.share * LONGEST_GROWTH
     return KeyData("inflow", size, None, None, _with_period_assumption(key, even.assumes), even, LONGEST_GROWTH)
 
 
@@ -230,12 +228,12 @@ def _by_share_of_load(store: Component, key: Key, load: Load) -> KeyData | None:
     """Return the data of the hottest value if it has the same share of the data as of the load, or None."""
     if key.hottest is None or _is_mostly_read(store, load):
         return None
-    share = key.hottest.figure
+    share = key.hottest.value
     if (most := _most_records_of_value(store)) is not None:
         share = min(share, most / stated(store.spec, "records"))
     if share <= (1 / key.values if key.values else 0.0):
         return None
-    return _share_of_all(store, "load", share / key.split.figure, _with_period_assumption(key, _AS_THE_LOAD))
+    return _share_of_all(store, "load", share / key.split.value, _with_period_assumption(key, _AS_THE_LOAD))
 
 
 def _mean_data_per_value(store: Component, key: Key) -> KeyData | None:

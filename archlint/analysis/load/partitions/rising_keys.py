@@ -30,7 +30,7 @@ def place_with_most_writes(key: Key) -> HotKey | None:
 def unproven_part(key: Key) -> KeyPart | None:
     """Return the part of an increasing key that may spread its writes, if the name is the only evidence for that."""
     candidates = key.spreading_parts
-    if key.split.figure > 1:  # `split` already accounts for the salt
+    if key.split.value > 1:  # `split` already accounts for the salt
         candidates = [part for part in candidates if part.kind != "salt"]
     writes_to_last_range = key.is_in_order and key.begins_with_rising_part
     if not candidates or not key.rises:
@@ -56,7 +56,7 @@ def _newest_value(key: Key) -> HotKey | None:
     if part := unproven_part(key):
         field = "split" if part.kind == "salt" else "hottest"
         return all_writes.resting_on(f"all writes have the same '{part.name}'. If not, set `{field}`", 0.0)
-    spreading_parts = [part for part in key.spreading_parts if part.kind != "salt" or key.split.figure == 1]
+    spreading_parts = [part for part in key.spreading_parts if part.kind != "salt" or key.split.value == 1]
     return None if spreading_parts else all_writes
 
 
@@ -70,22 +70,22 @@ def _is_spread_by(parts: list[KeyPart], key: Key) -> bool:
 
 def _despite_hottest(key: Key, hottest: EffectiveValue) -> HotKey | None:
     """Override a single-field increasing key's `hottest` share with 100%. Return None if it is already about that."""
-    newest = believe(GrowingKey(hottest.figure, key.name or key.field))
+    newest = believe(GrowingKey(hottest.value, key.name or key.field))
     if newest.shortfall is None:
         return None
     whole = f"'{key.name}' is the whole key" if key.name else "the key has one field"
     assumes = f"{whole}. If not, list the key's fields, as in `name: tenant + day`"
-    return key.after_split(newest, "grows").resting_on(assumes, hottest.figure)
+    return key.after_split(newest, "grows").resting_on(assumes, hottest.value)
 
 
 def _last_range(key: Key) -> HotKey:
     """Return the share of the last range, for a key of several parts whose first part rises."""
     first = key.parts[0].name
     assumes = f"the key starts with '{first}', which keeps increasing. If not, list the key's fields in order"
-    if key.has_salt_after_rising_part and key.split.figure > 1:
+    if key.has_salt_after_rising_part and key.split.value > 1:
         shortfall = SPLIT_AFTER_RISING_PART.shortfall(first=first)
         return HotKey(1.0, key.field, "grows", shortfalls=(shortfall,)).resting_on(assumes, 0.0)
     if key.hottest is None:
         return key.after_split(EffectiveValue(1.0), "grows")
-    newest = believe(GrowingKey(key.hottest.figure, key.name or "", first))
-    return key.after_split(newest, "grows").resting_on(assumes, key.hottest.figure)
+    newest = believe(GrowingKey(key.hottest.value, key.name or "", first))
+    return key.after_split(newest, "grows").resting_on(assumes, key.hottest.value)

@@ -175,7 +175,7 @@ def _hidden_loads(component: Component, load: Load, peaks: CoincidingPeaks) -> I
     for field, protection in _protections(component, load, peaks):
         believed = believe(protection)
         if believed.shortfall is not None and not was_measured(component, field):
-            yield HiddenLoad(component, field, believed.figure, believed.shortfall)
+            yield HiddenLoad(component, field, believed.value, believed.shortfall)
 
 
 def _protections(

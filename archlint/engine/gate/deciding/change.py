@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.gate.deciding.fixed_findings import Repairs
 from archlint.engine.gate.deciding.lost_parts import LostParts
+from archlint.engine.gate.edits.classified_edits import ClassifiedEdit
 from archlint.engine.gate.edits.edited_sides import BaseAndHead
 from archlint.engine.gate.edits.lines import ChangedFile
 from archlint.engine.gate.edits.listing import EditList
-from archlint.engine.gate.edits.stated_edits import ClassifiedEdit
 from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.gate.loading.values import as_text, long_form
 from archlint.engine.gate.matching.findings import Matching
@@ -59,8 +59,8 @@ class ComparedProduction:
 class CheckedChange:
     """Both checked sides of a change, with the matches, edits, lost parts and repairs between them.
 
-    `matching` compares the head revision with `before_with_new_facts` (see `BaseAndHead`), and `matching_as_written` with the
-    base revision as it was. `parts` and `edits` take the name of a system, and `file` takes the name of a file.
+    `matching` compares the head revision with `before_with_new_facts` (see `BaseAndHead`), and `matching_as_written`
+    with the unedited base. `parts` and `edits` take a system's name, and `file` takes a file's name.
     """
 
     def __init__(self, revision: Difference, sides: BaseAndHead, request: Request, settings_of: SettingsOf) -> None:

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import ListedEdit
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.gate.deciding.new_findings import Comparison
-    from archlint.engine.gate.edits.stated_edits import ClassifiedEdit
+    from archlint.engine.gate.edits.classified_edits import ClassifiedEdit
 
 _Group = tuple["ListedEdit", list["ClassifiedEdit"]]
 

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
-from archlint.engine.gate.edits.stated_edits import ClassifiedEdits
+from archlint.engine.gate.edits.classified_edits import ClassifiedEdits
 from archlint.engine.gate.loading.manifest_facts import ManifestChanges
 from archlint.engine.gate.loading.rewriting import Rewrite, rewritten_sources
 from archlint.engine.gate.loading.sides import CheckedRevision
@@ -57,7 +57,7 @@ class BaseAndHead:
 
 
 def check_sides(base_input: SideInput, head_input: SideInput, check_side: SideChecker) -> BaseAndHead:
-    """Check the base and the head, list the edits between them, and check the edited copies that `BaseAndHead` describes."""
+    """Check the base and the head, list the edits between them, and check the edited copies in `BaseAndHead`."""
     base_request, base_sources = base_input
     head_request, head_sources = head_input
     trial_request = replace(head_request, before=None, allow_empty=True)

@@ -9,11 +9,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.listed_edits import EditKind, ListedEdit
+from archlint.engine.gate.edits.classified_edits import ClassifiedEdit, ClassifiedEdits
 from archlint.engine.gate.edits.effects import effect_of, safeguards_in
 from archlint.engine.gate.edits.fields import LINKING_KEYS, SETTINGS, ChangedField, line_of_deletion
 from archlint.engine.gate.edits.lines import ChangedFile, safe_to_show
 from archlint.engine.gate.edits.owners import Owner, ends_of, label_of, names_of, owner_of
-from archlint.engine.gate.edits.stated_edits import ClassifiedEdit, ClassifiedEdits
 from archlint.engine.gate.loading.rewriting import FieldLocation
 from archlint.engine.gate.loading.values import Field, as_text, field_at
 from archlint.engine.gate.matching.parts import TOPICS, SystemPart

@@ -13,8 +13,8 @@ from archlint.manifest.pasted.origin_lines import origin_line
 from archlint.production.blind_spots import OriginsLine
 
 if TYPE_CHECKING:
+    from archlint.engine.gate.edits.classified_edits import ClassifiedEdit
     from archlint.engine.gate.edits.fields import ChangedField
-    from archlint.engine.gate.edits.stated_edits import ClassifiedEdit
 
 
 def measurable_values(*edits: ClassifiedEdit) -> list[ChangedField]:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.findings.scope import includes_folder
 from archlint.engine.gate.file_coverage.unread_files import unread_files
-from archlint.engine.gate.loading.older_errors import repaired_without_system
+from archlint.engine.gate.loading.base_errors import repaired_without_system
 from archlint.engine.gate.loading.sides import system_of
 from archlint.engine.request import Request
 from archlint.files.discovery import shown_path

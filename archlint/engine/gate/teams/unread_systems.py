@@ -14,7 +14,7 @@ from archlint.system.elements import Component, Dependency, Element, Outside, Se
 
 if TYPE_CHECKING:
     from archlint.engine.findings.other_systems import UnreadSystem
-    from archlint.engine.gate.edits.stated_edits import ClassifiedEdit, ClassifiedEdits
+    from archlint.engine.gate.edits.classified_edits import ClassifiedEdit, ClassifiedEdits
     from archlint.engine.gate.matching.systems import SystemPair
 
 _LABELS = frozenset({"description", "owner", "tags", "documented", "origins"})

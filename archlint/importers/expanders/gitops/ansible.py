@@ -23,7 +23,7 @@ def clusters(workspace: Workspace) -> Iterator[Cluster]:
     paths = [
         path for path in files if (file := repository.file(path)) and any(module in file.text for module in _MODULES)
     ]
-    for path in repository.rejected_among(paths, FORM):
+    for path in repository.select(paths, FORM):
         cluster = Cluster(workspace, path, FORM)
         for release in (parsed for document in repository.documents(path) for parsed in _releases(document)):
             cluster.add(cluster.rendered(release))

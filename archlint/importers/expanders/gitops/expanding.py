@@ -59,7 +59,7 @@ class Expansion:
         repository = self._repository
         roots = self._roots
         charts = self._workspace.charts
-        chosen = sorted((*roots.overlays(), *repository.rejected_among(roots.files, MANIFEST)), key=self._root_sort_key)
+        chosen = sorted((*roots.overlays(), *repository.select(roots.files, MANIFEST)), key=self._root_sort_key)
         candidates = (Root(root, self._form(root), roots.leads_on(root)) for root in self._without_links(chosen))
         kept_roots = repository.keep(candidates)
         chosen = [root.path for root in kept_roots]

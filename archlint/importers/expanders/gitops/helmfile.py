@@ -34,7 +34,7 @@ def roots(workspace: Workspace) -> list[str]:
     files = {path: repository.file(path) for path in repository.named(*_NAMES)}
     paths = [path for path, file in files.items() if file and _is_helmfile(path, file.text)]
     repository.claim(paths)
-    return sorted(repository.rejected_among(paths, FORM), key=lambda path: (path.count("/"), len(path), path))
+    return sorted(repository.select(paths, FORM), key=lambda path: (path.count("/"), len(path), path))
 
 
 def _is_helmfile(path: str, text: str) -> bool:

@@ -37,13 +37,13 @@ class Roots:
         candidates: list[str] = []
         for top in tops:
             candidates += self._split_by_environment(top)
-        if chosen := self._repository.rejected_among(dict.fromkeys(candidates), OVERLAY):
+        if chosen := self._repository.select(dict.fromkeys(candidates), OVERLAY):
             return chosen
         top_bases = []
         for top in tops:
             if top in deployable:
                 top_bases += [path for path in self._bases(top) if not self._is_component(path)]
-        return self._repository.rejected_among(dict.fromkeys(top_bases), OVERLAY)
+        return self._repository.select(dict.fromkeys(top_bases), OVERLAY)
 
     def closure(self, roots: Iterable[str]) -> list[str]:
         """Return the roots and all paths that they include, directly or indirectly."""

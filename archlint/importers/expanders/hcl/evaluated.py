@@ -64,4 +64,4 @@ def _planned_addresses(repository: Repository) -> dict[str, set[str]]:
         for part in repository.documents(path):
             if kind := layout_of(part):
                 plans[path] = Plan(part, kind, "", Cloud()).addresses()
-    return {path: plans[path] for path in repository.rejected_among(plans, TITLE)}
+    return {path: plans[path] for path in repository.select(plans, TITLE)}

@@ -70,13 +70,13 @@ class TerraformRoots:
         roots = [folder for folder in uncalled_folders if folder in candidates]
         units = [unit for unit in units if not self._scopes.configuration(unit).is_skipped]
         evidence = Evidence(self._contents, variables=self._plain_words)
-        roots = self.repository.rejected_among(roots, ROOT, evidence)
+        roots = self.repository.select(roots, ROOT, evidence)
         restricted = (
             RestrictedToEnvironments(folder, ROOT, allowed_environments(self.modules.module(folder)))
             for folder in roots
         )
         roots = [root.path for root in self.repository.keep(restricted)]
-        return [*roots, *self.repository.rejected_among(units, UNIT, evidence)]
+        return [*roots, *self.repository.select(units, UNIT, evidence)]
 
     def _is_module(self, folder: str) -> bool:
         """Return whether a folder has more than variables and providers, which other modules may only link to."""

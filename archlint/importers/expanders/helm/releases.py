@@ -157,7 +157,7 @@ class Charts:
             if folder not in self._mentioned
             or self._repository.keeps(ReferencedPath(folder, CHART, "other environments"))
         ]
-        selected = self._repository.rejected_among(unused, CHART)
+        selected = self._repository.select(unused, CHART)
         charts = [chart for folder in selected if (chart := self._loader.chart(folder))]
         releases = [release for chart in charts for release in self._releases_of(chart)]
         releases += [_release_without_chart(files) for files in self._values_files.without_chart()]

@@ -29,10 +29,10 @@ class _FoundService:
 
 def expand_services(repository: Repository, paths: Sequence[str], projects: Sequence[str]) -> Iterator[SourceFile]:
     """Yield a template for each production service. `paths` are service files, and `projects` are Compose files."""
-    groups = [list(_services_of(repository, path)) for path in repository.rejected_among(projects, compose.FORM)]
+    groups = [list(_services_of(repository, path)) for path in repository.select(projects, compose.FORM)]
     composed = {found.path for group in groups for found in group}
     # Selection compares neighbours, so it also gets the composed services.
-    standalone = [path for path in repository.rejected_among(paths, FORM) if path not in composed]
+    standalone = [path for path in repository.select(paths, FORM) if path not in composed]
     groups += (list(_open_service(repository, path)) for path in standalone)
     neighbours = [found.signs for group in groups for found in group]
     for group in groups:

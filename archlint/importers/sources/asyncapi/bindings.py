@@ -157,8 +157,10 @@ def key_name(schema: Part, reference: str | None) -> str | None:
 def _constant(schema: Part) -> str | None:
     """Return the only value that a schema allows, or else its default. A plain value is returned as it is."""
     values = list(schema["enum"].each())
-    if schema["const"] or len(values) == 1:
-        return schema["const"].text() or values[0].text()
+    if schema["const"]:
+        return schema["const"].text() or None
+    if len(values) == 1:
+        return values[0].text()
     return schema["default"].text() if schema.is_mapping else schema.text()
 
 

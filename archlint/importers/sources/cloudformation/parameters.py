@@ -34,7 +34,7 @@ _PARAMETER_FILE_WORDS = word_set("file of parameters")
 def production_templates(repository: Repository, files: Mapping[str, SourceFile]) -> Iterator[SourceFile]:
     """Yield the templates of production, each with its parameters."""
     templates: dict[str, Part] = {}
-    for path in repository.rejected_among(files, FORM):
+    for path in repository.select(files, FORM):
         template = next(filter(is_template, files[path].documents))
         names = [name for section in ("Resources", "Parameters") for name, _ in template[section].items()]
         if repository.keeps(Template(path, FORM, names)):

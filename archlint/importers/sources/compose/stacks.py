@@ -58,9 +58,7 @@ class Projects:
         self._wanted = repository.wanted
         self._verdicts: dict[str, Entry] = {}
         """Why each development file is left out. Ignored for files that a chosen project uses."""
-        non_empty = repository.rejected_among(
-            (path for path, file in files.items() if file.documents), FORM, are_read=False
-        )
+        non_empty = repository.select((path for path, file in files.items() if file.documents), FORM, are_read=False)
         self._paths = [file.path for file in repository.keep(ComposeFile(path, FORM) for path in non_empty)]
         self._bases = [path for path in self._paths if _BASE_WORDS.issuperset(distinctive_words(path))]
 
@@ -83,7 +81,7 @@ class Projects:
                 not covers_whole_system(repository, project),
             )
         )
-        repository.rejected_among([project.path for project in chosen], FORM)
+        repository.select([project.path for project in chosen], FORM)
         for path in self._paths:
             if any(path in project.paths for project in chosen):
                 repository.deploys(path, FORM)

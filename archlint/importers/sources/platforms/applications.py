@@ -24,7 +24,7 @@ def production_files(repository: Repository, applications: Mapping[str, object],
 
     `applications` maps each file to the names of what it deploys.
     """
-    selected = repository.rejected_among(applications, form, Evidence(applications=applications))
+    selected = repository.select(applications, form, Evidence(applications=applications))
     return sorted(selected, key=repository.wanted.rank)
 
 

@@ -49,7 +49,7 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
     """Yield the production `fly.toml` of each application in the repository."""
     files: dict[str, SourceFile] = {}
     repository.claim(repository.named(*_NAMES))
-    for path in repository.rejected_among(repository.named(*_NAMES), FORM):
+    for path in repository.select(repository.named(*_NAMES), FORM):
         try:
             file = repository.open(path)
             if recognises(file):

@@ -66,7 +66,7 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
     repository.claim((*bases, *(path for paths in destinations.values() for path in paths)))
     configs: dict[Application, tuple[str | None, Part]] = {}
     # If a service has two configurations, prefer the one with destinations. The other is a sample for self-hosting.
-    for path in sorted(repository.rejected_among(bases, FORM), key=lambda path: not destinations[path]):
+    for path in sorted(repository.select(bases, FORM), key=lambda path: not destinations[path]):
         config: Part | None = bases[path]
         needs_destination = bases[path]["require_destination"].flag() or not bases[path]["servers"]
         chosen = repository.choose(destinations[path], or_any=needs_destination)

@@ -40,7 +40,7 @@ def _processes(file: SourceFile) -> dict[str, re.Match[str]]:
 def choose(repository: Repository, files: Mapping[str, SourceFile], draft: Draft) -> Iterator[SourceFile]:
     """Yield the production Procfiles, at most one from each folder."""
     by_folder: dict[str, str] = {}
-    for path in sorted(repository.rejected_among(files, FORM), key=lambda path: _NAMES.index(posixpath.basename(path))):
+    for path in sorted(repository.select(files, FORM), key=lambda path: _NAMES.index(posixpath.basename(path))):
         by_folder.setdefault(posixpath.dirname(path), path)
     candidates = [
         Procfile(

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
 
-BaseChecker = Callable[[Sequence["Source"]], "Side"]
+BaseChecker = Callable[[Sequence["Source"]], "CheckedRevision"]
 """Checks these manifests with the other files of the base revision."""
 
 
