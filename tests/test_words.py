@@ -1,9 +1,11 @@
-"""User-facing text avoids retired phrases. Each is listed with what to write instead."""
+"""Messages, pages, docstrings, comments and names avoid retired words. Each is listed with what to write instead."""
 
 from __future__ import annotations
 
 import ast
+import io
 import re
+import tokenize
 from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
@@ -14,6 +16,7 @@ import pytest
 from archlint.checks.index import MODULES
 from archlint.cli.main import group
 from archlint.engine.registration import registry_of
+from archlint.name_words import words_of_name
 
 ROOT = Path(__file__).resolve().parent.parent
 
@@ -36,6 +39,19 @@ RETIRED = {
     "says why": "for details",
 }
 NOT_NAMES = {"patience", "conduct", "Held", "Knob", "Judged"}
+RETIRED_IN_CODE = {
+    r"walls?(?![- ](clock|time))": "limit, bottleneck",
+    r"(old|new)(er)? sides?": "base, head",
+    r"(un)?judg(e[sd]?|ing)": "check, unchecked",
+    r"promis(e[sd]?|ing)": "SLO, guarantee",
+    r"figures?(?!\.md)": "value",
+    r"(?<!hash )(?<!replication )slots?": "workers, concurrency",
+    r"(a|each|one|every|first|last|per|next|all|of|the) tr(y|ies)": "attempt",
+    r"(?<!connection )refus(e[sd]?|ing|als?)(?! connection)": "reject",
+    r"(un)?stated": "set, declared",
+}
+RETIRED_IN_NAMES = re.compile(r"walls?|(un)?judge[sd]?|promise[sd]?|figures?|slots|tries|refuse[sd]?|older|newer")
+WITHOUT_RELEASED_NAMES = ("queries", "report", "engine/gate")
 
 SOURCES = sorted(path for folder in ("archlint", "checks", "tools") for path in (ROOT / folder).rglob("*.py"))
 # Its patterns recognise reports written by earlier releases.
@@ -89,6 +105,22 @@ def names_of(tree: ast.Module) -> Iterator[str]:
             yield node.id
 
 
+def is_check(node: ast.AST) -> bool:
+    decorators = node.decorator_list if isinstance(node, ast.FunctionDef) else []
+    return any(ast.unparse(decorator).startswith("check(") for decorator in decorators)
+
+
+def retired_words_in_code(source: str) -> list[str]:
+    """Return the retired words in comments and docstrings, outside backticks. A check's page follows `RETIRED`."""
+    nodes = list(ast.walk(ast.parse(source)))
+    pages = {node.body[0] for node in nodes if is_check(node)}
+    texts = [str(node.value.value) for node in nodes if is_docstring(node) and node not in pages]
+    tokens = tokenize.generate_tokens(io.StringIO(source).readline)
+    texts += [token.string for token in tokens if token.type == tokenize.COMMENT]
+    prose = " | ".join(re.sub("`[^`]*`", "X", " ".join(text.split())) for text in texts)
+    return [match[0] for match in re.finditer(rf"\b({'|'.join(RETIRED_IN_CODE)})\b", prose.lower())]
+
+
 def commands(path: str, command: click.Command, context: click.Context) -> Iterator[tuple[str, str]]:
     yield path, command.get_help(context)
     if isinstance(command, click.Group):
@@ -130,6 +162,27 @@ def test_the_help_of_all_commands_uses_plain_words() -> None:
     texts = dict(commands("archlint", group, click.Context(group, info_name="archlint")))
     assert len(texts) > 8
     assert {path: said for path, text in texts.items() if (said := badly_said(text))} == {}
+
+
+def test_retired_words_are_found_in_docstrings_and_comments_only() -> None:
+    source = '"""The first wall, by `stated`."""\nkey = "figure"  # a hash slot is refused\n'
+    assert retired_words_in_code(source) == ["wall", "refused"]
+
+
+@pytest.mark.tier("ci")
+def test_docstrings_and_comments_use_plain_words() -> None:
+    installed = [path for path in SOURCES if not path.is_relative_to(ROOT / "tools")]
+    found = {str(path.relative_to(ROOT)): retired_words_in_code(path.read_text("utf-8")) for path in installed}
+    assert {path: words for path, words in found.items() if words} == {}
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("package", WITHOUT_RELEASED_NAMES)
+def test_a_package_without_released_names_has_no_retired_name(package: str) -> None:
+    trees = [ast.parse(path.read_text("utf-8")) for path in (ROOT / "archlint" / package).rglob("*.py")]
+    names = {name for tree in trees for name in names_of(tree) if not name.startswith("__")}
+    assert names
+    assert {name for name in names if any(map(RETIRED_IN_NAMES.fullmatch, words_of_name(name)))} == set()
 
 
 def test_names_in_code_use_plain_words() -> None:

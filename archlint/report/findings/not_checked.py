@@ -11,7 +11,6 @@ from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.results import MissingFields
 from archlint.knowledge.subjects import subjects_by_field
 from archlint.manifest.field_paths import item_of
-from archlint.manifest.text.credentials import without_credentials
 from archlint.phrases import listed, listed_names
 from archlint.records import replace
 from archlint.report.style import wrapped
@@ -136,6 +135,8 @@ def missing_field_lines(report: Report) -> list[str]:
 
 def _fields_by_owner(missing: Sequence[MissingFields]) -> Iterator[MissingFields]:
     """Yield one entry to print for each owner: components first, then flows and systems."""
+    from archlint.manifest.text.credentials import without_credentials  # a passing hook never gets here
+
     # A cached report repeats an owner for each system whose checks need its fields.
     fields_by_owner: defaultdict[tuple[str, str, str], list[str]] = defaultdict(list)
     for entry in missing:

@@ -9,5 +9,5 @@ from archlint.analysis.load.plausibility import HottestShare, believe
 )
 def test_a_share_of_zero_means_even_traffic(share, by_zipf, figure, is_disputed):
     believed = believe(HottestShare(share, 4, by_zipf))
-    assert believed.figure == figure
+    assert believed.value == figure
     assert (believed.shortfall is not None) == is_disputed

@@ -18,7 +18,7 @@ from archlint.engine.registration import load_registry
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.queries.cost import cost
-from archlint.queries.impact import Affected, impact
+from archlint.queries.impact import AffectedFlow, impact
 from archlint.queries.slo import objectives
 from archlint.system.elements import Component
 from archlint.system.workspace import link
@@ -114,7 +114,7 @@ def analysed(manifest: Manifest) -> tuple[Analyses, dict[str, Component]]:
     return Analyses(systems, Catalogue(), datetime.date(2026, 11, 15)), systems["shop"].components
 
 
-def after_losing(analyses: Analyses, component: Component) -> dict[str, Affected]:
+def after_losing(analyses: Analyses, component: Component) -> dict[str, AffectedFlow]:
     return {found.flow: found for found in impact(analyses, Loss((component,))).flows}
 
 
