@@ -87,11 +87,10 @@ class PluginContents:
     extensions: dict[str, Extension] = field(default_factory=dict)
 
     @property
-    def keys(self) -> Iterator[str]:
-        """Yield the check codes, check names and block names of this plugin. No other plugin may use them."""
-        for check in self.checks.values():
-            yield from (check.code, check.name)
-        yield from self.extensions
+    def keys(self) -> list[str]:
+        """Return the check codes, check names and block names of this plugin. No other plugin may use them."""
+        check_keys = [key for check in self.checks.values() for key in (check.code, check.name)]
+        return [*check_keys, *self.extensions]
 
 
 def _build_registry(
