@@ -383,7 +383,7 @@ class Planner:
             )
 
         def fast_enough_size(size: FleetSize, max_cost: float) -> FleetSize | None:
-            """Return the size with the fewest instances that meets the latency for less than `usd`, or None."""
+            """Return the size with the fewest instances that meets the latency below `max_cost`, or None."""
             counts = range(size.fewest, math.ceil(max_cost / (size.machine.amount or 1.0)), step)
             if not counts or latency(size, counts[-1]) > limit:
                 return None

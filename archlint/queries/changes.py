@@ -107,11 +107,11 @@ def _with_new_names(before: _RevisionResults, edits: Iterable[ListedEdit]) -> _R
 
 
 def _cost_of_production(request: Request, pair: ProductionPair) -> CostChange | None:
-    """Return the cost of a further production before and after, or None if its manifest cannot be read now."""
-    old, new = both_sides(replace(request, productions=(pair,), allow_empty=True, overrides=(), scale_load=None))
-    nothing = Bill(0, 0, {}, ())
-    before = nothing if pair.before is None else _bill(*old, pair.manifests)
-    after = nothing if pair.after is None else _bill(*new, pair.manifests)
+    """Return the cost change in another production environment, or None if its head manifest can't be read."""
+    base, head = both_sides(replace(request, productions=(pair,), allow_empty=True, overrides=(), scale_load=None))
+    empty_bill = Bill(0, 0, {}, ())
+    before = empty_bill if pair.before is None else _bill(*base, pair.manifests)
+    after = empty_bill if pair.after is None else _bill(*head, pair.manifests)
     return None if after is None else CostChange(pair.name, before, after)
 
 

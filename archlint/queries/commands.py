@@ -79,6 +79,7 @@ class Commands:
         """Return what a restore does not bring back, with this command or without one. Empty if that is not known."""
         if command is None:
             return [loss.what for loss in self._restore_losses()]
+        # `kept_by` is the command-line option that preserves the setting.
         lost = [loss.what for loss in self._restore_losses() if loss.kept_by not in command.command.split()]
         nodes = stated(self._component.spec, "nodes")
         if nodes and command.nodes and nodes > command.nodes:
@@ -172,9 +173,9 @@ class Commands:
         """Return the component's traits, which are matched against a command's `not_for` list."""
         runtime = running(self._component)
         is_elsewhere = fails_over_elsewhere(self._component)
-        written = (technology_of(self._component) or "").partition("@")[0]
+        name_without_version = (technology_of(self._component) or "").partition("@")[0]
         return {
-            written,
+            name_without_version,
             *workload_traits(self._component),
             self._setting.mode,
             self._setting.tier,

@@ -86,7 +86,7 @@ def _long_recoveries(component: Component, target: float, analyses: Analyses) ->
 
 
 def _long_repair(component: Component, flow: Flow, target: float) -> Iterator[LongOutage]:
-    """Yield declared outages of the whole component that leave work late for longer than the error budget allows."""
+    """Yield an outage if the component's declared recovery time makes work late beyond the error budget."""
     repair = repair_of(component)
     if repair is None or not exceeds(repair, target):
         return
@@ -95,6 +95,7 @@ def _long_repair(component: Component, flow: Flow, target: float) -> Iterator[Lo
     if availability is not None:
         downtime = (1 - availability) * window_of(flow)
         outages = max(1.0, downtime / repair)
+    # Work that arrives in the last `target` seconds of an outage is still on time.
     if exceeds(outages * (repair - target), tolerated_downtime(flow)):
         yield LongOutage(f"an outage of '{component.label}' lasts {show(repair, 's')} on average")
 

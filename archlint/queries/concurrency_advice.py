@@ -95,6 +95,7 @@ def _acquire_timeout_advice(shortage: OutOfSlots, healthy: list[Quantiles]) -> I
     """
     pool = shortage.pools[0]
     per_replica = stated(shortage.component.spec, "capacity.concurrency")
+    # Little's law: rate x wait requests queue for the pool, and each of them holds a worker.
     max_wait = (_workers_for_waiting(shortage) - pool.size) / pool.rate
     instances = shortage.slots / per_replica
     if 0 < max_wait < pool.wait:

@@ -171,6 +171,7 @@ def with_full_resources(result: Cost, analyses: Analyses, headroom: Headroom) ->
 
 
 def _with_exceeded_limits(system: SystemPrice, limits: list[CapacityLimit]) -> SystemPrice:
+    """Return the price with its saturated resources, and without a per-request price for the flows they affect."""
     full = tuple(FullResource(limit.component, limit.resource_name, limit.used, limit.flows) for limit in limits)
     system = replace(system, full=full)
     overloaded = system.overloaded_flows

@@ -22,7 +22,7 @@ class PriceGap:
 
 @dataclass(frozen=True, slots=True)
 class Bill:
-    """USD a month, without `gaps`. `parts` has each component at full scale, also those without a price."""
+    """A monthly cost range in USD, excluding `gaps`. `parts` has every component's cost at full scale."""
 
     least: float
     most: float

@@ -50,6 +50,7 @@ def workload_traits(component: Component) -> set[str]:
 
 
 def _written_names(component: Component) -> DeployedNames:
+    """Return the deployed names to assume for a hand-written component: its own, if that is a valid DNS name."""
     # An invalid name is not corrected, because a similar name could belong to another target.
     name = component.name if _DNS_NAME.fullmatch(component.name) else ""
     return DeployedNames(name, host=name, autoscaler=name)

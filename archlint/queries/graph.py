@@ -168,6 +168,7 @@ def with_usage_of_limits(drawn: Graph, headroom: Headroom) -> Graph:
 
 
 def _with_usage(part: GraphNode, limits: Iterable[CapacityLimit]) -> GraphNode:
+    """Return the node with the peak usage of its most used limit, unless its own usage is higher."""
     fullest = max(limits, key=lambda limit: limit.used_at_peak or 0.0, default=None)
     if fullest is None or fullest.used_at_peak is None or fullest.used_at_peak < (part.used or 0.0):
         return part

@@ -128,7 +128,7 @@ class FlowStates:
         return self._timely_of(self._if_hanging)
 
     def _timely_of(self, end: Cascade) -> Timely:
-        """Return the analysis of missed deadlines for the entries that a cascade affects."""
+        """Return the analysis of which requests time out, for the entry points that a cascade affects."""
         callers = (entry for entry in entries(self._analyses) if start_of(entry)[0] in end.answers.callers)
         return Timely(self._analyses.outages, end, callers)
 
@@ -140,15 +140,15 @@ class FlowStates:
     def of(self, entry: Flow | Component) -> AffectedFlow:
         """Return the effect of the loss on a flow or entry: state, failing share, cause and use of error budget."""
         answers = self._cascade.answers
-        full = self._full_responses
+        full_responses = self._full_responses
         expired = self._timely.first.get(entry) if self._cascade.loss.slow else None
         if expired is not None:  # requests that miss their deadline fail too
             answers = self._timely.answers()
-            full = self._timely.answers(fully=True)
+            full_responses = self._timely.answers(fully=True)
         failing = answers.failing(entry)
-        reduced = full.failing(entry) if failing < 1 else 1.0
+        failing_or_degraded = full_responses.failing(entry) if failing < 1 else 1.0
         failing_if_hanging, risk = self._risk(entry, failing)
-        state, path, reason = self._state(entry, failing, reduced, risk)
+        state, path, reason = self._state(entry, failing, failing_or_degraded, risk)
         if expired is not None and failing > self._cascade.answers.failing(entry) + SLIGHT:
             _, slow_path = self._slowest(entry)
             path = self._labels(slow_path)
@@ -167,7 +167,7 @@ class FlowStates:
             flow=entry.label,
             state=state,
             failing=failing,
-            reduced=max(0.0, reduced - failing),
+            reduced=max(0.0, failing_or_degraded - failing),
             rate=rate,
             path=path,
             reason=reason,
@@ -178,7 +178,10 @@ class FlowStates:
         )
 
     def _risk(self, entry: Entry, failing: float) -> tuple[float, _Effect | None]:
-        """Return the share that fails if more calls hang, and why. Return `failing` and None if it is no larger."""
+        """Return the share of requests that fail if every call that may hang does, and the "at risk" effect.
+
+        Return (`failing`, None) if no more requests fail in that case.
+        """
         waiting = self._if_hanging
         if waiting is self._cascade:
             return failing, None
@@ -254,7 +257,10 @@ class FlowStates:
         return "not known", (first.label,), self._doubts[first].doubt
 
     def _shortage(self, entry: Entry) -> _Effect | None:
-        """Return the nearest shortage (LAW027) that puts the flow at risk, else one that delays it, or None."""
+        """Return the effect of the nearest resource that the failure leaves too small (LAW027), or None.
+
+        It is "at risk" if requests need that resource, which takes precedence, and otherwise "late".
+        """
         start = start_of(entry)[0]
         needed = self._needed.by([entry])
         late: _Effect | None = None
@@ -300,12 +306,12 @@ class FlowStates:
 
     @cached_property
     def _work(self) -> list[tuple[Step, int]]:
-        """Return the steps of the work that all entries start, the nearest first, each with its entries as bits."""
+        """Return each step that any entry point triggers, nearest first, with a bitmask of those entry points."""
         return list(self._units.walk(starts_of(entries(self._analyses)), lambda step: step.kind != "fallback"))
 
     @cached_property
     def _short_elements(self) -> dict[Element | None, list[Element]]:
-        """Return for each entry the calls, consumes and components of its work that run short, the nearest first."""
+        """Return for each entry the calls, consumers and components with a resource shortage, nearest first."""
         by_entry: dict[Element | None, list[Element]] = {}
         for step, origins in self._work:
             elements = (step.item,) if isinstance(step.item, Consume) else (step.item, step.end.component)
@@ -339,6 +345,7 @@ class FlowStates:
     def _background_effects(self) -> dict[Element | None, _Effect]:
         """Return for each entry the nearest asynchronous call or saga step that fails."""
         effects: dict[Element | None, _Effect] = {}
+        # `origins` is a bitmask of the entries that reach the step.
         for step, origins in self._work:
             target = step.end.component
             if target not in self._cascade.answers.touched or not is_background_work(step):
@@ -361,7 +368,7 @@ class FlowStates:
         return all(answers.failing_in_flow(option, flow) > SLIGHT for option in options)
 
     def _effects_on(self, step: Step) -> Iterator[tuple[_Effect, Consume | None]]:
-        """Yield the effects on the messages that a step sends, each with the consume that fails, if one does."""
+        """Yield (effect, consumer) for the messages that a step sends. The consumer is None if sending fails."""
         item = step.item
         source = step.source.component
         target = step.end.component
@@ -381,7 +388,7 @@ class FlowStates:
     def _effects_of_consumers(
         self, consumes: Iterable[Consume], before: tuple[Component, ...]
     ) -> Iterator[tuple[_Effect, Consume]]:
-        """Yield the effect on the messages of each consume that leaves some unhandled. Its path ends at the topic."""
+        """Yield (effect, consumer) for each consumer that can't process messages. `before` is the path to its topic."""
         for consume in consumes:
             if messages := self._unhandled(consume):
                 yield _unhandled_effect(messages, self._labels(before)), consume

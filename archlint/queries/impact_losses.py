@@ -31,6 +31,7 @@ def lost_messages(stopped: list[Component]) -> Iterator[LostMessages]:
 
 
 def _lost_in_flight(service: Service) -> Iterator[LostMessages]:
+    """Yield the messages that a stopped service loses because it acknowledges them before processing."""
     from archlint.analysis.duplicates.redelivery import acknowledges_late
 
     for consume in service.consumes:

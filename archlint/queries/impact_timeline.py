@@ -68,7 +68,7 @@ def _differs(after: AffectedFlow, before: AffectedFlow) -> bool:
 
 
 def _timed_events(moment: Moment) -> Iterator[str]:
-    """Yield the events of a moment in words. Those that come before its end have their own time."""
+    """Yield a moment's events in words. One that happens earlier than the moment gets a suffix like "(at 30s)"."""
     for event in moment.events:
         if event.seconds and event.seconds != moment.after:
             yield f"{_event_text(event)} (at {show(event.seconds, 's')})"
@@ -103,6 +103,7 @@ def overall_state(
     failures = ((moment, flow) for moment, flow in moments if flow.state in FAILING)
     moment, first_failure = next(failures, (start, None))
     if first_failure is None and lasting.state in QUIET:
+        # `STATES` is ordered from worst to best.
         return min(lasting, at_first, key=lambda flow: STATES.index(flow.state))
     if first_failure is None or lasting.state in (*FAILING, "at risk"):
         return lasting

@@ -31,6 +31,7 @@ def owners(analyses: Analyses, end: Cascade) -> dict[str, str]:
     """
     lost = [*end.loss.components, *end.answers.down_with_domains]
     lost = [*lost, *end.loss.pending, *dict(end.loss.instances)] or end.failed
+    # Try the lost components first. If none has an owner, try their callers.
     for components in (lost, [edge.source for part in lost for edge in part.incoming]):
         if any(map(analyses.ownership.on_call, components)):
             return _contacts(analyses, (*components, *end.failed))
@@ -69,6 +70,7 @@ def step_text(component: Component, step: RecoveryStep, trials: OverrideTrials |
 
 
 def _objections(component: Component, step: RecoveryStep, trials: OverrideTrials) -> list[str]:
+    """Return a list with the warning from a finding that forbids this step, or an empty list."""
     from archlint.queries.graph import part_of
     from archlint.queries.recovery.objections import FORBIDDEN, objection_to
 
@@ -82,7 +84,10 @@ def _objections(component: Component, step: RecoveryStep, trials: OverrideTrials
 def containment_steps(
     analyses: Analyses, end: Cascade, waiting: Cascade, trials: OverrideTrials | None, *, at_risk: bool
 ) -> Iterator[str]:
-    """Yield the actions that end a cascade or prevent one."""
+    """Yield the actions that end a cascading failure or prevent one.
+
+    `end` is the settled cascade, and `waiting` is the same cascade if every call that may hang does.
+    """
     # Calls to healthy targets that get no connection, because stalled calls fill their pooler.
     starved = {call: pool for call, pool in waiting.full_servers.items() if not waiting.answers.none_of(call.targets)}
     if waiting.loss.slow:

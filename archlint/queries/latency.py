@@ -67,7 +67,7 @@ class Latency:
 
     @property
     def default_over_target(self) -> float | None:
-        """Return the seconds of default round trips between regions if they leave the verdict open, or None."""
+        """Return the assumed cross-region time in seconds if it exceeds an undecided target, or None."""
         is_in_doubt = self.met is None and exceeds(self._typical_network_time, self.target)
         return self._typical_network_time if is_in_doubt else None
 
@@ -76,8 +76,12 @@ def latency(analyses: Analyses, flow: Flow, limit: LatencyLimit) -> Latency:
     """Return the bounds on a flow's latency at one quantile, and whether they meet the target."""
     bounds = analyses.latencies.bounds(flow, limit.q, limit.seconds)
     least = max(bounds.least, _time_between_regions(analyses, flow, bounds.path, limit))
-    reading = with_typical_round_trips(analyses, flow.system)
-    typical = _time_between_regions(reading[0], flow, bounds.path, limit) if reading else 0.0
+    with_default_round_trips = with_typical_round_trips(analyses, flow.system)
+    typical = (
+        _time_between_regions(with_default_round_trips[0], flow, bounds.path, limit)
+        if with_default_round_trips
+        else 0.0
+    )
     # A default can put a target in doubt, but neither meets nor misses it.
     most = max(bounds.most, least, typical)
     met = None if exceeds(most, limit.seconds) else True

@@ -63,7 +63,7 @@ class OverrideTrials:
 
 
 def advice_trials(request: Request) -> Trials[str]:
-    """Return trials whose edits are texts for `--set`. They pass all stages, as the `--set` that a user types does."""
+    """Return trials that test `--set` overrides, which go through the same stages as a user's own `--set`."""
     # Someone follows this advice in an incident, and no review comes between. So any sign of harm counts.
     is_harmed = partial(is_worse, tolerance=1.01, even_if_milder=True, unknown_exposure=0)
     return Trials(partial(_run_checks, request), is_harmed)

@@ -72,4 +72,5 @@ def replace_names(text: str, names: Mapping[str, str]) -> str:
 def without_indexes(route: str) -> str:
     """Return the route with each list index replaced by `[]`."""
     # An index changes when another item is inserted before it.
+    # Group 1 is a quoted name, which is kept even if it looks like an index.
     return _INDEX.sub(lambda match: match[1] or "[]", route) if "[" in route else route

@@ -29,7 +29,7 @@ def similarity_key(finding: ReportedFinding) -> Hashable:
 
 
 def kind_of_fix(finding: ReportedFinding) -> Hashable:
-    """Return a key that is equal for findings of one rule with the same first advice, whatever the gate adds."""
+    """Return a key that is equal for findings of one rule whose first alternatives differ only in names."""
     advice = finding.alternatives[0].full_text if finding.alternatives else finding.hint
     return finding.selector, _without_names(advice, finding)
 
@@ -47,6 +47,7 @@ def _without_names(text: str, finding: ReportedFinding) -> str:
     words = {word for name in names for word in _WORD.findall(name) if not word.isdigit()}
     for word in words:
         text = _without_word(text, word)
+    # Collapse a name of several parts, such as `*-*-2`, into one `*`.
     return _MASKED_NAME.sub("*", text)
 
 

@@ -14,10 +14,10 @@ EffectKind = Literal["replaced", "weakened", "cut", "eased", "deleted", "raised"
 
 @dataclass(frozen=True, slots=True)
 class ListedEdit:
-    """One edit. It is of a `field` of its `owner`, or without one, of the whole owner: a service, a call, a flow.
+    """One edit to a `field` of its `owner`, or to the whole owner (a service, call or flow) if `field` is empty.
 
-    `before` and `after` are the values as they are written, or the names in a rename or replacement. A side without
-    the field or the thing has None. `path` is the route in the newer revision, or in the older for what is gone.
+    `before` and `after` are the values as written, or the names in a rename or replacement. Each is None if that
+    revision lacks the field or element. `path` is the route in the head, or in the base for a removal.
     """
 
     kind: EditKind
@@ -36,7 +36,7 @@ class ListedEdit:
     default: str = ""
     """For a deleted field: what the language says in its place, such as `true` for `required`."""
     origin: str = ""
-    """Where the new value is from, if the change says that anew."""
+    """The new value's origin, if the change adds or updates it."""
     unchanged_source: str = ""
     """The file that the origin of a new safeguard names, if the change leaves that file as it is."""
     other_owners: tuple[str, ...] = ()
@@ -46,7 +46,7 @@ class ListedEdit:
     has_moved: bool = False
     """Whether what is renamed goes to another manifest."""
     is_stated: bool = True
-    """Whether a manifest states it. Else it follows from deployment files."""
+    """Whether the value is set in a manifest, and not derived from deployment files."""
     former_owner: str = ""
     """The other component or link that had the value `before`, and whose work the owner takes over."""
     quoted_owners: tuple[str, ...] = ()

@@ -40,6 +40,7 @@ def merge_ignores(ignores: Sequence[NeededIgnore]) -> tuple[NeededIgnore, ...]:
     lines = {(ignore.file, ignore.line) for ignore in ignores if not ignore.subject}
     groups: dict[NeededIgnore, list[NeededIgnore]] = {}
     for ignore in ignores:
+        # An ignore with a subject can go anywhere, so it joins a comment that its line needs anyway.
         if (ignore.file, ignore.line) in lines:
             place = replace(ignore, selectors=(), subject="", hidden=())
         else:

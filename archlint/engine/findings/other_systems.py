@@ -18,7 +18,7 @@ DRAFTED = "x-drafted"
 
 
 def digest_of_key(key: str) -> str:
-    """Return what an export has in place of a setting. Only a reader that knows the key can recognise it."""
+    """Return the hash that stands for an omitted setting in an export. It can only be matched by knowing the key."""
     return fingerprint(LEFT_OUT, "", "", key)
 
 

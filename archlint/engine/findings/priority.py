@@ -66,7 +66,7 @@ def priority(harm: int, when: int, reach: int) -> int:
 
 
 def is_practice(finding: ReportedFinding) -> bool:
-    """Return whether the finding is about a practice that a team may skip: no mistake, data loss or error."""
+    """Return whether the finding is about an optional best practice, and not a mistake, data loss or error."""
     if finding.severity >= ERROR or finding.harm >= LOSS_OF_DATA:
         return False
     # On a named rule the trait is exact. A check without rules may report mistakes as well as practices.
@@ -74,7 +74,8 @@ def is_practice(finding: ReportedFinding) -> bool:
 
 
 def can_spread(finding: ReportedFinding) -> bool:
-    """Return whether the finding is a warning or an error that flows can suffer from."""
+    """Return whether the finding is a proven warning or error that can slow down or take down dependent flows."""
+    # Only findings from checks of deployment files have an address.
     return finding.severity >= WARNING and finding.harm >= _SLOWER and not finding.unproven and finding.address is None
 
 
@@ -102,6 +103,7 @@ def by_urgency(finding: ReportedFinding) -> tuple[object, ...]:
 
 
 def _kind_of_harm(finding: ReportedFinding) -> _Harm:
+    """Return the category that orders a finding among those of the same severity."""
     # Mistakes come first, because a team already knows about its choices, such as one replica.
     is_over_limit = not finding.assumes and exceeds_a_limit(finding)
     if (finding.mistake and not is_practice(finding)) or finding.code in MANIFEST_ERRORS or is_over_limit:

@@ -35,7 +35,7 @@ def alternatives_of(finding: Finding, check: Check) -> list[ReportedAlternative]
 
 
 def _foreign_alternatives(finding: Finding) -> Iterator[ReportedAlternative]:
-    """Yield the alternatives of a plugin or rule, with the facts that only their text gives."""
+    """Yield the alternatives of a plugin's or custom rule's finding. Edits are inferred from a plain-text remedy."""
     from archlint.compat.plain_remedies import fields_with_values, is_fragment, read_fix, with_named_edits
 
     is_guessed = isinstance(finding.remedy, str)
@@ -76,7 +76,10 @@ def file_alternatives_of(finding: Finding, check: Check) -> tuple[ReportedAltern
 
 
 def _without_overridden_removals(values: list[AdvisedValue]) -> tuple[AdvisedValue, ...]:
-    """Return the values without the removal of a field that another value sets a part of."""
+    """Drop each removal (an empty value) of a field if another value sets something inside that field.
+
+    For example, setting `backup.every` cancels the removal of `backup`.
+    """
     kept = [
         value
         for value in values

@@ -117,7 +117,7 @@ def _finish_findings(
 ) -> tuple[ReportedFinding, ...]:
     """Return the findings with their fingerprints and, with `redact`, without credentials.
 
-    Twins are numbered in their order, following those in `after`.
+    Findings with the same identity are numbered in order, continuing from those in `after`.
     """
     identities = ((finding.code, finding.system, finding.path, finding.key) for finding in (*after, *findings))
     digests = fingerprints(identities)[len(after) :]
@@ -225,7 +225,10 @@ def code_system_and_route(raised: Raised) -> tuple[str, str, str]:
 
 
 def _system_and_route_of_risk(raised: Raised) -> tuple[str, str]:
-    """Return the element that the check visited. For a system or a broker, return the part that the finding is at."""
+    """Return the system name and route of the element that a finding is about, normally the check's subject.
+
+    If the check visited a whole system or a broker, use the element or topic that the finding points at.
+    """
     visited = raised.subject
     place = raised.finding.at
     is_at_topic = isinstance(place, Component) and place.host is visited
@@ -405,10 +408,10 @@ def _with_file_identity(finding: ReportedFinding, subject: FileSubject, ordinal:
 def add_outcomes(report: Report, outcomes: Outcomes, checks: Iterable[Check]) -> Report:
     """Add the counts, faults and unevaluated subjects of a later run of checks to the report, but not its findings."""
     earlier = report.scope.unevaluated
-    grown = {group: [*earlier.get(group, ()), *elements] for group, elements in outcomes.unknown.items()}
-    unevaluated = {**earlier, **grown}
-    groups = [group for group in report.not_evaluated if (group.code, group.needs) not in grown]
-    groups += _not_evaluated(grown, checks)
+    extended_groups = {group: [*earlier.get(group, ()), *elements] for group, elements in outcomes.unknown.items()}
+    unevaluated = {**earlier, **extended_groups}
+    groups = [group for group in report.not_evaluated if (group.code, group.needs) not in extended_groups]
+    groups += _not_evaluated(extended_groups, checks)
     summary = report.summary
     return replace(
         report,
@@ -456,7 +459,7 @@ def _related_places(finding: Finding, location: Located) -> Iterator[RelatedPlac
 
 
 def _with_subject(related: Related) -> str:
-    """Return the text of a related place with the name of what stands there: `browse: goes down`."""
+    """Return a related place's text prefixed with its element, as in `browse: goes down`, unless it names it."""
     element = related.at
     name = (element.component or element).name
     if name in related.message.replace(":", " ").split() or f"'{name}'" in related.message:

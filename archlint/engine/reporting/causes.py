@@ -68,6 +68,7 @@ def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
         return (*causes, *_declared_causes(raised))
     field = field_of(located.path)
     is_own_field = field not in _FALLBACK_FIELDS and not finding.stands_in
+    # Findings at the same field or link share a cause. A path of two steps is only a whole component.
     if is_own_field and (finding.field or len(finding.at.path) > 2):
         causes.append((system, located.path))
     sources = [source.place for source in located.related]
@@ -97,7 +98,7 @@ def causes_with_source_line(finding: ReportedFinding, file: str, place: Place) -
 
 
 def is_source_line_cause(cause: Cause) -> bool:
-    """Return whether `source_line_cause` has made the key. No other ends with a number."""
+    """Return whether the key comes from `source_line_cause`, the only kind that ends with a number."""
     return isinstance(cause[-1], int)
 
 
@@ -107,7 +108,7 @@ def is_cause_of_target(cause: Cause) -> bool:
 
 
 def shared_value(cause: Cause) -> str:
-    """Return the value that the components with this cause each set for themselves, or "" for another cause."""
+    """Return the text after `value.` for a cause that is a common value, such as a runtime, or otherwise ""."""
     name = str(cause[-1])
     return name.removeprefix(_VALUE_CAUSE_PREFIX) if name.startswith(_VALUE_CAUSE_PREFIX) else ""
 
@@ -195,7 +196,7 @@ def recount_findings(summary: Summary, findings: Sequence[ReportedFinding]) -> S
 
 
 def repeats_by_main_finding(findings: Sequence[ReportedFinding]) -> _Repeats:
-    """Return the repeats of each finding that has any, by its `id`."""
+    """Group findings by cause, and map the `id` of each group's worst finding to the others, its repeats."""
     candidates = [finding for finding in findings if finding.causes and finding.suppressed is None]
     root_causes = {finding.causes[0] for finding in candidates if finding.is_consequence}
 

@@ -24,21 +24,27 @@ def with_possible_fixes(outcomes: Outcomes) -> Outcomes:
 
 
 def _with_possible_fix(raised: Raised, settable: Settable) -> Raised:
+    """Return the finding without the alternatives that its platform can't apply. If none is left, its fix says so."""
     finding = raised.finding
     if not isinstance(finding.remedy, Fix):
         return raised
-    ways = finding.remedy.alternatives
-    blocked = [_impossible_edit(way, finding.at, settable) for way in ways]
-    first = next(filter(None, blocked), None)
-    if first is None:
+    alternatives = finding.remedy.alternatives
+    impossible_edits = [_impossible_edit(alternative, finding.at, settable) for alternative in alternatives]
+    first_impossible = next(filter(None, impossible_edits), None)
+    if first_impossible is None:
         return raised
-    possible = tuple(way for way, edit in zip(ways, blocked, strict=True) if edit is None)
-    remedy = capitalised(Fix(possible)) if possible else _no_setting_text(first, finding.at)
+    possible = tuple(
+        alternative for alternative, edit in zip(alternatives, impossible_edits, strict=True) if edit is None
+    )
+    remedy = capitalised(Fix(possible)) if possible else _no_setting_text(first_impossible, finding.at)
     return replace(raised, finding=replace(finding, remedy=remedy))
 
 
 def _impossible_edit(alternative: Alternative, place: Element, settable: Settable) -> FieldEdit | None:
-    """Return the first edit that adds a field which its element cannot have. A field that is set can change."""
+    """Return the first edit to an unset field that the element's platform doesn't support, or None.
+
+    `settable` caches the result for each element and field.
+    """
     for edit in alternative.edits:
         if edit.from_top:
             continue

@@ -61,6 +61,7 @@ def edited_values(edit: FieldEdit, place: Element) -> Iterator[EditedValue]:
 
 
 def _single_values(path: Path, text: str) -> Iterator[tuple[Path, object]]:
+    """Parse an edit's value, expand any short form, and yield each leaf with its path. "" means `UNSET`."""
     from archlint.manifest.overrides import OverrideError, parse_value
     from archlint.manifest.text.short_forms import long_form_at
 

@@ -49,7 +49,7 @@ def hiding_secrets_of(data: object) -> Hide:
     for value in set(texts_in(data, names_a_secret)):
         for secret in credentials_in(value):
             replacements[value] = without_credentials(value)
-            # A password such as `postgres` is also a word of sentences, where to hide it would give it away.
+            # A password such as `postgres` is also an ordinary word, and masking it in a sentence would reveal it.
             if len(secret) >= _SHORTEST_LONE_SECRET and not (secret.isalpha() and secret.islower()):
                 replacements[secret] = HIDDEN
     longest_first = sorted(replacements, key=lambda text: (-len(text), text))
@@ -142,7 +142,10 @@ def _redact_alternative(alternative: ReportedAlternative, hide: Hide, hide_in_ed
 
 
 def redact_assumptions(texts: Iterable[str], systems: Iterable[System]) -> tuple[str, ...]:
-    """Return the lines that report `--set` without credentials. `services.auth = {...}` assigns no secret."""
+    """Return the lines that report `--set` overrides, without credentials.
+
+    Routes of elements are public, so that `services.auth = {...}` isn't mistaken for a secret.
+    """
     from archlint.manifest.text.credentials import without_credentials
 
     groups = (group for system in systems for group in (system.components, system.topics, system.flows))

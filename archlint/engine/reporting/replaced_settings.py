@@ -24,6 +24,7 @@ def without_replaced_settings(finding: ReportedFinding, component: Component) ->
 
 
 def _with_removals(alternative: ReportedAlternative, component: Component) -> ReportedAlternative:
+    """Return the alternative extended to remove the `settings` entries that its new field values would override."""
     file = component.system.document.name
     values = {advised.path: advised.value for advised in alternative.edits if advised.file == file}
     if not values:
@@ -33,8 +34,10 @@ def _with_removals(alternative: ReportedAlternative, component: Component) -> Re
         return alternative
     fields = [key_route("settings", key) for key in keys]
     has_new_setting = any(path.startswith(route_of(component, "settings")) for path in values)
+    # Remove the whole mapping if it would be left empty.
     if len(keys) == len(stated(component.spec, "settings")) and not has_new_setting:
         fields = ["settings"]
+    # An empty value means that the field is removed.
     removals = [AdvisedValue(route_of(component, field), "", file) for field in fields]
     names = " and ".join(f"`{key}`" for key in keys)
     text = f"{alternative.text} In the manifest, that replaces {names} under `settings`."

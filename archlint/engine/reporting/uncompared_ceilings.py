@@ -61,6 +61,7 @@ def _technology_without_limits(component: Component, analyses: Analyses) -> str:
     if technology is None:
         return ""
     if not technology.has_compared_limits:
+        # The platform that it runs on may still have limits that apply.
         comparison = analyses.measures.compare(component) if platforms_of(component) else None
         return "" if comparison is not None and comparison.levels else technology.name
     plan = tier_of(component) if technology.plans.names else None

@@ -15,9 +15,9 @@ if TYPE_CHECKING:
 
 
 def with_offers_as_info(outcomes: Outcomes, has_teams: bool, settings_of: SettingsOf) -> Outcomes:
-    """Return the outcomes with each unused component of a shared system as information.
+    """Lower "unused component" findings to `info` in shared systems, whose users may not exist yet.
 
-    With `has_teams`, all systems are shared. A configured severity stays.
+    With `has_teams`, all systems count as shared. A configured severity is kept.
     """
     is_shared = cache(_is_shared)
 

@@ -45,6 +45,8 @@ def all_limits(
             component_limits[place, limit.resource, ""] = limit
         if zone_loss and (limit := estimated_limit_without_a_zone(component, sweep, builder)):
             component_limits[place, limit.resource, ""] = limit
+        # The capacity after a zone loss (LAW125) makes the searches for overload (LAW130) and workers (LAW020)
+        # redundant.
         if any(limit.code == "LAW125" for limit in component_limits.values()):
             if stated(component.spec, "capacity.serial_fraction") is None:  # else LAW040 may show below that limit
                 covered_findings.append(("LAW130", place, ""))
@@ -68,10 +70,10 @@ def all_limits(
 
 
 def _with_earlier_limit(limits: list[CapacityLimit], new: CapacityLimit) -> list[CapacityLimit]:
-    """Return the limits with `new` in place of those of its resource, unless one of them is reached no later."""
-    same = [limit for limit in limits if (limit.component, limit.resource) == (new.component, new.resource)]
-    if all(exceeds(limit.at, new.at) for limit in same):
-        return [*(limit for limit in limits if limit not in same), new]
+    """Return the limits with `new` replacing those of the same resource, if it is lower than all of them."""
+    same_resource = [limit for limit in limits if (limit.component, limit.resource) == (new.component, new.resource)]
+    if all(exceeds(limit.at, new.at) for limit in same_resource):
+        return [*(limit for limit in limits if limit not in same_resource), new]
     return limits
 
 

@@ -41,7 +41,7 @@ def open_limits(analyses: Analyses, to: float, *, zone_loss: bool = False) -> li
     all_open = [ceiling for component in _all_components(analyses) for ceiling in ceilings.of(component)]
     # The size of a key has a row of its own, and does not follow the load.
     all_open = [ceiling for ceiling in all_open if (ceiling.missing, ceiling.unit) != ("key", "B")]
-    reached = [
+    reachable = [
         ceiling for ceiling in all_open if ceiling.missing not in ("key", "writes") or ceiling.load * to > ceiling.limit
     ]
     return [
@@ -52,12 +52,13 @@ def open_limits(analyses: Analyses, to: float, *, zone_loss: bool = False) -> li
             _condition(ceiling, zone_loss=zone_loss),
             bool(ceiling.load or analyses.load.at_least(ceiling.component)),
         )
-        for ceiling in sorted(reached, key=_typical_headroom)
+        for ceiling in sorted(reachable, key=_typical_headroom)
         if math.isfinite(ceiling.threshold) and not _is_fast_enough(ceiling)
     ]
 
 
 def _condition(ceiling: OpenCeiling, *, zone_loss: bool) -> str:
+    """Describe when a ceiling is reached, with a caveat if that ignores the requested zone loss."""
     condition = condition_of(ceiling)
     counts_all_instances = ceiling.missing in ("key", "rate", "time")
     return f"{condition}, even with all zones up" if zone_loss and counts_all_instances else condition
@@ -73,16 +74,18 @@ def _is_fast_enough(ceiling: OpenCeiling) -> bool:
 
 def _typical_headroom(ceiling: OpenCeiling) -> float:
     """Return the ratio of capacity to demand, assuming a typical number for the missing value."""
+    # These have no typical value, so they sort last.
     if ceiling.missing in ("key alone", "largest"):
         return math.inf
     if ceiling.missing == "writes":
         return ceiling.limit / ceiling.load
     typical = _TYPICAL_VALUES[ceiling.missing]
+    # For a consumer's rate, higher is better. For the other values, lower is better.
     return typical / ceiling.threshold if ceiling.missing == "rate" else ceiling.threshold / typical
 
 
 def not_compared(analyses: Analyses, to: float) -> Iterator[str]:
-    """Yield the names of the ceilings that `check` leaves out."""
+    """Yield a phrase for each limit that no check compares with the load, up to `to` times today's peak."""
     for system in analyses.systems.values():
         yield from uncompared_ceilings(system, analyses, to)
 

@@ -86,6 +86,7 @@ def _explains(cause: Crossing, other: Crossing, sweep: Sweep) -> bool:
 
     A finding that names the keys that it explains does not explain other keys.
     """
+    # A limit that is exceeded at any load is tested at today's load.
     multiple = other.multiple.at * ABOVE if other.multiple.by_load else 1.0
     key = other.raised.finding.key
     reported = sweep.probe(cause.raised.check.code, cause.raised.subject).at(multiple).values()
@@ -111,7 +112,7 @@ def _resource_of(crossing: Crossing) -> tuple[str, str]:
 def crossing_limit(
     crossing: Crossing, resource: str, sweep: Sweep, builder: LimitBuilder, *, resource_name: str = ""
 ) -> CapacityLimit:
-    """Return the capacity limit of a crossing, with today's use, the limit, and the value that would be enough."""
+    """Return the `headroom` row for a crossing, which is a finding and the load multiple at which it starts."""
     finding = crossing.raised.finding
     code = crossing.raised.check.code
     limit = builder.build(finding.at, finding.field, resource, crossing.multiple, code)
@@ -162,7 +163,7 @@ def _hidden_load_note(limit: CapacityLimit, hidden: HiddenLoad | None) -> str:
 
 
 def _capacity_text(component: Component | None) -> str:
-    """Return the most replicas of a service and the rate of each, such as "4 x 100/s", or "" if not known."""
+    """Return a service's maximum replicas and the rate of each, such as "4 x 100/s", or "" if unknown."""
     if component is None:
         return ""
     count = greatest(component)

@@ -47,6 +47,7 @@ def pools_over_limit(sweep: Sweep) -> Iterator[Raised]:
 def server_out_of_connections(raised: Raised, analyses: Analyses) -> Component | None:
     """Return the server whose connection limit a finding reports, or None if it reports another limit."""
     server = raised.subject.component
+    # LAW022 only reports connections. Other checks name the exceeded limit in the finding's key.
     if server is None or raised.check.code == "LAW022":
         return server
     comparison = analyses.measures.compare(server)
@@ -71,7 +72,10 @@ def when_pools_overflow(server: Component, analyses: Analyses) -> str:
 
 
 def _measured_peak_limit(server: Component, sweep: Sweep, builder: LimitBuilder) -> CapacityLimit | None:
-    """Return the limit of the measured connections that no pool explains. They are assumed to grow with load."""
+    """Return the limit at which a server's measured peak connections, growing with the load, reach its maximum.
+
+    Return None if the declared pools explain that peak, or if the limit is unknown or beyond the sweep.
+    """
     peak = peak_beyond_pools(server)
     if not peak:
         return None
@@ -81,6 +85,7 @@ def _measured_peak_limit(server: Component, sweep: Sweep, builder: LimitBuilder)
     available = maximum.usable_in_part
     if not 0 < available <= peak * sweep.end:
         return None
+    # LIM002 checks the technology's default limit, and LAW022 checks a declared one.
     code = "LIM002" if connection_limit(server) is None else "LAW022"
     limit = builder.build(server, maximum.field, "connections", Multiple(available / peak, by_load=True), code)
     note = f"'{server.label}' had {peak} connections that declared pools don't explain. Assumes they grow with load"

@@ -89,6 +89,7 @@ def _crossings(component: Component, sweep: Sweep) -> Iterator[Crossing]:
 
     uses_at = cache(lambda multiple: sweep.read(multiple, uses_in))
 
+    # `position` is the index of a row, key, prefix or shard in the list from `unit_uses`.
     def use(position: int, multiple: float) -> float:
         uses: list[float] = uses_at(multiple)
         return uses[position] if position < len(uses) else 0.0

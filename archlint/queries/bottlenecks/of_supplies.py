@@ -46,15 +46,16 @@ def limits_of_supplies(
     With all zones up, these are only those that a run at the highest load may miss: autoscaling has steps, and
     consumers have two limits.
     """
-    ports = sweep.options(component.system, "LAW027" if zone_loss else "LAW026").new_connections
+    new_connection_limit = sweep.options(component.system, "LAW027" if zone_loss else "LAW026").new_connections
     limits: dict[Resource, CapacityLimit] = {}
-    for curve in usage_curves(component, sweep.growing, ports, zone_loss=zone_loss):
+    for curve in usage_curves(component, sweep.growing, new_connection_limit, zone_loss=zone_loss):
         resource = curve.today.resource
         row_name = "capacity" if resource == "rate" else resource
         key = place_of(curve.today.element), row_name, ""
         if key in limits and curve.today.serving:
             continue  # its limit without a zone comes no later
         kind = "consumers" if curve.today.consumes else resource
+        # After a zone loss, LAW027 reports every resource except the request rate.
         code = "LAW027" if curve.loss and resource != "rate" else CODES[kind]
         start = _saturation_multiple(curve, code, component, sweep)
         if start is not None and (start.at < 1 or _proves_room(curve.today)):
@@ -185,7 +186,7 @@ def _more_replicas(service: Service, usage: Usage) -> tuple[str, str, str]:
 
 
 def _more_consumers(consume: Consume, usage: Usage, loss: Scenario) -> tuple[str, str]:
-    """Return the field that raises a consumer's limit, and a value that is enough, or "" if the group is shared."""
+    """Return (field, sufficient value) for raising a consumer's limit. The value is "" for a shared consumer group."""
     is_alone = len(sharing(consume)) == 1
     count = consumers_needed(usage, loss)
     limit = parallelism(consume)

@@ -49,7 +49,10 @@ class Multiple:
 
 
 def multiple_of(use: Use, end: float, steps: Sequence[float] = ()) -> Multiple | None:
-    """Return the multiple of the load at which `use` exceeds its limit, or None if it does not up to `end`."""
+    """Return the load multiple at which a resource saturates, or None if it doesn't up to the multiple `end`.
+
+    `use` maps a load multiple to demand divided by the limit. `steps` are the multiples at which replicas are added.
+    """
     used_today = use(1.0)
     if used_today == math.inf:  # the limit is 0
         return Multiple(0.0, by_load=False)
@@ -99,7 +102,7 @@ class Probe:
             self.fault = Fault("check", self._check.code, visit.failure)
 
     def use(self, key: FindingKey, multiple: float) -> float:
-        """Return the demand over limit of a finding at a multiple of the load, or 0 if it is not reported."""
+        """Return a finding's demand divided by its limit at a load multiple, or 0 if it isn't reported there."""
         raised = self.at(multiple).get(key)
         return 0.0 if raised is None else exposure(raised)
 
@@ -126,6 +129,7 @@ def exposure(raised: Raised) -> float:
     finding = raised.finding
     if finding.exposure is not None:
         return finding.exposure
+    # A limit of 0 leaves the finding without an exposure, but still appears in its evidence.
     can_be_zero = raised.check.code in (*ONLY_OF_LOAD, "LIM002")
     return math.inf if can_be_zero and any(row.value == 0 for row in finding.evidence) else 0.0
 

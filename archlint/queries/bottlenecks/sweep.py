@@ -77,11 +77,11 @@ class Sweep:
     """
 
     def __init__(self, analyses: Analyses, request: Request, codes: Collection[str], to: float) -> None:
-        dial = LoadMultiplier()
-        self.today = analyses_with_multiplier(dial, analyses)
+        multiplier = LoadMultiplier()
+        self.today = analyses_with_multiplier(multiplier, analyses)
         self.end = to * ABOVE
         self.today.load = with_defaults(self.today.load)  # as `check` does
-        self.growing = GrowingAnalyses(self.today, dial, to * (1 + 2 * BRIEF))
+        self.growing = GrowingAnalyses(self.today, multiplier, to * (1 + 2 * BRIEF))
         self._codes = codes
         request = replace(request, select=(*codes, *CONFIRM_OTHERS), extend_select=(), ignore=())
         manifests = (system.document.name for system in analyses.systems.values())
@@ -106,8 +106,8 @@ class Sweep:
 
     def options(self, system: System, code: str) -> Any:
         """Return the options of a check, as configured for the system."""
-        kind: Any = self._loaded_check(code).options
-        return self._settings[system].options.get(code) or kind()
+        options_class: Any = self._loaded_check(code).options
+        return self._settings[system].options.get(code) or options_class()
 
     def probe(self, code: str, subject: Element) -> Probe:
         """Return the cached probe that runs one check on one element at any load."""
@@ -185,7 +185,7 @@ class Sweep:
         return [finding for finding in raised if reruns_on_hidden_load(finding.check, finding.subject, hidden)]
 
     def hidden_load(self, raised: Raised, multiple: float) -> HiddenLoad | None:
-        """Return the load that a protection hides from the subject of a finding at a multiple, or None."""
+        """Return the demand on a finding's subject that a rate limit or a too-low declared load hides, or None."""
         if not reruns_on_hidden_load(raised.check, raised.subject, self.growing.behind_hidden):
             return None
         with self.growing.demanded_at(multiple) as demanded:
@@ -223,7 +223,10 @@ class Sweep:
         return None if start is None else crossing(start, None)
 
     def _guesses(self, raised: Raised, seen: float) -> Iterator[Use]:
-        """Yield functions for the use at any multiple, each assuming that it grows in proportion to one load."""
+        """Yield candidate models that map a load multiple to the finding's usage.
+
+        Each takes the usage at the multiple `seen`, and scales it in proportion to one of the subject's loads.
+        """
         seen_use = exposure(raised)
         if seen_use == math.inf:
             return
@@ -242,11 +245,12 @@ class Sweep:
 
         A part of the use, such as a working set, may not follow the load.
         """
-        first = multiple * ABOVE
-        second = multiple * ABOVE * ABOVE
-        load = next(load for load in self._loads(subject) if load(second) > load(first))
-        slope = (reported(second) - reported(first)) / (load(second) - load(first))
-        used = reported(first) - slope * (load(first) - load(1.0))
+        just_above = multiple * ABOVE
+        further_above = multiple * ABOVE * ABOVE
+        load = next(load for load in self._loads(subject) if load(further_above) > load(just_above))
+        slope = (reported(further_above) - reported(just_above)) / (load(further_above) - load(just_above))
+        used = reported(just_above) - slope * (load(just_above) - load(1.0))
+        # If the extrapolation is implausible, assume that usage is proportional to the load.
         return used if used > 0 and is_over(used) == (multiple < 1) else 1 / multiple
 
 

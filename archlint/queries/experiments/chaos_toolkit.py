@@ -202,7 +202,7 @@ def _toxic_steps(claim: Obligation, name: str, toxic: dict[str, Any], observe: s
 
 
 class ExperimentKind(NamedTuple):
-    """`steps` gets the claim, its limits, and the shell function that watches for `seconds`."""
+    """How to build an experiment. `steps` takes the claim, its limits, and shell code that monitors for `seconds`."""
 
     steps: Callable[[Obligation, PassCriteria, str], Steps]
     seconds: int
@@ -221,6 +221,7 @@ _KINDS: Mapping[str, ExperimentKind] = {
 def _shell(name: str, command: str, *names: str) -> Activity:
     """Return an activity that runs a shell command. Names are passed as arguments, never inside the command."""
     variables = ["${kube_context}", "${namespace}", "${health_url}"]
+    # `sh -c` assigns "archlint" to $0, and `_START` reads the variables from $1 to $3.
     arguments = ["-c", _START + command, "archlint", *variables, *map(_escape, names)]
     return _activity(name, {"type": "process", "path": "sh", "arguments": arguments})
 

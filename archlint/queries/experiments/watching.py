@@ -55,7 +55,11 @@ def observe(limits: PassCriteria, seconds: int) -> str:
 
 
 def plan(limits: PassCriteria, seconds: int) -> str:
-    """Return the shell code with all the numbers of the limits. A journal counts only if this code is unchanged."""
+    """Return shell functions that hold the experiment's thresholds, and say how many requests each round sends.
+
+    A journal only counts as proof if it contains this code unchanged.
+    """
+    # With `-f`, curl treats an HTTP error status as a failure.
     common = f"flags={'-s' if limits.may_fail else '-sf'}; timeout={timeout(limits):g}"
     if limits.outage is not None:
         return f"plan() {{ {common}; outage={math.floor(limits.outage)}; seconds={seconds}; }}; "
@@ -85,7 +89,10 @@ def can_show(limits: PassCriteria) -> bool:
 
 
 def _per_round(share: float, rounds: int) -> int:
-    """Return how many requests to send each round, so that a limit of `share` allows `MISSES` misses in total."""
+    """Return the requests per round that give the whole experiment an allowance of `MISSES` bad requests.
+
+    `share` is the share of requests that must be good. For 0.99, that takes 300 requests in total.
+    """
     needed = rounds if share >= 1 else min(MISSES / (1 - share), MOST_REQUESTS)
     return max(1, math.ceil(needed / rounds - 1e-6))
 

@@ -27,6 +27,7 @@ def at_least(bound: Decimal) -> str:
 def at_most(bound: Decimal) -> str:
     """Return the label matcher for the bucket at the bound and all buckets below it."""
     text = _format_bound(bound)
+    # The matcher excludes larger bounds. Those that extend this one have a non-zero digit later, as in 0.25 for 0.2.
     longer = f"{text}{'' if '.' in text else '.'}0*[1-9][0-9]*"
     return f'le!~"{_larger_numbers_pattern(text, longer)}"'
 

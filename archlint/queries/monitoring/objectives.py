@@ -55,6 +55,7 @@ def _flow_objectives(flow: Flow) -> Iterator[Objective]:
 
 def distinct_names(objectives: list[Objective], *, with_system: bool) -> dict[Objective, str]:
     """Return a unique DNS label for each objective. Equal names get their system's name, and then a checksum."""
+    # `slo.path` is (system, flow, measure).
     short = {slo: dns_label(*slo.path[0 if with_system else 1 :]) for slo in objectives}
     counts = Counter(short.values())
     full = {slo: dns_label(*slo.path) if counts[name] > 1 else name for slo, name in short.items()}

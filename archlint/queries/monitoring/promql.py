@@ -88,7 +88,8 @@ def matchers_of(query: str) -> frozenset[str]:
 
 
 def with_offset(query: str, seconds: int) -> str:
-    """Return a query that gives the values of so many seconds earlier."""
+    """Return the query with an `offset` on every selector, so that it reads values from `seconds` earlier."""
+    # The pattern also matches strings, in order to skip them. Only a selector's end fills group 1.
     return _SELECTOR_END.sub(lambda part: f"{part[1]} offset {seconds}s" if part[1] else part[0], query)
 
 
@@ -103,7 +104,7 @@ def in_lines(query: str, width: int) -> list[str]:
 
 
 def _operand_lines(operand: str, width: int) -> list[str]:
-    """Return an operand in lines that are as full as the width allows."""
+    """Wrap an operand to `width`, breaking before label matchers and, if necessary, after opening brackets."""
     pieces = []
     for piece in _split_at(_BEFORE_MATCHER, operand):
         pieces += _split_at(_AFTER_BRACKET, piece) if len(_CONTINUED + piece) > width else [piece]

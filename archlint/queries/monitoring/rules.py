@@ -158,7 +158,7 @@ def _short_window(long: float) -> float:
 
 
 def _share_query(kind: str, name: str, window: float) -> str:
-    """Return the query for the share of an objective's requests that are of `kind`, over a window."""
+    """Return the query for the share of an SLO's requests in a window that are "bad" or "possibly_bad" (`kind`)."""
     part, whole = (f'slo:{series}:rate5m{{slo="{name}"}}' for series in (f"{kind}_requests", "requests"))
     if window <= SHORTEST:
         return f"{part} / {whole}"
@@ -211,7 +211,10 @@ def _entry_rules(series: Series, analyses: Analyses) -> Iterator[Recording | Ale
 
 
 def down_query(series: Series, analyses: Analyses, was_seen: Iterable[str], *is_alive: str) -> str:
-    """Return a query that holds if a count of instances is 0, or the component was seen and none is alive now."""
+    """Return a query that fires if the component has 0 instances, or if its metrics have disappeared.
+
+    The `was_seen` queries have data if it reported in the past, and the `is_alive` queries if it still does.
+    """
     platform = platform_of(series.component)
     of_kubernetes = {"kubernetes": ("available-replicas", "ready-pods"), "unknown": ("available-replicas",)}
     counts = series.named("targets-up", *of_kubernetes.get(platform, ()))

@@ -33,9 +33,10 @@ def first_of(queries: Iterable[str]) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Requests:
-    """Selectors of the requests of one component, in one convention. `bucket` has no closing brace.
+    """The PromQL selectors for one component's requests, in one metric naming convention.
 
-    `by` are the labels that sums keep apart.
+    `counted` selects all requests, `failed` the errors, and `timed` the histogram's count. `bucket` selects its
+    buckets, and has no closing brace. `per_second` converts seconds to its unit. Sums are grouped `by` these labels.
     """
 
     counted: str
@@ -47,7 +48,7 @@ class Requests:
     by: tuple[str, ...] = ()
 
     def by_route(self) -> Requests:
-        """Return these selectors with a row for each route. Probes then have their own rows, and need no filter."""
+        """Return these selectors grouped by HTTP route. Health checks get their own rows, so they aren't excluded."""
         probes = self.probe_matchers()
         labels = dict.fromkeys(matcher["label"] for matcher in MATCHER.finditer(", ".join(probes)))
         return replace(self.without(probes), by=tuple(labels))
@@ -63,7 +64,7 @@ class Requests:
         )
 
     def probe_matchers(self) -> list[str]:
-        """Return the label matchers in use that leave out the routes of probes."""
+        """Return the label matchers in `counted` that exclude health check and scrape routes."""
         matchers = MATCHER.finditer(self.convention.without_probes)
         return [
             matcher[0]
@@ -93,9 +94,9 @@ class Requests:
         return self.narrowed(negate(matcher.group())).narrowed(negate(self.convention.also_failed))
 
     def status_labels(self) -> list[str]:
-        """Return the labels that every series needs to show a failure.
+        """Return the labels, such as the status code, that every series needs so that failures can be told apart.
 
-        `error_type` is not one: only failures have it.
+        A label that only failures have, as in `error_type!=""`, is left out.
         """
         return [matcher["label"] for matcher in self._failure_matchers() if not matcher[0].endswith('!=""')]
 
@@ -176,7 +177,7 @@ class Requests:
 
 
 def zero_if_only_probes(served: Iterable[Requests], *, is_timed: bool) -> list[str]:
-    """Return queries that give 0 if probes are counted."""
+    """Return fallback queries that give 0, instead of no data, for a service that only gets health checks."""
     # A service that has had only probes is measured, but its requests have no series.
     probed = (requests.without(probes) for requests in served if (probes := requests.probe_matchers()))
     return [f"0 * count({requests.bucket + '}' if is_timed else requests.with_status()})" for requests in probed]
@@ -185,6 +186,7 @@ def zero_if_only_probes(served: Iterable[Requests], *, is_timed: bool) -> list[s
 def _is_up(exporter: Exporter) -> str:
     """Return the template of a query that gives 1 for each node that answers."""
     selector = f"{exporter.metric}{{$exporter}}"
+    # Any other metric shows a live node just by existing, so `>= bool 0` turns its value into 1.
     return selector if exporter.metric.endswith("_up") else f"{selector} >= bool 0"
 
 
@@ -226,7 +228,7 @@ class Series:
         return next(known, None) if server_of(self.component) is None else None
 
     def takes_only_exporter(self) -> bool:
-        """Return whether any exporter of this technology must belong to this component, whatever its job is called."""
+        """Return whether to attribute any exporter of this technology to the component, as no other may run it."""
         if self.exporter is None or self.setting("exporter") or self.setting("name"):
             return False
         others = (other for other in self.component.system.components.values() if other is not self.component)
@@ -324,7 +326,7 @@ class Series:
         return "convention" in self._settings or not _OWN_CONVENTION.isdisjoint(self._settings)
 
     def as_callee(self, convention: Convention) -> list[Requests]:
-        """Return the selectors of the calls to this component from all callers, in a convention of callers."""
+        """Return the selectors for all calls to this component, in a convention for client-side metrics."""
         return list(self._requests(convention, ""))
 
     def as_caller(self, templates: Iterable[str]) -> list[str]:
@@ -413,6 +415,7 @@ class Series:
         values = {**self._names, "topic": topic, "group": group}
         query = MATCHER.sub(lambda matcher: self._fill_matcher(matcher, values), template)
         labels = MATCHER.sub(lambda matcher: self._fill_matcher(matcher, values), self._settings.get("labels", ""))
+        # Replacing each closing brace appends the configured labels to every selector.
         replaced = {**self._mapping.rename, "}": f", {labels}}}" if labels else "}"}
         return _TOKEN.sub(lambda token: replaced.get(token[0], token[0]), query).replace("$name", name)
 
@@ -453,13 +456,15 @@ class Series:
     @cached_property
     def _other_names(self) -> list[Mapping[str, str]]:
         """Return the names of the other components that contain one of this component's names."""
-        own = _names_in_labels(self.component)
+        own_names = _names_in_labels(self.component)
         return [
             names
             for other, names in _names_in_system(self.component.system).items()
             if other is not self.component
             and (
-                own["name"] in names["name"] or own["object"] in names["object"] or own["resource"] in names["resource"]
+                own_names["name"] in names["name"]
+                or own_names["object"] in names["object"]
+                or own_names["resource"] in names["resource"]
             )
         ]
 

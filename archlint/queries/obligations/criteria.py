@@ -18,8 +18,8 @@ def user_condition(component: Component, analyses: Analyses, requests: str = "re
     """
     slo = analyses.objectives.availability(component)
     if slo is None:
-        entered = next(iter(component.system.flows.values()), None)
-        field = "flows" if entered is None else key_route("flows", entered.name, "slo")
+        first_flow = next(iter(component.system.flows.values()), None)
+        field = "flows" if first_flow is None else key_route("flows", first_flow.name, "slo")
         return f"no user {requests} fail", (field,)
     return flow_condition(slo.flow, requests=requests), ()
 
@@ -38,6 +38,7 @@ def caller_condition(dependency: Call | DependsOn, analyses: Analyses) -> tuple[
     )
     flow_limits = PassCriteria() if flow is None else PassCriteria.of_flow(flow)
     latencies = tuple((round(limit.q * 100, 3), limit.seconds) for limit in latency_limits)
+    # `success=0` adds the latency limits without changing the flow's success rate.
     limits = PassCriteria.strictest([flow_limits, PassCriteria(success=0, latencies=latencies)])
     if flow is None:
         passes, missing = user_condition(dependency.owner, analyses)

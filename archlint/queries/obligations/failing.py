@@ -47,6 +47,7 @@ def left_out_note(failing: list[Obligation]) -> str:
 
 
 def _is_shown_to_fail(claim: Obligation, analyses: Analyses, *, follows_cascades: bool) -> bool:
+    """Return whether the model already predicts that the claim's experiment would fail."""
     if isinstance(claim.at, Cache) and claim.trial.name == "cold-cache":
         reads = cold_reads(claim.at, analyses.capacity)
         return reads is not None and reads.is_too_much
@@ -63,7 +64,7 @@ def _is_shown_to_fail(claim: Obligation, analyses: Analyses, *, follows_cascades
 
 
 def losses_of(claim: Obligation) -> list[Loss]:
-    """Return what the experiment takes away, if its claim is that requests still succeed."""
+    """Return the failures that the experiment injects, or [] unless it claims that requests still succeed."""
     trial = claim.trial.name
     limits = claim.limits
     components = claim.at.system.components
@@ -87,4 +88,5 @@ def _observed_entry(claim: Obligation, analyses: Analyses) -> Flow | Component |
 
 
 def _is_needed(lost: Iterable[Component], subject: Flow | Component, analyses: Analyses) -> bool:
+    """Return whether losing any one of these components fails some of the subject's requests."""
     return any(hit.flow is subject and hit.share for part in lost for hit in analyses.single_failures.hits(part))

@@ -16,7 +16,11 @@ STATES: tuple[State, ...] = ("broken", "not known", "holds")
 
 
 class HopRow(NamedTuple):
-    """`path` is the field that breaks it, else the hop. `needs` are the fields that would decide."""
+    """The state of a guarantee at one hop of a flow, such as a call or a consumer.
+
+    `path` points at the field that breaks it, or otherwise at the hop. `needs` lists the unset fields that would
+    decide.
+    """
 
     state: State
     hop: str
@@ -29,7 +33,10 @@ class HopRow(NamedTuple):
 
 
 class GuaranteeRow(NamedTuple):
-    """`flow` is the entry in a system without flows, and the system where it concerns no flow."""
+    """The state of one required capability in one flow.
+
+    `flow` is the entry point's name in a system without flows, and the system's name if no flow is involved.
+    """
 
     state: State
     system: str
@@ -54,6 +61,7 @@ def _guarantee_row(verdict: Verdict) -> GuaranteeRow:
         dict.fromkeys(_hop_row(hop, verdict) for hop in verdict.hops), key=lambda hop: STATES.index(hop.state)
     )
     flow = required.at.name if verdict.entrance is None else verdict.entrance.entry.name
+    # A capability with a parameter, such as `FaultTolerance(2)`, is shown as written.
     label = str(given(required.at.spec.requires)[required.index]) if required.figure else required.capability
     return GuaranteeRow(verdict.state, required.at.system.name, flow, label, tuple(hops))
 

@@ -50,6 +50,7 @@ def with_changes(claims: Iterable[Obligation]) -> Iterator[Obligation]:
     @cache
     def manifest_at_proof(file: str, date: str) -> Any:
         """Return the manifest's data from the commit that added the date, or None if it is not committed."""
+        # Versions are newest first, so the last one in this run is the commit that added the date.
         texts = list(takewhile(lambda text: date.encode() in text, versions(file)))
         return load(texts[-1], file).document.data if texts else None
 

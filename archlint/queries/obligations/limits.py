@@ -18,10 +18,11 @@ USUAL_SUCCESS = 0.99
 
 @dataclass(frozen=True, slots=True)
 class PassCriteria:
-    """The share `success` of all requests succeeds, and `latencies` hold: percentiles with their seconds.
+    """The success rate and the (percentile, seconds) latency limits that an experiment must meet.
 
-    They count from `after` seconds on. With `may_fail`, an error is an answer too. With an `outage`, all that counts is
-    that requests fail for no more seconds. `delay` is the seconds by which a dependency is slowed.
+    They apply after a grace period of `after` seconds. With `may_fail`, an error response counts as a success. If
+    `outage` is set, the only criterion is that requests fail for at most that many seconds. `delay` is the latency in
+    seconds that is added to a dependency.
     """
 
     success: float = 1.0

@@ -64,7 +64,7 @@ def owner_of(component: Component, analyses: Analyses) -> str:
 
 
 def pause_steps(unhandled: Iterable[Unhandled], lost: Container[str]) -> Iterator[RecoveryStep]:
-    """Yield a step for each running consumer whose messages would use up their deliveries."""
+    """Yield a step to pause each running consumer whose messages would exhaust their delivery attempts."""
     for messages in unhandled:
         is_retried = any(deadline.limit == "deliveries" for deadline in messages.deadlines)
         if is_retried and messages.consumer not in lost:
@@ -152,8 +152,8 @@ def _restart_step(component: Component, commands: Commands, owner: str) -> Itera
     if keeps_disk or not must_keep_data(component):
         yield with_command(commands, step, "restart")
     else:
-        can_state = hasattr(component.spec, "disk") and commands.knows("restart")
-        yield replace(step, needs="`disk.persistent`" if can_state else "")
+        field_would_help = hasattr(component.spec, "disk") and commands.knows("restart")
+        yield replace(step, needs="`disk.persistent`" if field_would_help else "")
 
 
 def _restart_is_risky(component: Component) -> bool:

@@ -63,7 +63,7 @@ def growth(components: list[Component], request: Request, trials: Trials[str]) -
 
 
 def _with_harms_alone(result: ScalingLimits, harms: Callable[[Counts], list[ReportedFinding]]) -> ScalingLimits:
-    """Return the result with the finding that each unsafe count causes if no other service grows."""
+    """Retest each unsafe count with only that service scaled. If it passes, add it to `only_with_others`."""
     unsafe = dict(result.unsafe)
     harmless = set()
     for service, (count, _) in result.unsafe.items():

@@ -53,6 +53,7 @@ def chance_text(chance: float) -> str:
 def round_interval(ends: tuple[float, float], target: float | None) -> RoundedAvailability:
     """Round an interval of availability to a range, or to a single value if the other end adds nothing."""
     lowest, highest = ends
+    # A lower end of 0 says nothing, so show only the upper bound.
     if not lowest:
         return _round_upper_bound(highest, target)
     low = round_near_target(lowest, target)
@@ -81,6 +82,7 @@ def round_near_target(value: float, target: float | None) -> RoundedAvailability
 
 
 def _round_upper_bound(value: float, target: float | None) -> RoundedAvailability:
+    """Return the availability as "at most X%", or "under X%" if rounding would hide that it misses the target."""
     if _rounds_up_to(value, target):
         return RoundedAvailability(_rounded_percent(value), Bound.UNDER)
     rounded = round_near_target(value, target)
@@ -89,6 +91,7 @@ def _round_upper_bound(value: float, target: float | None) -> RoundedAvailabilit
 
 
 def _rounds_up_to(value: float, target: float | None) -> bool:
+    """Return whether the value misses the target but is displayed as the same percentage."""
     if target is None:
         return False
     return _rounded_percent(value) == _rounded_percent(target) and exceeds(1 - value, 1 - target)
@@ -121,5 +124,5 @@ def _format_percent(percent: float) -> str:
 
 def round_up_availability(value: float) -> float:
     """Round an availability up to the digits that `nines` shows, so that the displayed value is enough."""
-    digit = 10.0 ** (math.floor(math.log10(max(1 - value, 1e-12))) - 1)
-    return 1 - math.floor((1 - value) / digit + 1e-6) * digit
+    last_digit_step = 10.0 ** (math.floor(math.log10(max(1 - value, 1e-12))) - 1)
+    return 1 - math.floor((1 - value) / last_digit_step + 1e-6) * last_digit_step

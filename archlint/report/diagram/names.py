@@ -63,7 +63,7 @@ def cut_middle(text: str, room: float, size: float) -> str:
 
 
 def _shorten_around(name: str, offset: int, room: float, size: float) -> str:
-    """Shorten a name to its start and the word that contains the offset `offset`."""
+    """Shorten a name to its start and the word that contains the character at `offset`."""
     word_start = max(offset - 3, *(name.rfind(mark, 0, offset) + 1 for mark in "-_./ "))
     start = _prefix_that_fits(name[:word_start], room / 3, size)
     start += GAP if len(start) < word_start else ""

@@ -75,7 +75,7 @@ def stale_origin_lines(audit: OriginAudit, *, lists_all: bool) -> Iterator[str]:
 
 
 def review_counts(notes: Sequence[CodeNote]) -> list[str]:
-    """Return the non-zero counts of a change's notes on code, such as "2 code changes to review"."""
+    """Return the non-zero counts of a change's code notes, such as "2 places in the code to check"."""
     to_review = sum(note.needs_review for note in notes)
     confirmed = sum(note.kind == "confirmed" for note in notes)
     counts = [f"{counted(to_review, 'place')} in the code to check"] if to_review else []

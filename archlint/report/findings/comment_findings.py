@@ -52,16 +52,17 @@ class Findings:
         The first groups are shown in full. Further ones get a line each, and the last are counted.
         """
         blocks = list(first_that_fit(min(room, _ROOM_FOR_WHOLE_FINDINGS), map(self._full_block, groups)))
-        whole = groups[: len(blocks)]
+        shown_in_full = groups[: len(blocks)]
         rest = groups[len(blocks) :]
         if lines := list(first_that_fit(room - size_of(blocks), map(self._line, rest))):
             blocks.append(f"Other findings:\n\n{bullets(lines)}")
         if left_out := len(rest) - len(lines):
             count = counted(left_out, "finding")
             blocks.append(f"{count} not shown, none more severe than these (`--format concise` lists all).")
-        return blocks, {edit for group in whole for edit in self._edits_named_by(group)}
+        return blocks, {edit for group in shown_in_full for edit in self._edits_named_by(group)}
 
     def _full_block(self, group: Fold) -> str:
+        """Return a finding's title and message, followed by bullets for its cause, fix, repeats and suppression."""
         finding = group.finding
         text = self._writer.text
         items = self._cause_sentences(group)
@@ -99,7 +100,7 @@ class Findings:
         return "\n  - ".join([line, *self._repeats(group, with_fixes=False)])
 
     def _repeats(self, group: Fold, *, with_fixes: bool) -> list[str]:
-        """Return an item for each repeat that may need its own fix. A fix that differs only in names is said once."""
+        """Return a list item for each same-cause finding that may need its own fix. Similar fixes are shown once."""
         items = []
         shown_fixes = {kind_of_fix(group.finding)}
         for repeat in separate_repeats([group.finding, *group.others]):
@@ -123,21 +124,21 @@ class Findings:
         return f"{self._place(finding)} ({self._writer.text(subject)})" if subject else self._place(finding)
 
     def _ways_to_accept(self, group: Fold) -> list[str]:
-        """Return what to write to accept all findings of the group. An ignore for several lines is said once."""
+        """Return sentences on how to suppress the group's findings. Lines that need the same comment share one."""
         text = self._writer.text
         places_by_comment: dict[str, dict[str, None]] = {}
-        others: dict[str, None] = {}
+        other_advice: dict[str, None] = {}
         for finding in (group.finding, *group.others):
             if ignore := _single_line_ignore(finding):
                 places_by_comment.setdefault(ignore.comment, {})[text(f"{ignore.file}:{ignore.line}")] = None
             elif finding.how_to_accept:
-                others[text(finding.how_to_accept)] = None
-        ways = []
+                other_advice[text(finding.how_to_accept)] = None
+        sentences = []
         for comment, places in places_by_comment.items():
             lines = listed(cut(_ROOM_FOR_LINES_TO_IGNORE, list(places), rest="{:,} more"))
             each_of = "each of " if len(places) > 1 else ""
-            ways.append(f"To suppress it, add this above {each_of}{lines}: {code_of(comment)}.")
-        return cut(_ROOM_FOR_IGNORES, [*ways, *others])
+            sentences.append(f"To suppress it, add this above {each_of}{lines}: {code_of(comment)}.")
+        return cut(_ROOM_FOR_IGNORES, [*sentences, *other_advice])
 
     def _cause_sentences(self, group: Fold) -> list[str]:
         causes = list(dict.fromkeys(self._causes(group)))
@@ -157,7 +158,7 @@ class Findings:
                 yield self._writer.text(words) + place
 
     def _listed_edit(self, edit: Edit, finding: ReportedFinding) -> ListedEdit | None:
-        """Return the edit of the system that a finding's edit means, or None if that is not certain."""
+        """Return the entry in the change's edit list that matches a finding's edit, or None unless exactly one does."""
         candidates = self._edits_by_line.get((edit.file, edit.line), [])
         names = set(split_route(edit.name))
         tests: tuple[Callable[[ListedEdit], bool], ...] = (

@@ -26,8 +26,9 @@ class Writer:
 
     def __init__(self, report: Report) -> None:
         self._report = report
-        # A name such as `terraform` may also be a word of the sentence.
+        # Skip names without a dot or slash, because one such as `terraform` may also be an ordinary word.
         names = sorted((name for name in report.locations if re.search(r"[./\\]\w", name)), key=len, reverse=True)
+        # `(?!)` never matches. The full pattern captures a file name and its optional `:line:column`.
         any_name = "|".join(map(re.escape, names)) or "(?!)"
         self._file = re.compile(rf"(?<![\w./\\-])({any_name})((?::\d+){{0,2}})(?![\w/\\-]|\.\w)")
 
@@ -36,8 +37,10 @@ class Writer:
 
     def text(self, text: str) -> str:
         """Return plain text as markdown, with each file of the run as code."""
+        # `split` puts the code spans at the odd indexes.
         parts = _CODE.split(visible(text))
         written = (self._code(part) if index % 2 else self._prose(part) for index, part in enumerate(parts))
+        # Escape a leading `-`, `+` or `1.`, which would start a list.
         return _LIST_SIGN.sub(r"\g<0>\\", "".join(written).lstrip())
 
     def _prose(self, text: str) -> str:
@@ -49,7 +52,7 @@ class Writer:
         return "".join(written)
 
     def _code(self, code: str) -> str:
-        """Return code without the paths of this machine. Other paths stay: a command runs where archlint ran."""
+        """Return a code span with absolute paths made relative to the repository. Others stay, so commands work."""
 
         def portable(match: re.Match[str]) -> str:
             return self._report.location_of(match[1]) + match[2] if os.path.isabs(match[1]) else match[0]
@@ -59,6 +62,7 @@ class Writer:
 
 def text_of(text: str) -> str:
     """Return plain text as markdown: text in backticks stays code, and all other markup is escaped."""
+    # `split` puts the code spans at the odd indexes.
     parts = _CODE.split(visible(text))
     return "".join(part if index % 2 else _escape_except_urls(part) for index, part in enumerate(parts))
 
@@ -75,6 +79,7 @@ def table_row(cells: Iterable[str]) -> str:
 
 
 def _escape_except_urls(text: str) -> str:
+    # `split` puts the URLs at the odd indexes.
     parts = _URL.split(text)
     return "".join(_autolink(part) if index % 2 else _escape_markup(part) for index, part in enumerate(parts))
 

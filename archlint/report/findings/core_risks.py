@@ -30,6 +30,7 @@ def worst_core_risks(findings: Iterable[ReportedFinding]) -> list[ReportedFindin
 
 
 def _is_core_risk(finding: ReportedFinding) -> bool:
+    """Return whether a finding is a harmful duplicate write, single point of failure or hot partition."""
     if not finding.harm or is_practice(finding):
         return False
     if is_single_point(finding) or Trait.PARTITION_LOAD in finding.traits:

@@ -66,7 +66,7 @@ def fold_findings(findings: Iterable[ReportedFinding]) -> tuple[Fold, ...]:
 
 
 def fold_worst_first(findings: Iterable[ReportedFinding]) -> tuple[Fold, ...]:
-    """Return the same folds in the order of the default format."""
+    """Return the findings folded by cause: manifest errors first, then the others from worst to mildest."""
     errors, others = split_manifest_errors(distinct_findings(findings, one_fix_resolves))
     return _folds([*errors, *rank_findings(others)])
 
@@ -123,10 +123,11 @@ def separate_repeats(findings: Sequence[ReportedFinding]) -> list[ReportedFindin
 
 
 def _once_per_shared_line(repeats: Iterable[ReportedFinding]) -> Iterable[ReportedFinding]:
-    """Return the repeats, with only the first of those that get a shared value from one line, such as a default."""
+    """Return the repeats, keeping only one for each line that supplies a shared value, such as a default."""
     first: dict[object, ReportedFinding] = {}
     for repeat in repeats:
         cause = shared_value_cause(repeat)
+        # A repeat without a shared value gets a unique key, so it is always kept.
         first.setdefault((cause, repeat.file, repeat.place) if cause else id(repeat), repeat)
     return first.values()
 

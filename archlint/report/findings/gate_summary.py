@@ -72,6 +72,7 @@ def accepted_by_change(report: Report) -> list[tuple[ReportedFinding, str]]:
         for finding in report.newly_accepted
         if finding.suppressed
     }
+    # `distinct_findings` drops suppressed findings, so clear that mark first.
     findings = distinct_findings(replace(finding, suppressed=None) for finding in report.newly_accepted)
     return [(finding, reasons[finding.fingerprint, finding.order]) for finding in findings]
 
@@ -85,7 +86,7 @@ def waiver_lines(report: Report, since: Since) -> Iterator[str]:
 
 
 def noted_waivers(report: Report, since: Since) -> Iterator[tuple[DatedWaiver, str]]:
-    """Yield each waiver that the change prolongs, and each that has expired and is no finding, with its line."""
+    """Yield (waiver, text) for each waiver that the change extends, or that has expired without a finding."""
     for waiver in since.prolonged_waivers:
         dates = f"now expires on {waiver.until} instead of {waiver.until_before}"
         yield waiver, f"Extended: {_waiver_text(waiver)} {dates}. Reason: {waiver.reason or 'none'}"
@@ -108,6 +109,7 @@ def _waiver_text(waiver: DatedWaiver) -> str:
 
 def accepted_worse(since: Since) -> tuple[ReportedFinding, ...]:
     """Return the findings that were accepted earlier and are now worse, one for each cause."""
+    # `distinct_findings` drops suppressed findings, so clear that mark first.
     return distinct_findings(replace(finding, suppressed=None) for finding in since.accepted_worse)
 
 
@@ -132,7 +134,7 @@ def revealed_findings(since: Since) -> list[tuple[ReportedFinding, str]]:
 
 
 def _worst_first(revealed: Iterable[ReportedFinding]) -> list[ReportedFinding]:
-    """Return one warning or error for each cause."""
+    """Return one warning or error for each cause, the most urgent first, including suppressed ones."""
     serious = (replace(finding, suppressed=None) for finding in revealed if finding.severity >= Severity.WARNING)
     return sorted(distinct_findings(serious), key=by_urgency)
 

@@ -61,12 +61,12 @@ def _with_touched_fields(report: Report) -> Report:
 
 
 def _has_subject(field: str) -> bool:
-    """Return whether the line "Not checked" has a word for the field."""
+    """Return whether the field belongs to a subject, such as "backups", that the "Not checked" line can name."""
     return field.removeprefix(f"{_link_in(field)}.") in subjects_by_field()
 
 
 def _touched_part(edit: ListedEdit) -> tuple[str, str, str]:
-    """Return the system, the component or flow, and the link of that component, if the edit is of one."""
+    """Return (system, component or flow, link) for an edit. The link is a step such as `calls[db]`, or ""."""
     link = _link_in(edit.path)
     return edit.system, route_steps(edit.path)[1] if link else edit.owner, link
 
@@ -147,7 +147,7 @@ def _fields_by_owner(missing: Sequence[MissingFields]) -> Iterator[MissingFields
             name = f"{system}/{name}"
         elif has_several_systems and kind != "system":
             kind = f"{system}/{kind}"
-        # Each text is searched alone: in a sentence, a component named `auth` would hide the words after it.
+        # Redact each text separately, or the words after a component named `auth` would look like a secret.
         yield MissingFields(system, without_credentials(name), outermost(map(without_credentials, fields)), kind=kind)
 
 

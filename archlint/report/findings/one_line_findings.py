@@ -24,7 +24,7 @@ _FEWEST_REPEAT_LINES = 3
 
 
 def short_lines(findings: Sequence[ReportedFinding], options: RenderOptions) -> Iterator[str]:
-    """Yield the lines of these findings, which are ranked. The gate adds their causes and ignores."""
+    """Yield a summary line for each ranked finding, followed by any edits, repeats and advice on suppressing it."""
     is_crowded = sum(1 + len(finding.repeats) for finding in findings if finding.severity > INFO) > MOST_LISTED
     for first, *others in _groups(findings):
         yield from _entry(first, len(others), options)
@@ -71,7 +71,11 @@ def _needs_extra_ignores(findings: Sequence[ReportedFinding]) -> bool:
 
 
 def _groups(findings: Sequence[ReportedFinding]) -> Iterator[list[ReportedFinding]]:
-    """Yield the findings for each line: one each, or one rule each from the severity that overflows the list."""
+    """Yield the groups of findings that share an output line, the most severe first.
+
+    Each finding gets its own line until a severity takes the total above `MOST_LISTED`. From that severity on, findings
+    are grouped by rule.
+    """
     count = 0
     for severity in reversed(Severity):
         of_severity = [finding for finding in findings if finding.severity == severity]

@@ -84,7 +84,7 @@ def grouped(questions: Iterable[Question]) -> list[list[Question]]:
 
 
 def _fitting_count(groups: Sequence[Sequence[Question]], room: int) -> int:
-    """Return how many of the groups fit. A long one is cut before it displaces another question."""
+    """Return how many question groups fit in `room` lines if each shows only the minimum of answer lines."""
     count = min(len(groups), MOST_QUESTIONS)
     while count > FEWEST_QUESTIONS and _size(groups[:count], _FEWEST_ANSWERS) > room:
         count -= 1
@@ -92,7 +92,10 @@ def _fitting_count(groups: Sequence[Sequence[Question]], room: int) -> int:
 
 
 def _answer_limit(groups: Sequence[Sequence[Question]], room: int) -> int:
-    """Return the most answer lines per question. A cut costs the user another run, so one long group may overflow."""
+    """Return the maximum number of answer lines to show per question.
+
+    Hidden lines cost the user another run, so the total may exceed `room` by the extra lines of one long question.
+    """
     allowed = max(room + _MOST_ANSWERS - _FEWEST_ANSWERS, _LEAST_ROOM)
     limits = range(_FEWEST_ANSWERS, _MOST_ANSWERS + 1)
     return max((limit for limit in limits if _size(groups, limit) <= allowed), default=_FEWEST_ANSWERS)
@@ -103,7 +106,7 @@ def _size(groups: Sequence[Sequence[Question]], most_answers: int) -> int:
 
 
 def _answers_size(group: Sequence[Question]) -> int:
-    """Return the room for the answer lines. If their thresholds differ, each takes another line."""
+    """Return the lines that a group's answers take, including a comment for each threshold if those differ."""
     thresholds = [question.in_short for question in group]
     comments = sum(map(bool, thresholds)) if len(set(thresholds)) > 1 else 0
     return len(group) + comments

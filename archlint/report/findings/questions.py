@@ -47,6 +47,7 @@ def change_question_lines(report: Report, options: RenderOptions) -> list[str]:
 
 
 def _first_questions(report: Report, asked: ShownQuestions, options: RenderOptions) -> list[str]:
+    """Return the section with the questions that fit on the screen, and how to answer them."""
     names_files = len(_manifests(report, asked.questions)) > 1
     lines = [paint(_HEADING, "strong", options.color)]
     for group in asked.groups:
@@ -61,6 +62,7 @@ def _first_questions(report: Report, asked: ShownQuestions, options: RenderOptio
 
 
 def _all_questions(report: Report, asked: ShownQuestions, options: RenderOptions) -> list[str]:
+    """Return the selected questions, then all others under their own heading, and how to answer them."""
     first = [question for group in asked.groups for question in group]
     shown = {(question.system, question.path) for question in first}
     others = [question for question in report.questions if (question.system, question.path) not in shown]
@@ -116,7 +118,7 @@ def _answer_lines(question: Question, comment: str, options: RenderOptions) -> I
 
 
 def _manifests(report: Report, questions: Iterable[Question]) -> set[str]:
-    """Return the manifests that take the answers."""
+    """Return the manifest files that the answers belong in. A run without a manifest has none."""
     return set() if report.drafted else {question.file for question in questions}
 
 

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 
 def rank_findings(findings: Iterable[ReportedFinding]) -> list[ReportedFinding]:
-    """Return the findings, the worst first. What can fail a run comes first, also if it is only about the manifest."""
+    """Return the findings by severity, then by urgency. Severity wins even for findings about the manifest itself."""
     return sorted(findings, key=lambda finding: (-finding.severity, by_urgency(finding)))
 
 

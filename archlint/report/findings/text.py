@@ -88,7 +88,10 @@ def render(report: Report, options: RenderOptions) -> str:
 
 
 def _fitting(longer: _Selection, usual: _Selection, room: int, options: RenderOptions) -> _Selection | None:
-    """Return the selection that fits, or None. Findings that fail the run stay whole even on a very long screen."""
+    """Return `longer` if it fits in `room` lines, otherwise `usual` if it nearly fits, or None.
+
+    `usual` may have any size if all the findings that it shows in full fail the run.
+    """
     if longer.size <= room:
         return longer
     if usual.size <= room + _MOST_OVERFLOW or all(fails_run(finding, options.fail_on) for finding in usual.whole):
@@ -97,20 +100,20 @@ def _fitting(longer: _Selection, usual: _Selection, room: int, options: RenderOp
 
 
 def _size_of_other_parts(report: Report, errors: Sequence[ReportedFinding], unproven: int) -> int:
-    """Return the room for what was read, the errors of manifests, and the findings that can't be verified."""
+    """Return the estimated lines for the header, the manifest errors and `unproven` unverifiable findings."""
     header = 0 if report.inventory is None else _HEADER_SIZE
     return header + sum(map(_size_of_whole, errors)) + _SENTENCE_SIZE * unproven
 
 
 def _size_of_whole(finding: ReportedFinding) -> int:
-    """Return the lines that a finding with so many fixes, cautions and notes typically takes at 100 columns."""
+    """Estimate the lines that a finding takes in full at 100 columns, from its fixes, cautions and notes."""
     sentences = sum(1 + len(choice.precautions) for choice in choices_of(finding))
     notes = len(list(grounds(finding))) + len(separate_repeats([finding]))
     return _FINDING_SIZE + _SENTENCE_SIZE * sentences + notes
 
 
 def _select(report: Report, findings: Sequence[ReportedFinding], most_whole: int, options: RenderOptions) -> _Selection:
-    """Return the worst findings of different checks to show whole, and the others to list."""
+    """Choose up to `most_whole` findings to show in full, one per check, and those to list on one line each."""
     # An info finding about an edit counts as urgent, because its summary doesn't say what to check.
     of_changes = report.codes_visiting(*CHANGE_SUBJECTS) if report.since else ()
     urgent = [finding for finding in findings if _is_urgent(finding, options) or finding.code in of_changes]

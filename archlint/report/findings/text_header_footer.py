@@ -100,7 +100,7 @@ def _change_and_assumptions(report: Report) -> Iterator[str]:
 
 
 def _not_checked(report: Report, options: RenderOptions) -> list[str]:
-    """Return what the verdict says nothing about: in one sentence, or with `show_unknown` in full."""
+    """Return the lines on missing fields and unchecked limits: a sentence, or all of them with `show_unknown`."""
     if not options.show_unknown:
         return not_checked_in_short(report, options.columns)
     limits = (line for text in uncompared_lines(report) for line in _paragraph(text, options))
@@ -108,7 +108,7 @@ def _not_checked(report: Report, options: RenderOptions) -> list[str]:
 
 
 def _not_read(report: Report) -> Iterator[str]:
-    """Yield the productions and files that the verdict says nothing about."""
+    """Yield lines on the production environments and files that were not read."""
     if report.inventory is None:
         return
     from archlint.report.inventory import unchecked_production_lines, what_was_not_read
@@ -171,7 +171,10 @@ def _findings_in_short(report: Report, fail_on: str) -> str:
 
 
 def _without_objective(report: Report) -> str:
-    """Return a remark for a live manifest whose findings are all information, and that is asked for its objective."""
+    """Return "; no SLO is set" if all findings are `info` and the first questions ask for an SLO, or "".
+
+    It only applies to a live manifest, which is one that reads deployment files.
+    """
     is_live = report.inventory is not None and not report.drafted
     if not is_live or {finding.severity for finding in report.findings} != {INFO}:
         return ""
