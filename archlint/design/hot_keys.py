@@ -91,6 +91,7 @@ class KeyTrials:
 
     @cached_property
     def _without_hot_key(self) -> set[tuple[object, ...]]:
+        """Return the identities of the findings that the design has even when no key is hot."""
         return set(map(_identity, self._raised_at(0.0)))
 
     def _raised_at(self, share: float) -> list[Raised]:

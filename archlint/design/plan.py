@@ -136,7 +136,7 @@ class Plan:
 
     @property
     def delivery(self) -> float:
-        """Return the seconds from a write to an open connection, as the sum of the p99 of each step."""
+        """Return the seconds until a write is pushed to a connected client, as the sum of each step's p99."""
         broker = QUEUED if self.log is None else 2 * self.offers.latency("msk").p99
         return self.p99 + RELAY + broker + self.load.fan_out * BATCHED_CPU_SHARE * HANDSHAKE + PUSHED
 
@@ -163,6 +163,7 @@ class Plan:
     @property
     def rto(self) -> float:
         """Return the seconds until the design serves again after the largest loss that it is built for."""
+        # Losing the only zone means restoring a backup.
         if len(self.layout.places) == 1:
             return self.restore + 600.0
         store = self.choice.store
@@ -223,6 +224,7 @@ class Planner:
         """Return the plan of a choice for this planner's load: the size of each part, the latencies and the cost."""
         load = self._loads[choice.streamed]
         layout = choice.layout
+        # Keep only the options that affect the datastore, so that more choices share its cached size.
         store_choice = Choice(
             layout, choice.store, choice.reads, homed=choice.homed, keys=choice.keys, extra_standby=choice.extra_standby
         )
@@ -281,25 +283,30 @@ class Planner:
         load = self.load
         cloud = self.offers.cloud
         bill = self.offers.bill
-        month = self.load.mean_share * MONTH
+        peak_to_monthly = self.load.mean_share * MONTH
         cdn = cloud.cdn.seller
         objects = cloud.objects.seller
-        pages = (load.reads + load.pages) * month if edge else 0.0
+        page_requests = (load.reads + load.pages) * peak_to_monthly if edge else 0.0
         if serverless:
             traffic = sum(
-                bill(product.seller, "requests", load.peak * month)
+                bill(product.seller, "requests", load.peak * peak_to_monthly)
                 for product in (cloud.functions, cloud.gateway)
                 if product
             )
         else:
-            traffic = bill(cloud.balancer.seller, "data", load.peak * load.record * month)
-        traffic += bill(cdn, "requests", pages) + bill(cdn, "data", pages * load.record)
-        traffic += bill(cdn, "requests", load.downloads * month) + bill(cdn, "data", load.downloads * load.file * month)
+            traffic = bill(cloud.balancer.seller, "data", load.peak * load.record * peak_to_monthly)
+        traffic += bill(cdn, "requests", page_requests) + bill(cdn, "data", page_requests * load.record)
+        traffic += bill(cdn, "requests", load.downloads * peak_to_monthly) + bill(
+            cdn, "data", load.downloads * load.file * peak_to_monthly
+        )
         storage = bill(objects, "storage", load.files) + bill(objects, "storage", load.cold, cloud.cold[1])
-        return traffic + storage + bill(objects, "writes", load.uploads * month)
+        return traffic + storage + bill(objects, "writes", load.uploads * peak_to_monthly)
 
     def _compute_transfer_cost(self, layout: RegionLayout) -> float:
-        """Return the least USD a month for transfer: each write to every other region, each record once to any zone."""
+        """Return the minimum monthly cost of data transfer in USD.
+
+        With several regions, each write is sent to every other region. With one, each request goes to a random zone.
+        """
         load = self.load
         price = self.offers.price
         between_regions = load.store_writes * (len(layout.regions) - 1) * price(None, "to-region")
@@ -332,6 +339,7 @@ class Planner:
         """Return the mean seconds that a request spends in an instance: its own work and the calls it waits for."""
         load = self.load
         writing = self.offers.latency("msk").mean if choice.streamed else load.queries * write.mean
+        # An external's mean latency is taken to be a quarter of its p99.
         waits = math.fsum(external.p99 / 4 for external in self.asked.waited) * load.calling
         waits += load.searches * search_latency(load).mean
         return load.processor + (load.writes * writing + load.store_reads * read.mean + waits) / load.peak
@@ -343,6 +351,7 @@ class Planner:
         load = self.load
         queries = math.ceil(load.queries)
         read_latencies = (read, self.offers.latency("elasticache")) if choice.cached else (read,)
+        # Each flow is its rate and the latencies of the calls that its requests make.
         flows = (
             (load.writes, (self.offers.latency("msk") if choice.streamed else in_sequence(write, queries),)),
             (load.reads, tuple(in_sequence(answer, queries) for answer in read_latencies)),
@@ -409,18 +418,18 @@ class Planner:
     def _store_latencies(self, choice: Choice, size: StoreSize) -> tuple[Latency, Latency]:
         """Return the latency of a write and of a read of the store, as the farthest region sees them."""
         store = choice.store
-        (home, *others) = choice.layout.regions
+        (home, *other_regions) = choice.layout.regions
         replication = "none"
         if size.copies != 1:
             replication = "sync" if store.leader else "quorum"
         write = self.offers.latency(store.technology, replication)
         read = self.offers.latency(store.technology)
-        if not others or choice.homed or store.writes == "anywhere":
+        if not other_regions or choice.homed or store.writes == "anywhere":
             return write, read
-        trips = sorted(self.offers.round_trip(home, other) for other in others)
-        to_leader = trips[-1]
-        to_copy = 0.0 if choice.lags else trips[0]
-        return write.farther(to_leader + to_copy), read if choice.from_replicas else read.farther(to_leader)
+        round_trips = sorted(self.offers.round_trip(home, other) for other in other_regions)
+        to_leader = round_trips[-1]
+        to_nearest_replica = 0.0 if choice.lags else round_trips[0]
+        return write.farther(to_leader + to_nearest_replica), read if choice.from_replicas else read.farther(to_leader)
 
     def _staff_work(self, choice: Choice, size: StoreSize) -> Iterator[tuple[str, float]]:
         """Yield each kind of operating work that the design needs, with the number of engineers that it takes."""

@@ -34,7 +34,7 @@ MAX_BUSY = 0.69
 
 @dataclass(frozen=True, slots=True)
 class FleetSize:
-    """`fewest` to `count` machines of one kind, each of which serves `each` a second."""
+    """A fleet that scales from `fewest` to `count` machines of one type. One serves `each` requests per second."""
 
     machine: Price
     fewest: int
@@ -49,6 +49,7 @@ class FleetSize:
 
 def target_utilisation(vcpu: float) -> float:
     """Return the share of its processors that a machine may use at peak."""
+    # The headroom formula is from Netflix's capacity planner. Small machines need more to keep latency low.
     return max(0.25, 1 - 0.712 / vcpu**0.448)
 
 
@@ -69,7 +70,7 @@ def count_after_loss(count: int, groups: int) -> int:
 
 @dataclass(frozen=True, slots=True)
 class Spread:
-    """At least `least` instances, evenly over `places`, in `groups` of which one may be lost."""
+    """At least `least` instances over `places` zones, in `groups` failure domains of which one may be lost."""
 
     groups: int
     places: int
@@ -129,7 +130,7 @@ class Demand:
     of_one_key: float = 0.0
 
     def shards_for(self, even: float) -> float:
-        """Return the shards that leave room for the busiest key, where `even` shards are enough for even keys."""
+        """Return the shards needed with the busiest key, given that `even` shards are enough for a uniform load."""
         # Its shard gets that key, and an even part of the others. If the key alone is too much, no number helps.
         left_for_others = max(0.25, 1 - even * self.of_one_key)
         return max(even, even * (1 - self.of_one_key) / left_for_others)
@@ -170,17 +171,17 @@ def size_with_leader(
     serving: int = 1,
     max_bytes: float = MAX_NODE_BYTES,
 ) -> StoreSize:
-    """Return the size of a store on this machine, in which one node of a shard takes writes and `serving` read.
+    """Return the size of a datastore whose shards have one writer, and `serving` nodes that answer reads.
 
     `rates` are the writes and the reads a second of one node. `max_bytes` is the data limit of a node.
     """
     writes, reads_per_node = rates
     reads = reads_per_node * serving
-    by_load = (demand.writes / writes + demand.reads / reads) / min(
+    shards_for_load = (demand.writes / writes + demand.reads / reads) / min(
         MAX_BUSY, target_utilisation(sustained_vcpu(machine))
     )
-    by_data = demand.data * max(demand.hot / (machine.memory or math.inf), DISK_HEADROOM / max_bytes)
-    shards = ceil_to_multiple(max(demand.shards, demand.shards_for(by_load), by_data))
+    shards_for_data = demand.data * max(demand.hot / (machine.memory or math.inf), DISK_HEADROOM / max_bytes)
+    shards = ceil_to_multiple(max(demand.shards, demand.shards_for(shards_for_load), shards_for_data))
     disk = rounded_disk(demand.data * DISK_HEADROOM / shards)
     return StoreSize(machine, shards * copies, shards, copies, shards * reads, shards * writes, disk)
 

@@ -75,7 +75,7 @@ def stored_bytes(store: Store, load: Workload) -> float:
 
 
 def ordered_nodes(choice: Choice, size: StoreSize) -> int:
-    """Return the number of nodes that the owners order."""
+    """Return the number of nodes to provision, as the provider counts them."""
     uses_majority = choice.store.sold == "nodes" and choice.store.writes == "majority"
     # Over several regions, one ordered node of Spanner includes all its copies.
     return size.nodes // size.copies if uses_majority and choice.layout.is_wide else size.nodes
@@ -87,12 +87,12 @@ def provisioned_units(choice: Choice, load: Workload) -> int:
     regions = len(choice.layout.regions)
     # Each region takes all writes, and its share of the reads with one region lost.
     reads = demand.reads / max(1, regions - 1)
-    write = request_units(1, 0, load.record)
-    read = request_units(0, 1, load.record)
-    mean = demand.writes * write + reads * read
+    units_per_write = request_units(1, 0, load.record)
+    units_per_read = request_units(0, 1, load.record)
+    mean = demand.writes * units_per_write + reads * units_per_read
     # Each partition is throttled alone, so leave room for four standard deviations of its load in a second.
     partitions = cosmos_partitions(load)
-    deviation = math.sqrt(partitions * (demand.writes * write**2 + reads * read**2))
+    deviation = math.sqrt(partitions * (demand.writes * units_per_write**2 + reads * units_per_read**2))
     # All partitions get the same units, so each gets what that of the busiest key needs.
     mean *= 1 + (partitions - 1) * load.hottest / choice.split
     return ceil_to_multiple(max(400, mean / MAX_BUSY, mean + 4 * deviation), 100)
@@ -104,7 +104,7 @@ def cosmos_partitions(load: Workload) -> int:
 
 
 def load_for_store(load: Workload) -> Workload:
-    """Return the workload without the parts that no store depends on."""
+    """Return the workload without the capabilities and assumptions that don't affect the datastore's size."""
     # The search for a conflict sizes the same store again and again, and this lets the cache find it.
     return replace(load, needs=load.needs & {"HorizontalScale", "ElasticScale", "FaultTolerance"}, assumptions=())
 
@@ -209,6 +209,7 @@ def _usage_cost(choice: Choice, load: Workload, offers: Offers) -> float:
     used = {"writes": regions * writes, "reads": reads, "requests": reads + writes, "data_in": writes * load.record}
     used["storage"] = 0.0 if has_disks(choice.store) else regions * load.data
     unit = offers.listed(choice.store.technology, "other") if choice.store.sold == "units" else None
+    # Provisioned request units cost twice as much with several write regions.
     rented = 0.0 if unit is None else unit.of_units(regions * provisioned_units(choice, load)) * min(2, regions)
     bill = partial(offers.bill, choice.store.technology, setting=choice.store.priced_as)
     return rented + math.fsum(bill(pays, amount) for pays, amount in used.items())
@@ -231,6 +232,7 @@ def _sizes_with_leader(choice: Choice, demand: Demand, load: Workload, offers: O
         if is_burstable(machine) and offers.provider == "azure" and (min_copies > 1 or choice.from_replicas):
             continue  # it has no standby and no replicas
         node_rates = rates.of(machine)
+        # ElasticScale means handling 10x the load, so shard if one primary can't take 10x the writes.
         must_split = "ElasticScale" in load.needs and 10 * load.store_writes > 0.99 * node_rates[0]
         split = replace(demand, shards=max(2, demand.shards)) if must_split else demand
         for copies, serving in _copy_options(choice, min_copies):
@@ -337,7 +339,7 @@ def size_index(layout: RegionLayout, load: Workload, offers: Offers) -> StoreSiz
 
 
 def index_staff(size: StoreSize) -> float:
-    """Return the engineers that a search index takes. Whoever runs it, the shards of a large one must be planned."""
+    """Return the engineers needed to plan a large search index's shards, even if it is managed. Up to 12 nodes: 0."""
     return NODE_STAFF * max(0, size.nodes - 12)
 
 

@@ -138,7 +138,7 @@ def visible_in_log(text: str) -> str:
 
 
 def without_line_commands(text: str) -> str:
-    """Escape the first of two colons that begin a line, as a file name can."""
+    """Escape `::` at the start of a line, as in a file name, which GitHub Actions would run as a command."""
     return _LINE_COMMAND.sub(r"\1\\x3a", text) if "::" in text else text
 
 

@@ -137,7 +137,7 @@ def _is_ordered(plan: Plan) -> bool:
 
 
 def partitions(plan: Plan, consumers: ConsumerGroup) -> int:
-    """Return the partitions of a topic: enough for its bytes and brokers, and the same number for each consumer."""
+    """Return a topic's partition count: enough for its throughput and 2 per broker, divisible among consumers."""
     load = plan.load
     by_rate = load.writes * load.most * load.record / (load.partition * MAX_BUSY)
     count = ceil_to_multiple(max(by_rate, 0 if plan.log is None else 2 * plan.log.nodes), consumers.needed)
@@ -150,7 +150,7 @@ def _largest_key_share(consumers: ConsumerGroup) -> float:
 
 
 def drops_key(plan: Plan, consumers: ConsumerGroup) -> bool:
-    """Return whether a topic of a log spreads its messages without their key, because one key is too busy."""
+    """Return whether a Kafka topic is partitioned without a key, because the busiest key is too hot for a consumer."""
     may_drop = plan.log is not None and plan.choice.makes_room and not plan.load.keeps_order
     return may_drop and plan.load.hottest > _largest_key_share(consumers)
 

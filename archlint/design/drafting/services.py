@@ -105,6 +105,7 @@ def store_connections(plan: Plan) -> int:
         _pool_size(plan, name, size.each * rate / load.peak) for name, rate in _flows_to_store(plan).items()
     )
     workers = plan.worker.fewest * _pool_size(plan, "write", plan.worker.each) if plan.worker and load.streamed else 0
+    # A rolling deploy adds 5% more instances, and at least one.
     return (size.count + max(1, size.count // 20)) * per_instance + workers
 
 
@@ -266,6 +267,7 @@ def _queries_value(plan: Plan, batch: int = 1) -> object:
 def _calls_through_cache(plan: Plan, store_call: Fields) -> Iterator[Fields]:
     """Yield the call to the cache, and then the call to the store for the share of reads that miss."""
     read = {"in": ["read"], "access": "read", "timeout": "20ms", "retries": "none", "idempotency": "natural"}
+    # Twice the connections in use at a hold time of 0.5ms, plus a margin.
     connections = 3 + math.ceil(2 * plan.service.each * plan.load.queries * 0.0005)
     # A request with many queries waits for a slow cache once for each of them.
     bulkhead = {"bulkhead": {"max_concurrent": connections}} if plan.load.queries > 1 else {}
@@ -303,6 +305,7 @@ def _bulkhead_size(plan: Plan, external: External) -> int:
 def _breaker(plan: Plan, peak: float) -> Fields:
     """Return the fields of a circuit breaker whose window has enough calls at the mean rate of one instance."""
     rate = peak * plan.load.mean_share / plan.service.count
+    # Long enough for 20 calls, within 10s to 1h.
     seconds = math.ceil(min(3600, max(10, 20 / rate)))
     # The breaker counts the calls of one instance. Half of the calls in the window must be enough.
     min_calls = max(2, min(50, int(rate * seconds / 2)))

@@ -183,6 +183,7 @@ def _connections(plan: Plan) -> Fields | None:
 def _limits(plan: Plan) -> Fields:
     """Return a `limits` field that raises the quotas which the store comes near, or nothing."""
     size = plan.store
+    # A request takes one capacity unit per KiB. `_size_table` sizes on-demand tables at 4x the demand.
     units = 1 + plan.load.record // 1024
     return raised_limits(
         plan,

@@ -57,6 +57,7 @@ def senders(component: Component) -> list[Component]:
     """Return the component and all whose requests or messages reach it, the nearest first."""
     reached = [component]
     seen = {component}
+    # Breadth-first search: `reached` grows during the loop.
     for target in reached:
         for source in _direct_senders(target):
             if source not in seen:
@@ -66,6 +67,7 @@ def senders(component: Component) -> list[Component]:
 
 
 def _direct_senders(target: Component) -> Iterator[Component]:
+    """Yield the components that send to the target. A topic sends to its consumers, against the dependency."""
     yield from (edge.source for edge in target.incoming if edge.kind != "consume")
     yield from (edge.targets[0] for edge in target.outgoing if edge.kind == "consume")
 

@@ -40,12 +40,14 @@ def size_of(part: GraphNode, display: DisplayMode) -> Size:
 
     A longer name is shortened, and the tooltip has all of it.
     """
-    marks = 0.0
+    counts_width = 0.0
     if not display.shows_failure:
-        marks = _marks_width(part) + (8 if part.kind == "broker" else 0)
+        counts_width = _marks_width(part) + (8 if part.kind == "broker" else 0)
     if display.flat:
-        return min(MAX_WIDTH, max(MIN_WIDTH - 24, text_width(part.name) + 26 + marks)), FLAT + lid_height(part.kind)
-    status_width = text_width(_status_text(part, display), 11) + 4 + marks
+        return min(MAX_WIDTH, max(MIN_WIDTH - 24, text_width(part.name) + 26 + counts_width)), FLAT + lid_height(
+            part.kind
+        )
+    status_width = text_width(_status_text(part, display), 11) + 4 + counts_width
     return min(MAX_WIDTH, max(MIN_WIDTH, text_width(part.name) + 20, status_width + 20)), HEIGHT + lid_height(part.kind)
 
 
@@ -104,6 +106,7 @@ def _marks_width(part: GraphNode) -> float:
 
 
 def _draw_finding_counts(part: GraphNode, width: float, y: float) -> Iterator[str]:
+    """Yield the SVG for the warning and error counts with their icons, laid out from the right edge."""
     right = width - (18 if part.kind == "broker" else 10)
     for count, severity in ((part.warnings, "warning"), (part.errors, "error")):
         if count:

@@ -61,9 +61,9 @@ def cards(groups: Groups, max_columns: int) -> list[Card]:
     group_cards = []
     for name, parts in groups.items():
         columns = min(max_columns, math.ceil(len(parts) / ROWS))
-        head = text_width(titles[name], 16) + text_width(_summary_text(parts), SMALL_FONT) + PAD
+        header_width = text_width(titles[name], 16) + text_width(_summary_text(parts), SMALL_FONT) + PAD
         group_cards.append(
-            Card(name, titles[name], parts, columns, max(head, columns * _column_width(parts)) + 2 * PAD)
+            Card(name, titles[name], parts, columns, max(header_width, columns * _column_width(parts)) + 2 * PAD)
         )
     return group_cards
 
@@ -145,6 +145,7 @@ def _draw_target_rows(card: Card) -> Iterator[str]:
     if card.lists:
         yield f'<path class="rule" d="M0 {top + 1:g}h{card.width:g}"/>'
     for number, (style, text) in enumerate(card.lists):
+        # A wrapped list shows its label only on the first row.
         continues = number > 0 and card.lists[number - 1][0] == style
         label = "calls" if style == "call" else style
         word = "" if continues else f'<text y="9">{label}</text>'

@@ -118,16 +118,19 @@ def layout(
 def _assign_tracks(
     trunks: Trunks, column: Mapping[Node, int], ports: Ports, y: Mapping[Node, float], size: Mapping[Node, Size]
 ) -> Tracks:
-    """Return the vertical track of each link, by column. Also move ports where lines would overlap."""
+    """Return each link's track, by column, and move line ends in `ports` that would overlap.
+
+    A track is the position of a line's vertical part in the gap between two columns. Links in one trunk share it.
+    """
     links_by_column = defaultdict(list)
     for link in trunks:
         links_by_column[column[link.left]].append(link)
     tracks = {}
     for number, links in links_by_column.items():
-        row = order_trunks(links, trunks, ports)
-        step_aside(links, row, ports, y, size)
-        places = tracks_of(row, ports)
-        tracks[number] = {link: places.get(trunks[link], 0) for link in links}
+        ordered_trunks = order_trunks(links, trunks, ports)
+        step_aside(links, ordered_trunks, ports, y, size)
+        track_by_trunk = tracks_of(ordered_trunks, ports)
+        tracks[number] = {link: track_by_trunk.get(trunks[link], 0) for link in links}
     return tracks
 
 
@@ -154,7 +157,7 @@ def _horizontal_positions(
 ) -> tuple[dict[Node, float], dict[Link, float], float]:
     """Return the left edge of each node, the x at which each link turns, and the total width.
 
-    Labels start at the column `label_column`.
+    Lane labels start at `label_column`. `crossed` has, for each column, the label width that its lines must clear.
     """
     x = dict[Node, float]()
     turns = dict[Link, float]()
@@ -165,10 +168,10 @@ def _horizontal_positions(
         if number >= label_column:
             left = max(left, x[ranks[label_column][0]] + crossed.get(number, 0.0))
         if number < len(ranks) - 1:
-            places = tracks.get(number, {})
-            left += ARROW if any(link.back and not isinstance(link.left, Waypoint) for link in places) else 0.0
-            turns.update({link: left + gaps.gutter / 2 + place * gaps.track for link, place in places.items()})
-            left += gaps.gutter + max(places.values(), default=0) * gaps.track
+            track_by_link = tracks.get(number, {})
+            left += ARROW if any(link.back and not isinstance(link.left, Waypoint) for link in track_by_link) else 0.0
+            turns.update({link: left + gaps.gutter / 2 + track * gaps.track for link, track in track_by_link.items()})
+            left += gaps.gutter + max(track_by_link.values(), default=0) * gaps.track
     return x, turns, left
 
 
@@ -176,21 +179,22 @@ def _link_points(
     ports: Ports, turns: Mapping[Link, float], x: Mapping[Node, float], size: Mapping[Node, Size]
 ) -> dict[Link, list[Point]]:
     """Return the points of each link from left to right, up to its node or the exit of its waypoint."""
-    leaves = {link.left: start for link, (start, _) in ports.items()}
+    exit_y_by_node = {link.left: start_y for link, (start_y, _) in ports.items()}
     points = {}
-    for link, (start, end) in ports.items():
+    for link, (start_y, end_y) in ports.items():
         left = x[link.left] + (2 * JOINT if isinstance(link.left, Waypoint) else size[link.left][0])
         right = x[link.right]
-        points[link] = [(left, start), (turns[link], start), (turns[link], end)]
+        points[link] = [(left, start_y), (turns[link], start_y), (turns[link], end_y)]
         if isinstance(link.right, Waypoint):
-            level = leaves[link.right]
-            points[link] += (right + JOINT, end), (right + JOINT, level), (right + 2 * JOINT, level)
+            exit_y = exit_y_by_node[link.right]
+            points[link] += (right + JOINT, end_y), (right + JOINT, exit_y), (right + 2 * JOINT, exit_y)
         else:
-            points[link].append((right, end))
+            points[link].append((right, end_y))
     return points
 
 
 def _piece_of_link(link: Link, edges: Sequence[int], points: list[Point], trunk: Trunk) -> LineSegment:
     """Return a link as a piece to draw, with its points in the direction of the call."""
     arrives = not isinstance(link.left if link.back else link.right, Waypoint)
+    # Lines merge at their end if the shared node is their target: on the right, or on the left for a back link.
     return LineSegment(tuple(edges), points[::-1] if link.back else points, arrives, joins=trunk.gathers != link.back)

@@ -56,7 +56,10 @@ def styles_of(lines: Iterable[Line]) -> Iterator[str]:
 
 
 def draw_lines(lines: Sequence[Line], pieces: Iterable[LineSegment], hit: Collection[str], number: str) -> list[str]:
-    """Return an SVG path for each piece. Pieces between components in `hit` come last, so that they are on top."""
+    """Return an SVG path for each line segment. `number` is the suffix of this diagram's arrowhead IDs.
+
+    `hit` has the components that a failure affects. Segments between them come last, so they are drawn on top.
+    """
     lower = list[str]()
     upper = list[str]()
     callers = [escape(line.source) for line in lines]

@@ -79,16 +79,21 @@ def _draw_in_grid(groups: Groups, lines: Sequence[Line], room: float, *, shows_f
     column = columns(list(groups), [(line.source, line.target) for line in lines])
     order = sorted(groups, key=lambda name: (name != USERS, name == OUTSIDE, column[name]))
     group_cards = listing_cards({name: groups[name] for name in order}, lines)
-    tops = [0.0] * min(len(group_cards), int((room + SPACE) // (EVEN + SPACE)))
+    next_y_by_column = [0.0] * min(len(group_cards), int((room + SPACE) // (EVEN + SPACE)))
     corners: dict[Node, Point] = {}
     for card in group_cards:
-        place = tops.index(min(tops))
-        corners[card.name] = place * (EVEN + SPACE), tops[place]
-        tops[place] += card.size[1] + SPACE
-    width = len(tops) * (EVEN + SPACE) - SPACE
+        shortest_column = next_y_by_column.index(min(next_y_by_column))
+        corners[card.name] = shortest_column * (EVEN + SPACE), next_y_by_column[shortest_column]
+        next_y_by_column[shortest_column] += card.size[1] + SPACE
+    width = len(next_y_by_column) * (EVEN + SPACE) - SPACE
     notes = (LISTED, INNER) if lines else (INNER,)
     return Drawing(
-        _draw_cards(group_cards, corners, shows_failure=shows_failure), (), width, 0.0, max(tops) - SPACE, notes
+        _draw_cards(group_cards, corners, shows_failure=shows_failure),
+        (),
+        width,
+        0.0,
+        max(next_y_by_column) - SPACE,
+        notes,
     )
 
 

@@ -61,9 +61,9 @@ def _crowded_nodes(links: Sequence[Link], size: Mapping[Node, Size]) -> set[Node
 
 
 def trunks_of(links: Sequence[Link], size: Mapping[Node, Size]) -> Trunks:
-    """Return the trunk of each link.
+    """Return each link's trunk, the vertical line that it shares with similar links.
 
-    A trunk branches or gathers, never both: that would join callers with what they do not call.
+    A trunk fans out from one node or fans in to one. Doing both would connect callers to nodes that they don't call.
     """
     branches = Counter(map(_branching_trunk, links))
     crowded = _crowded_nodes(links, size)
@@ -97,7 +97,10 @@ def ports_of(links: Sequence[Link], y: Mapping[Node, float], size: Mapping[Node,
 def _spread_ports(
     bundles: list[list[Link]], end: int, ports: Ports, middle: Mapping[Node, float], height: float
 ) -> None:
-    """Set the ports of the bundles at one side of a node, evenly around its middle. `end` is LEFT or RIGHT."""
+    """Set the y at which each bundle of links meets a node, evenly spaced around the node's middle.
+
+    `end` (LEFT or RIGHT) is the end of the links that touches the node, and `1 - end` is the other.
+    """
     if len(bundles) > 1:
         bundles.sort(key=lambda bundle: sum(middle[link[1 - end]] for link in bundle) / len(bundle))
     step = min(STEP, height * SIDE / len(bundles))

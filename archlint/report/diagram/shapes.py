@@ -48,6 +48,7 @@ def text_width(text: str, size: float = 13) -> float:
 def _char_width_in_em(char: str) -> float:
     if char in NARROW:
         return 0.42
+    # The CJK blocks, whose characters are full-width, start at U+2E80.
     if char in WIDE or char >= "\u2e80":
         return 1.05
     return 0.8 if char.isupper() else 0.68
@@ -61,16 +62,20 @@ def lid_height(kind: str) -> float:
 def outline(kind: str, width: float, height: float = HEIGHT) -> str:
     """Return the SVG path data for the shape of a kind of component, with its corner at (0, 0)."""
     w, h = width, height
+    # An upright cylinder. Only a datastore gets a lid.
     if kind in ("datastore", "cache"):
         half = w / 2
         arc = f"a{half:g} 4 0 0"
         closed = f"M0 4{arc} 1 {w:g} 0v{h - 8:g}{arc} 1 {-w:g} 0z"
         return closed + (f"M0 4{arc} 0 {w:g} 0" if kind == "datastore" else "")
+    # A cylinder on its side.
     if kind == "broker":
         end = f"a4 {h / 2:g} 0 0"
         return f"M4 0h{w - 8:g}{end} 1 0 {h:g}h{8 - w:g}{end} 1 0 {-h:g}zM{w - 4:g} 0{end} 0 0 {h:g}"
+    # A rectangle with cut corners.
     if kind == "external":
         return f"M8 0H{w - 8:g}L{w:g} 8V{h - 8:g}L{w - 8:g} {h:g}H8L0 {h - 8:g}V8z"
+    # A rounded rectangle, which is a pill for a client.
     r = h / 2 if kind == "client" else 4
     return (
         f"M{r:g} 0H{w - r:g}a{r:g} {r:g} 0 0 1 {r:g} {r:g}V{h - r:g}a{r:g} {r:g} 0 0 1 {-r:g} {r:g}"

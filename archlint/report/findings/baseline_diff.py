@@ -27,7 +27,7 @@ _KEPT_BECAUSE: dict[UncheckedPart, str] = {
 
 
 def as_json(compared: BaselineComparison) -> str:
-    """Return the comparison as JSON. It is with the baseline as it was before any write."""
+    """Return as JSON how the run differs from the baseline, as that was before any update."""
     baseline = compared.baseline
     document = {
         "version": 1,
@@ -131,7 +131,7 @@ def as_change(action: str, update: Update, compared: BaselineComparison, sources
 
 
 def _kept_lines(compared: BaselineComparison) -> Iterator[str]:
-    """Yield a line for each reason to keep entries without a finding, with their count and what was not checked."""
+    """Yield a line for each reason why unmatched entries were kept, such as a project that wasn't checked."""
     groups: dict[UncheckedPart, list[str]] = {}
     for entry, part in compared.unchecked.items():
         names = {"project": entry.project, "production": entry.production, "file": entry.file, "check": entry.code}

@@ -50,6 +50,8 @@ def picture_of(edits: Sequence[ListedEdit]) -> tuple[str, int]:
 
 
 def _arrows(edits: Sequence[ListedEdit], systems: set[str]) -> Iterator[_Arrow]:
+    """Yield an arrow for each added or removed link. In `a/b`, `a` is a system only if it is in `systems`."""
+
     def box(system: str, reference: str) -> _Box:
         first, _, rest = reference.partition("/")
         return _Box(first, rest) if rest and first in systems else _Box(system, reference)
@@ -72,6 +74,7 @@ def _boxes_by_priority(changed: Sequence[_Box], arrows: Sequence[_Arrow]) -> lis
 
 
 def _shape(box: _Box, edit: ListedEdit | None, names_system: bool) -> str:
+    """Return a box's Mermaid shape and label. With an `edit`, it is marked and styled as added or removed."""
     name = (f"{box.system}/{box.name}" if names_system else box.name)[:_MOST_NAME_LENGTH]
     if edit is None:
         return mermaid_box("", name)

@@ -67,6 +67,7 @@ def _single_losses(review: Review) -> dict[str, list[str]]:
 
 
 def _stopped_by_text(flow: FlowSloResult, losses: Mapping[str, list[str]], review: Review) -> str:
+    """Return a flow's single points of failure as text, or why none is listed."""
     if flow.flow not in review.ranked_flows:
         return "not analysed (a service, not a flow)"
     if flow.flow in losses:

@@ -47,19 +47,21 @@ def summary(review: Review, fail_on: str) -> Html:
 
 
 def _headline(review: Review) -> Html:
-    """Return the verdict on the objectives. A passed limit or an error follows, so that it is no all-clear."""
+    """Return the SLO verdict, followed by any exceeded limit or errors so that it doesn't read as an all-clear."""
     text, is_missed = objectives_sentence(review.objectives.flows)
-    passed = [limit for limit in review.headroom.limits if limit.at < 1]
-    full = list(dict.fromkeys(limit.component for limit in passed if limit.resource != "budget"))
+    exceeded = [limit for limit in review.headroom.limits if limit.at < 1]
+    saturated = list(dict.fromkeys(limit.component for limit in exceeded if limit.resource != "budget"))
     errors = sum(finding.severity == ERROR for finding in distinct_findings(review.report.findings))
-    harm = ""
-    if full:
-        harm = f" {listed_names(full, most=2)} {'exceed' if full[1:] else 'exceeds'} a limit at peak load."
+    warning = ""
+    if saturated:
+        warning = f" {listed_names(saturated, most=2)} {'exceed' if saturated[1:] else 'exceeds'} a limit at peak load."
     elif errors:
-        harm = f" The design has {show(errors, 'errors')}."
-    elif passed:
-        harm = " The cost is over budget."
-    return tag("h1", tag("span", text, class_="bad" if is_missed else None), harm and tag("span", harm, class_="bad"))
+        warning = f" The design has {show(errors, 'errors')}."
+    elif exceeded:
+        warning = " The cost is over budget."
+    return tag(
+        "h1", tag("span", text, class_="bad" if is_missed else None), warning and tag("span", warning, class_="bad")
+    )
 
 
 def _fact(title: str, link: str | None, text: str, *details: str) -> tuple[Html, Html]:
@@ -70,7 +72,7 @@ def _fact(title: str, link: str | None, text: str, *details: str) -> tuple[Html,
 
 
 def _worst_loss(review: Review) -> tuple[Html, Html]:
-    """Return what users lose by the single failure that `archlint impact` ranks first."""
+    """Return the "Worst failure" entry: the effect of the single failure that `archlint impact` ranks first."""
     if review.worst_loss is None:
         return _fact("Worst failure", "failures", "No single failure is known to take down a flow.")
     loss, outage = review.worst_loss
@@ -117,17 +119,22 @@ def _gate_lines(review: Review, fail_on: str) -> Iterator[Html]:
 
 
 def _fix_first_list(review: Review) -> Iterator[Html]:
-    """Yield the list of the most urgent errors and warnings, or else information, and the Fix of the worst loss."""
+    """Yield the "Fix first" list: the most urgent findings, plus the one about the worst failure.
+
+    `info` findings take the top places only if there are no errors or warnings.
+    """
     findings = distinct_findings(review.report.findings)
     risks = [finding for finding in findings if finding.severity > INFO]
     if not risks:
         yield tag("p", "No errors or warnings.", class_="soft")
-    first = worst_of_each_check(risks or findings)[:FIRST]
-    of_loss = _finding_of_worst_loss(review, [*first, *sorted(findings, key=by_urgency)])
-    if of_loss is not None and of_loss not in first:
-        first.append(of_loss)
-    if first:
-        yield tag("ol", (_fix_item(review, finding, is_of_loss=finding is of_loss) for finding in first), class_="fix")
+    top_findings = worst_of_each_check(risks or findings)[:FIRST]
+    of_loss = _finding_of_worst_loss(review, [*top_findings, *sorted(findings, key=by_urgency)])
+    if of_loss is not None and of_loss not in top_findings:
+        top_findings.append(of_loss)
+    if top_findings:
+        yield tag(
+            "ol", (_fix_item(review, finding, is_of_loss=finding is of_loss) for finding in top_findings), class_="fix"
+        )
     # A finding on high utilisation names no loss, but its fix may cover a lost instance.
     if of_loss is None and review.worst_loss is not None and not review.worst_loss[0].instance_of:
         yield tag("p", _unreported_loss_text(review.worst_loss[0]), class_="soft")
@@ -145,7 +152,7 @@ def _finding_of_worst_loss(review: Review, findings: list[ReportedFinding]) -> R
 
 
 def _unreported_loss_text(loss: RankedSet) -> str:
-    """Return that no Fix is for the worst loss, with its share of the error budget if that is known."""
+    """Return a sentence saying that no finding covers the worst failure, with its error budget share if known."""
     share = budget_text(loss)
     cost = f", which accounts for {share} of the error budget" if share else ""
     return f"No open finding covers the worst failure ({loss.lost[0]}){cost}."

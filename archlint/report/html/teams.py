@@ -54,7 +54,6 @@ def _findings_by_team(review: Review, severity: Severity) -> Counter[str]:
 
 
 def _right_header(text: str) -> Html:
-    """Return a right-aligned column header."""
     return tag("th", text, scope="col", class_="n")
 
 

@@ -78,7 +78,7 @@ def explanation_of(
 
 
 def _with_protections(page: Page, protections: list[Protection]) -> Page:
-    """Return the page with a section that lists the protections, after what the check finds."""
+    """Return the page with a "What protects" section of safeguards, inserted after its first section."""
     items = "\n\n".join(map(_protection_item, protections))
     first, *others = page.sections.items()
     return replace(page, sections=dict([first, ("What protects", items), *others])) if items else page

@@ -14,7 +14,7 @@ _KINDS_OF_DEFAULTS = {"call": "calls", "service": "services", "store": "datastor
 
 
 def group_fields(element: DocumentedField, parts: Sequence[DocumentedField]) -> dict[str, list[DocumentedField]]:
-    """Return the fields by heading. Those of a small mapping are one group, in the order of the language."""
+    """Return the fields by heading. An element without a row in field_order.tsv has one group, in schema order."""
     key = route_without_names(element.route).rpartition(".")[2]
     common_keys = _keys_by_row().get(_KINDS_OF_DEFAULTS.get(key, key))
     if common_keys is None:

@@ -71,14 +71,13 @@ def _source_code(check: Check) -> str:
 def _with_other_meanings(field: DocumentedField, others: Iterable[DocumentedField]) -> list[DocumentedField]:
     """Return one field of `others` for each description that differs from that of `field`."""
     # The `timeout` of a job's call means the same as that of a service's call, and is listed once.
-    first = {field.description: field}
+    by_description = {field.description: field}
     for other in others:
-        first.setdefault(other.description, other)
-    return list(first.values())[1:]
+        by_description.setdefault(other.description, other)
+    return list(by_description.values())[1:]
 
 
 def _field_list(fields: Iterable[DocumentedField]) -> str:
-    """Return a bullet for each field."""
     return "\n".join(_field_bullet(field.key, field) for field in fields)
 
 
