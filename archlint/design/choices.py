@@ -36,7 +36,7 @@ class RegionLayout:
 
     @property
     def groups(self) -> int:
-        """Return the number of equal parts of which one may be lost: regions if there are several, else zones."""
+        """Return the number of failure domains that share the load: regions if there are several, otherwise zones."""
         # At most three: the users of a lost region go to the two nearest regions, not to all.
         return min(3, len(self.regions)) if self.is_wide else self.zones
 
@@ -199,7 +199,7 @@ def _key_options(store: Store, load: Workload) -> tuple[KeyHandling | None, ...]
 
 
 def _flag_options(is_open: bool) -> tuple[bool, ...]:
-    """Return the values of a flag to try: both if it is open, else only False."""
+    """Return the values to try for an option: off and on if it is available (`is_open`), otherwise only off."""
     return (False, True) if is_open else (False,)
 
 
@@ -214,7 +214,7 @@ def may_have_homes(requirements: Requirements, load: Workload) -> bool:
         return False
     if requirements.home_regions is not None:
         return requirements.home_regions
-    # Only the owners know whether users of two regions change the same account or seat.
+    # With strong consistency, users in two regions may update the same record, so the user must opt in.
     return not load.strong
 
 

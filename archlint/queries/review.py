@@ -48,7 +48,7 @@ class Outage:
 
 @dataclass(frozen=True, slots=True)
 class Review:
-    """`owners` and `tiers` are those of the components that have one, by the names that findings use."""
+    """All analysis results for the HTML report. `owners` and `tiers` are by component label, where they are set."""
 
     report: Report
     graph: Graph
@@ -71,7 +71,7 @@ class Review:
 
     @property
     def single_points(self) -> list[RankedSet]:
-        """Return the single points of failure, the worst first. The ranking also has the loss of all replicas."""
+        """Return the single points of failure, worst first: the ranked single failures without redundant components."""
         return [loss for loss in self.ranking.singles if loss.lost[0] not in self.redundant]
 
     @property
@@ -149,6 +149,7 @@ def _redundant_components(analyses: Analyses, report: Report) -> frozenset[str]:
 
 
 def _undecided_components(analyses: Analyses) -> frozenset[str]:
+    """Return the labels of the components for which unset fields decide whether they survive losing an instance."""
     losses = (lost for of_component in analyses.single_failures.losses.own.values() for lost in of_component)
     return frozenset(lost.of.host.label for lost in losses if isinstance(lost, Undecided) and lost.scope == "instance")
 

@@ -128,7 +128,7 @@ def _set_aside_lines(contents: Contents) -> Iterator[str]:
 
 
 def _likeliest_production(aside: Sequence[Entry]) -> Entry:
-    """Return the entry that was most likely set aside by mistake: one whose name doesn't say what it is for."""
+    """Return the skipped entry most likely to be production: one skipped for how it is used, not for its name."""
     from archlint.importers.selection.rules import RULES
 
     inferring_rules = {rule.name for rule in RULES if rule.kind == "use"}
@@ -153,7 +153,7 @@ def _count_forms(entries: Sequence[Entry]) -> str:
 
 
 def _by_form(entries: Sequence[Entry]) -> list[list[Entry]]:
-    """Return the unread entries grouped by form, the largest group first."""
+    """Return the unread entries grouped by file format, the largest group first."""
     groups: dict[str, list[Entry]] = {}
     for entry in entries:
         groups.setdefault(entry.form, []).append(entry)

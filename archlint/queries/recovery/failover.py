@@ -111,15 +111,17 @@ def manual_failover_steps(
     if isinstance(component, Service | Network):
         yield promote
     elif automatic is None or _is_left_to_others(component) or not declares_failover(component):
-        is_open = automatic is None and commands.knows("failover")
-        yield replace(promote, needs="`failover.automatic`") if is_open else promote
+        field_would_help = automatic is None and commands.knows("failover")
+        yield replace(promote, needs="`failover.automatic`") if field_would_help else promote
     elif _has_no_standby(component):
         yield replace(promote, needs="the standby in `nodes`")
     else:
         do = "if its primary is lost, find the most up-to-date standby"
-        compare = with_command(commands, RecoveryStep(do, "", NO_COST, NOT_NEEDED, ON_CALL, known=True), "position")
-        if compare.command:
-            yield compare
+        find_standby = with_command(
+            commands, RecoveryStep(do, "", NO_COST, NOT_NEEDED, ON_CALL, known=True), "position"
+        )
+        if find_standby.command:
+            yield find_standby
         yield with_command(commands, promote, "failover")
 
 
@@ -161,7 +163,7 @@ def _standby_name(component: Component, unnamed: str = "a standby") -> str:
 def _provider_failover_steps(
     component: Component, commands: Commands, analyses: Analyses, owner: str
 ) -> Iterator[RecoveryStep]:
-    """Yield the steps for a store whose nodes only its provider can touch. A team can still switch to another place."""
+    """Yield the step for a fully managed datastore: wait for the provider, or switch manually to another one."""
     if is_automatic(component) is not False or not fails_over_elsewhere(component):
         yield wait_step(component, commands)
         return

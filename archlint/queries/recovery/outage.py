@@ -127,6 +127,7 @@ def _after_failure(component: Component, recovery: Recovery, end: Cascade) -> li
         first = recovery.without_controller or first
     elif component in dict(end.loss.instances) and is_automatic(component):
         first = ()  # too few nodes are left to fail over
+    # If a repair in place comes first, a failover is the fallback.
     unplanned = recovery.failover if first == recovery.in_place else ()
     # A provider's outage is no reason to restore data.
     data = recovery.data if offers(component, "stop") else ()

@@ -22,7 +22,10 @@ def cost_lines(changes: Iterable[CostChange]) -> list[str]:
 
 
 def is_large_change(change: CostChange) -> bool:
-    """Return whether a cost is new, falls with a lost price, or changes by `LARGE_SHARE` at any scale."""
+    """Return whether the minimum or maximum cost changes by more than `LARGE_SHARE`.
+
+    A new system also counts, as does a cost that may only have fallen because a price is now missing.
+    """
     before = change.before
     after = change.after
     if before is None or change.is_false_saving:

@@ -70,6 +70,7 @@ def summary_line(edits: Sequence[ListedEdit]) -> str:
 
 
 def _noun_and_verb(edit: ListedEdit) -> tuple[str, str]:
+    """Return the words under which the summary line counts an edit, such as ("SLO", "lowered")."""
     if not edit.field:
         return _noun(edit), _verb(edit)
     if edit.effect == "eased":

@@ -132,7 +132,10 @@ def excerpt(line: str, place: Place, width: int, ascii: bool) -> tuple[str, str]
 
 
 def _visible_range(columns: list[int], caret: int, end: int, room: int) -> tuple[int, int]:
-    """Return the first cell to show and the one after the last: as many as fit in `room` columns, with the caret."""
+    """Return the slice (start, stop) of characters that fits in `room` terminal columns and includes the caret.
+
+    `columns` has each character's starting column. `caret` and `end` are the indexes that delimit the marked text.
+    """
     left = 0
     if columns[max(caret, end)] > room:
         start = min(columns[caret] - room // 3, columns[-1] - room)  # near the end of the line, show more before it
