@@ -196,7 +196,7 @@ class Key:
     """A key of the configuration, with its type and its documentation.
 
     `of` is what the key applies to: each manifest that the configuration is nearest to, the run, or the file itself.
-    `default` describes in words what holds if no configuration declares the key. `names` says what the strings in the
+    `default` describes in words what holds if no configuration sets the key. `names` says what the strings in the
     value, or the names in a table, are: a path, a report as FILE or FORMAT=FILE, a pattern of paths, or none of these.
     """
 

@@ -53,7 +53,7 @@ class DraftedSystem:
         return self._imported.addresses.get(str(drafted[1])) if drafted else None
 
     def origin_of(self, component: Component, *fields: str) -> Origin | None:
-        """Return where the files set a component, or one of its fields."""
+        """Return where the deployment files declare a component, or one of its fields."""
         drafted = self._draft.layers.drafted.get((*component.path, *fields))
         return self._imported.finished.origin(drafted) if drafted else None
 

@@ -54,7 +54,7 @@ class DraftValues:
         return written[-1] == "technology" and self._are_compatible(manifest_value, drafted)
 
     def says_more(self, written: Path, source: Path) -> bool:
-        """Return whether the manifest sets a technology more exactly than the draft: by version or by variant."""
+        """Return whether the manifest's technology is more specific than the draft's, by version or by variant."""
         if written[-1] != "technology":
             return False
         manifest_value = value_at(self._written.data, written)

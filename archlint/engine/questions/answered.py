@@ -110,7 +110,7 @@ def _sets_any(element: Element, *fields: str) -> bool:
 
 
 def _has_known_speed(consume: Element) -> bool:
-    """Return whether a consume declares how fast a message is handled, or its service does and has no other work."""
+    """Return whether a consumer's speed is declared, directly or on a service that does nothing but consume."""
     if not isinstance(consume, Consume):
         return False
     if _sets_any(consume, "per_instance", "processing.mean", "processing.p50"):
@@ -232,7 +232,7 @@ def _is_only_accessed_by(access: str, store: Element) -> bool:
 
 
 def _is_declared_harmless(call: Element) -> bool:
-    """Return whether the manifest sets that a duplicate of the call does no harm."""
+    """Return whether the manifest declares duplicates of this call harmless."""
     return isinstance(call, Call) and harm_of_call(call) is Harm.HARMLESS
 
 

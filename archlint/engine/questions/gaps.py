@@ -217,9 +217,8 @@ class GapFinder:
         """Return the typical answers for the core risks. A generic one is only tried where its risk is indicated."""
         with remembering():
             candidates = self._candidates(only_typical_risks=True)
-        unpaired = (
-            candidate for candidate in candidates if candidate.partner is None
-        )  # two bad answers at once aren't typical
+        # Two bad answers at once aren't typical.
+        unpaired = (candidate for candidate in candidates if candidate.partner is None)
         return [
             replace(candidate, paths=candidate.specific) if candidate.raised_by == "any" else candidate
             for candidate in unpaired

@@ -37,9 +37,8 @@ def route_pattern(path: Path) -> str:
     keys_before_names = _NAMED_SECTIONS
     is_operation_name = False
     for step in path:
-        if is_operation_name or (
-            isinstance(step, int) and parts[-1] == "health_check"
-        ):  # one probe or several have the same fields
+        # Drop an operation's name, and a probe's index, because one probe or several have the same fields.
+        if is_operation_name or (isinstance(step, int) and parts[-1] == "health_check"):
             is_operation_name = False
         elif isinstance(step, int) or (parts and parts[-1] in keys_before_names):
             parts.append("*")

@@ -78,7 +78,6 @@ class Registry:
 
     def suggest(self, key: str) -> str | None:
         """Return the code, slug or rule that is most similar to `key`, or None if none is similar."""
-
         code, slash, rule = key.partition("/")
         if slash and (check := self.find(code) or self.find(code.upper())):
             similar = closest_name(rule, check.rules)

@@ -43,7 +43,7 @@ def _inherited_owner(element: Element, analyses: Analyses) -> str | None:
 
 
 def to_plain_value(value: Any) -> Any:
-    """Return a manifest value as an expression sees it: dates as text, values as numbers, specs as dicts."""
+    """Return a manifest value as an expression sees it: dates as text, quantities as numbers, specs as dicts."""
     if isinstance(value, bool | str):
         return value
     if isinstance(value, int):

@@ -32,7 +32,7 @@ from archlint.manifest.text.writing import flow, scalar
 
 _LINE_WIDTH = 120
 _PRIVATE_FIELDS = frozenset({"description", "tags"})
-"""Free text for the team itself. No value depends on it."""
+"""Free text for the team itself. No calculation depends on it."""
 _KEY_FIELDS = frozenset({"key", "partition_key", "name", "by"})
 """They name parts of records or requests, such as `/tenant/id`. Checks compare them, and they are no files."""
 _NAMED_ENTRIES = frozenset({"topics", "operations", "regions", "experiments", "settings", "limits", "no_effect"})

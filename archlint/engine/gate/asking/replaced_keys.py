@@ -30,7 +30,7 @@ def questions_on_keys(edits: Sequence[ChangedField], today: datetime.date) -> It
 
 
 def _kept_values(edit: ChangedField, edits: Sequence[ChangedField]) -> list[Field]:
-    """Return the values of the key that an edit replaces, unless the change sets them or gives them a new origin."""
+    """Return the `hottest` and `cardinality` values that stay unedited although `edit` replaces their key."""
     if edit.old is None:
         return _kept_by_index(edit, edits)
     component = with_other_key(edit)

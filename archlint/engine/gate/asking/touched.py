@@ -28,7 +28,10 @@ def production_edits(pair: SystemPair, change: CheckedChange) -> list[ChangedFie
 
 
 def _is_newly_seen(edit: ChangedField, pair: SystemPair, change: CheckedChange) -> bool:
-    """Return whether a drafted value is of an imported resource, or was hidden or unread in the base revision."""
+    """Return whether a value from deployment files was already in production, and only becomes visible now.
+
+    That is so if its resource is imported, or if the base revision couldn't read its file or resolve the value.
+    """
     new = edit.new
     if new is None or pair.revisions is None or pair.new_draft is None or not new.version.is_drafted(new.path):
         return False

@@ -44,6 +44,7 @@ def key_precautions(pair: SystemPair) -> Iterator[ChangedKey]:
 
 
 def _changed_keys(before: Object | Resource, after: Object | Resource, pair: SystemPair) -> Iterator[ChangedKey]:
+    """Yield each key of an object or resource whose edit needs a precaution. Skip unresolved values."""
     component = _old_component(before.address, pair)
     if component is None:
         return

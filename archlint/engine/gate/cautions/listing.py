@@ -30,6 +30,7 @@ def cautions_of(change: CheckedChange) -> tuple[Caution, ...]:
 
 
 def _cautions_on_fields(pair: SystemPair, change: CheckedChange) -> Iterator[Caution]:
+    """Yield the cautions on edited fields, except where a variable hides the old or the new value."""
     edits = [edit.change for edit in change.sides.edits.of(pair) if not edit.former_owner]
     candidates = [edit for edit in edits if any(map(may_have_row, owner_of(edit.location.path).keys[:1]))]
     if not candidates:
@@ -82,6 +83,7 @@ def _unexplained(cautions: list[Caution], pair: SystemPair, change: CheckedChang
 
 
 def _explains(finding: ReportedFinding, caution: Caution) -> bool:
+    """Return whether the finding is about the same edit as the caution."""
     edited = route_steps(caution.precaution.path)
     reported = route_steps(finding.path)
     if finding.address is None:

@@ -35,6 +35,7 @@ def report_edits(edited: Sequence[EditedValue], manifests: CitingManifests) -> I
 
 
 def _group_key(value: EditedValue) -> Hashable:
+    """Return a key shared by the values that are reported together: same line, system and kind of edit."""
     followed = value.touched.followed
     place = followed.file.path, followed.line, value.field.version.name
     if value.confirmation:

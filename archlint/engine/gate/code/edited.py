@@ -44,7 +44,10 @@ class EditedValue:
 
 @dataclass(frozen=True, slots=True)
 class NewPlace:
-    """The `span` to cite in place of the base citation `value`, or after it. None is a place to fill in."""
+    """A `span` of code that replaces the base citation `value`, or is appended to it if `is_added`.
+
+    If `span` is None, the user gets a placeholder to fill in.
+    """
 
     value: CitedValue
     span: CodeSpan | None
@@ -83,7 +86,7 @@ def _values_citing(
 
 
 def _restores_number(touched: EditedCitation, field: Field) -> bool:
-    """Return whether the code is again as it was cited, with the declared number."""
+    """Return whether the edit restores the originally cited code, which contains the declared number."""
     span = touched.followed.new
     if span is None or span.signature != touched.cited.signature:
         return False

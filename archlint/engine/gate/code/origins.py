@@ -77,7 +77,7 @@ def dropped_origins(
 def report_unfollowed(
     citations: Sequence[UnlocatedCitation], base: CitingManifest, manifests: CitingManifests
 ) -> Iterator[CodeNote | FileVerdict]:
-    """Yield what to say about the citations whose file changes, unless the change removes or replaces them."""
+    """Yield notes and "not checked" verdicts for the citations that can't be located in a changed file."""
     lines_by_file: dict[tuple[str, LostReason], list[OriginsLine]] = {}
     for lost in citations:
         file = manifests.shown(lost.file.path)

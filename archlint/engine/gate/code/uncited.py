@@ -62,7 +62,7 @@ def _is_part_of(work: WorkInCode, reported: EditedCitation | UnlocatedCitation, 
     """Return whether the work is an edit of cited code, or may be one."""
     is_unsafe = work.kind is WorkKind.UNSAFE_PAYMENT
     if isinstance(reported, UnlocatedCitation):
-        # Without any new work around it, the payment has lost its key. That may be the line which is cited.
+        # If the file has no other new work, an existing payment lost its idempotency key. It may be the cited line.
         is_alone = all(other.kind is WorkKind.UNSAFE_PAYMENT for other in works if other.file is work.file)
         return is_unsafe and is_alone and reported.file.path == work.file.path
     edit = reported.followed

@@ -101,7 +101,7 @@ class CheckedChange:
 
     @cached_property
     def newly_unused(self) -> set[tuple[str, str]]:
-        """Return the system and name of each component that nothing uses only in the head revision."""
+        """Return the system and name of each component that is unused in the head, but wasn't in the base."""
         unused = (finding for finding in self.after.report.findings if Trait.UNUSED_COMPONENT in finding.traits)
         return {(finding.system, finding.component) for finding in unused if not self.matching.existed_before(finding)}
 
@@ -127,9 +127,9 @@ class CheckedChange:
         return all(rule.distribution == BUILT_IN for rule in rules)
 
     def edits_that_remove_finding(self, finding: ReportedFinding) -> list[ClassifiedEdit]:
-        """Return the edits that delete or ease a value, and without which the head revision would have this finding.
+        """Return the edits that hide this finding by deleting or relaxing a value.
 
-        If no single one removes it, or too many would have to be tried, return the nearest.
+        Each edit is reverted alone, nearest first, to see if the finding returns. If none does, return the nearest.
         """
         edits = self.sides.edits.deleted_or_eased
         if len(edits) == 1:
@@ -182,6 +182,7 @@ def _single_values(path: FieldPath, data: object) -> set[tuple[FieldPath, str]]:
 
 def _distance(edit: ClassifiedEdit, route: Route) -> tuple[bool, bool]:
     """Return a sort key: edits of the route's part or of a flow that enters it first, with weakenings last on a tie."""
+    # The first two steps of a path or route are a section and a name. Only a flow has an `entry`.
     entry = value_at(edit.change.location.version.merged, (*edit.change.location.path[:2], "entry"))
     is_near = edit.change.route[:2] == route[:2] or (entry,) == route[1:2]
     return not is_near, edit.has_effect("weakened")

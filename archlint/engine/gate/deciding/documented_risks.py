@@ -43,7 +43,7 @@ class DocumentedRisks:
         return self._existed_with(self._blanks, finding)
 
     def blanks_of(self, pair: SystemPair) -> list[ChangedField]:
-        """Return the values that only describe a system, whether or not this run lets their findings pass."""
+        """Return the newly set values that only document a system, even if this run blocks their findings."""
         return [blank for blank, file in self._filled.get(pair, {}).items() if not file]
 
     def explained(self, finding: ReportedFinding) -> ReportedFinding:
@@ -94,7 +94,10 @@ class DocumentedRisks:
         return {blank: edits.file_changed_with(blank.either) for blank in blanks}
 
     def _may_document(self, pair: SystemPair) -> bool:
-        """Return whether blanks pass: in a live manifest, or if the author could suppress the finding anyway."""
+        """Return whether newly set fields may pass as documentation of what production already had.
+
+        They may in a live manifest, or if the author could suppress the finding anyway.
+        """
         return pair.new_draft is not None or self._request.allow_new_ignores
 
     @cached_property

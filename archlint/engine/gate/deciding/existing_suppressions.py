@@ -97,7 +97,7 @@ def _shown_again(finding: ReportedFinding, label: str, change: Comparison, advic
 
 
 def _without_shared_acceptance(finding: ReportedFinding, change: Comparison) -> ReportedFinding:
-    """Return the finding unsuppressed if it is new here, and was accepted without naming this place."""
+    """Unsuppress a new finding whose existing ignore or waiver is shared with other environments or projects."""
     accepted = finding.suppressed
     if accepted is None or not accepted.shared_in or finding.fingerprint in change.matching_as_written.old:
         return finding
@@ -175,7 +175,7 @@ def _as_accepted_before(finding: ReportedFinding, matching: Matching) -> Reporte
 
 
 def _with_unused_as_info(report: Report, base_report: Report, matching: Matching) -> Report:
-    """Return the report with each newly unused ignore or waiver as information, if the change ends its finding."""
+    """Downgrade the findings on newly unused ignores and waivers to info, if their risk is gone or has moved."""
     unused = _newly_unused(report.findings, matching)
     if not unused:
         return report
@@ -198,5 +198,6 @@ def _no_longer_accepted(base_report: Report, matching: Matching) -> Iterator[Rep
 
 
 def accepted_name(unused: ReportedFinding) -> str:
-    """Return the check or limit that an ignore or a waiver names: its finding has it as key, or in its route."""
+    """Return the check or limit that an unused ignore or waiver names, given the finding that reports it."""
+    # A waiver's route ends with its check, followed by `#2` for a second waiver of that check.
     return unused.key or route_steps(unused.path)[-1].partition("#")[0]

@@ -56,7 +56,7 @@ class Repairs:
         return not (self._is_gone_with_retired_work(old) or self._rests_on_base_guess(old))
 
     def _rests_on_base_guess(self, old: ReportedFinding) -> bool:
-        """Return whether the base revision has the finding only by its own guess of where flows start."""
+        """Return whether the base finding disappears when the base uses the entry points guessed for the head."""
         side = self._sides.before_with_new_entries
         return side is not None and all(old.fingerprint != other.fingerprint for other in side.report.findings)
 
@@ -96,6 +96,7 @@ class Repairs:
         if not weakened:
             return False
         component = pair.renamed(old.component)
+        # An empty name stands for the values of a chart or module, which may apply to any component.
         if not weakened.isdisjoint((component, "")):
             return True
         # A finding also goes when its check compares the component with a neighbour that is now as weak.
@@ -135,9 +136,9 @@ class Repairs:
 
     @cached_property
     def gone_with_deleted_or_eased(self) -> dict[str, ReportedFinding]:
-        """Return the old findings that are gone only with a deleted or eased value, by fingerprint.
+        """Return the base findings that are only gone because a value was deleted or relaxed.
 
-        Each is given as the head revision has it with the old values.
+        The keys are base fingerprints. Each value is that finding in a copy of the head with the old values restored.
         """
         with_old_values = self._sides.after_with_old_values
         if with_old_values is None or not self._matching.gone:
@@ -240,9 +241,10 @@ def _missing_fields_at(report: Report, finding: ReportedFinding) -> set[Route]:
 
 
 def _may_affect_check(lost: Route, finding_route: Route, needs: set[Route]) -> bool:
-    """Return whether a lost field is of the finding's component, is of a flow, or has a name that the check misses.
+    """Return whether losing the field at the route `lost` may be why the finding's check no longer has a verdict.
 
-    A flow counts because its load reaches far.
+    It may if the field belongs to the finding's component, shares a key with the check's missing `needs`, or belongs to
+    a flow, whose load reaches distant components.
     """
     return (
         lost[:2] == finding_route[:2] or lost[0] == "flows" or any(step in lost[2:] for need in needs for step in need)

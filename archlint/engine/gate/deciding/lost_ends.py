@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 
 def systems_around(version: Version | None, joined: LinkedManifests | None) -> Mapping[str, System]:
-    """Return the system of a version with those that references join with it, by name."""
+    """Return the version's system and all systems linked to it by references, by name."""
     if version is None:
         return {}
     if joined is not None and version.name in joined.workspace.systems:
@@ -45,7 +45,10 @@ def component_now(old: Component, pair: SystemPair, systems: Mapping[str, System
 def findings_at_link(
     comparison: Comparison, pair: SystemPair, link: Publish | Consume, effect: str, topic: str, other_ends: str
 ) -> Iterator[ReportedFinding]:
-    """Yield the findings at the edit that ends a base link. `other_ends` names who still uses the topic."""
+    """Yield the findings on a lost publisher or consumer, placed at the edit that removes or stops `link`.
+
+    `effect` says which end the topic lost, and `other_ends` names the components that still use the topic.
+    """
     manifest = (pair.new or link.system).document.name
     holder = str(link.path[1])
     subject = EditedField(

@@ -70,7 +70,7 @@ class LostParts:
         return not file.is_changed(edit.line)
 
     def follows_from_regained(self, edit: Edit) -> bool:
-        """Return whether the edited value was the same before, but in a part that was not read."""
+        """Return whether a value only seems new because its chart, module or file couldn't be read in the base."""
         file = self._file(edit.file)
         enclosing = _parts_around(edit.file, self.regained)
         if any(part.is_rejected for part in enclosing):
@@ -140,7 +140,7 @@ class LostParts:
 
     @cached_property
     def _loses_what_is_needed(self) -> bool:
-        """Return whether a volume claim or a StatefulSet vanishes, or a name that is still in use.
+        """Return whether a volume claim, a StatefulSet or an object that is still referenced vanishes.
 
         The checks for these report nothing, because a new unread part may hold them.
         """
@@ -165,7 +165,7 @@ class LostParts:
 
     @cached_property
     def _newly_aside(self) -> list[Entry]:
-        """Return the entries that only the head inventory sets aside; none if nothing has vanished."""
+        """Return the parts that only the head skips, such as tests or staging, or [] if nothing has vanished."""
         known = {(entry.path, entry.role, entry.environment) for entry in self._before.entries}
         aside = (entry for entry in self._after.entries if entry.role not in _HARMLESS_ROLES)
         return [entry for entry in aside if (entry.path, entry.role, entry.environment) not in known and self.vanished]

@@ -52,6 +52,7 @@ class ManifestFindings:
                 yield from self._run_checks_on(listed, edits[0], subject, Revisions(Production(), Production()))
 
     def _subject(self, listed: ListedEdit, edit: ClassifiedEdit, shown: str) -> EditedField:
+        """Return the edit as a subject for checks. `shown` is the message that its worst value causes, or ""."""
         assert edit.effect is not None
         worst = ", ".join(f"`{'.'.join((listed.field, *keys))}: {as_text(data)}`" for keys, data in edit.effect.worst)
         return EditedField(
@@ -125,6 +126,7 @@ class ManifestFindings:
             yield listed, measured_origin_lines(values, self._comparison.request.today)
 
     def _hide_a_risk(self, edits: Sequence[ClassifiedEdit]) -> bool:
+        """Return whether reverting these edits together reveals a new warning or error."""
         reverted = self._comparison.sides.after_with([rollback_of(edit.change, edit.pair) for edit in edits])
         return reverted is not None and bool(self._comparison.new_only_in(reverted))
 

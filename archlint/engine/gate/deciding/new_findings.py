@@ -88,7 +88,7 @@ class Comparison(CheckedChange):
         self.after.report = replace(self.after.report, findings=tuple(findings))
 
     def with_former_fingerprints(self, report: Report) -> Report:
-        """Return the report with the old fingerprint of each finding on a renamed thing, so that a baseline has it."""
+        """Add each finding's base fingerprint, so that a baseline entry still matches after a rename."""
         matching = self.matching_as_written
         if not matching.pairing.has_renames:
             return report
@@ -99,7 +99,7 @@ class Comparison(CheckedChange):
         return replace(report, findings=tuple(findings))
 
     def with_other_after(self, trial: CheckedRevision) -> Comparison:
-        """Return the comparison of a change that leads to this trial instead."""
+        """Return a comparison of the same base with `trial`, an edited copy of the head."""
         return Comparison(self.revision, self.sides.with_other_after(trial), self.request, self.settings_of)
 
     def new_only_in(self, trial: CheckedRevision) -> list[ReportedFinding]:
@@ -119,7 +119,7 @@ class Comparison(CheckedChange):
     def new_in(self, trial: CheckedRevision) -> list[ReportedFinding]:
         """Return the findings that would be new if the head revision were this trial."""
         comparison = self.with_other_after(trial)
-        # A trial has lost the comments of its manifests, so the base revision says what these accept.
+        # A trial's rewritten manifests have no ignore comments, so skip the findings that the base suppresses.
         in_base = comparison.matching_as_written.old
         return [
             new for new in comparison.new if not (new.fingerprint in in_base and in_base[new.fingerprint].suppressed)
@@ -273,6 +273,7 @@ class Comparison(CheckedChange):
             return False
         if self.has_new_harm(finding):
             return True
+        # A waiver with `at` sets its own limit on how far the exposure may grow.
         if accepted.at is not None:
             return False
         before = self.matching.old.get(finding.fingerprint)

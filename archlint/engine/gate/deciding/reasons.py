@@ -79,7 +79,7 @@ def _is_merged(finding: ReportedFinding, change: CheckedChange) -> bool:
 
 
 def _is_in_first_manifest(finding: ReportedFinding, change: CheckedChange) -> bool:
-    """Return whether the change adds the first manifest, and the finding harms only its system, which has no draft."""
+    """Return whether the finding comes with the team's first manifest, a plain one, and harms no other system."""
     is_plain = change.matching.pair(finding.system).new_draft is None
     return change.adds_first_manifest and is_plain and not _is_harm_of_new_system(finding, change)
 
@@ -93,6 +93,7 @@ def _follows_from_new_facts(finding: ReportedFinding, change: CheckedChange) -> 
 
 
 def _follows_from_blanks(finding: ReportedFinding, change: CheckedChange) -> bool:
+    """Return whether the finding only appears because the change declares fields that were unset."""
     # A new safeguard fills in a blank too, but what remains after it is a partial fix.
     return finding in (change.documented_risks or ()) and not _is_left_by_repair(finding, change)
 
@@ -108,7 +109,7 @@ def _is_harm_of_new_system(finding: ReportedFinding, change: CheckedChange) -> b
     subject = subject_of(finding, workspace)
     if finding.harm < LOSS_OF_DATA or not isinstance(subject, Component):
         return False
-    # A repeated write or a shared consumer group is reported at the own link, and damages the data of others.
+    # A repeated write or a shared consumer group is reported at our link, but damages another team's data.
     other_files = {system.document.name for system in workspace.systems.values() if system is not subject.system}
     if route_steps(finding.path)[2:3] == ("calls",):
         return target_in_other_system(finding, subject) is not None
@@ -168,7 +169,7 @@ def _is_imported(finding: ReportedFinding, change: CheckedChange) -> bool:
         return False
     addresses = [pair.address_of(finding)]
     if not pair.is_added(finding.component):
-        # What the loss of a store costs is also reported at its callers.
+        # A datastore's outage is also reported at its callers. Such a cause ends with (name, "component.loss").
         lost = (str(cause[-2]) for cause in finding.causes if cause[-1] == "component.loss")
         addresses += map(pair.new_draft.addresses.get, lost)
     return any(pair.revisions.is_imported(address) for address in addresses if address)

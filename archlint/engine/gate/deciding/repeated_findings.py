@@ -37,7 +37,10 @@ def _has_spread_since_suppressed(finding: ReportedFinding, comparison: Compariso
 
 
 def _repairing_cuts(new: Iterable[ReportedFinding], fixed: Iterable[ReportedFinding]) -> set[str]:
-    """Return the fingerprints of the lowered limits whose file also has a fixed finding, as with a smaller pool."""
+    """Return the fingerprints of the findings on lowered limits that seem to be part of a fix.
+
+    That is so if the same file has a fixed warning or error, as when a connection pool is made smaller.
+    """
     cuts = [finding for finding in new if Trait.LOWERED_LIMIT in finding.traits]
     if not cuts:
         return set()
@@ -91,10 +94,10 @@ def _edited_lines(finding: ReportedFinding, edits: Iterable[Edit]) -> set[_Line]
 def _merge_lost_volumes(
     findings: Sequence[ReportedFinding], new: Sequence[ReportedFinding], matching: Matching
 ) -> Iterator[ReportedFinding]:
-    """Yield the findings, but only one of the `new` findings that say that a workload has lost its volume.
+    """Yield the findings, keeping only one rule's `new` findings on each workload that loses its volume.
 
-    The claim, the mount and the draft each show that. A deleted claim is a further harm, so its finding stays.
-    It gets the same cause, so both are shown as one.
+    Checks of the volume claim, the mount and the draft each report that loss. A deleted claim does further harm, so its
+    finding stays. It gets the same cause, so that both are shown as one.
     """
     remaining = {finding.fingerprint for finding in findings}
     losses = [finding for finding in new if finding.fingerprint in remaining and Trait.LOST_VOLUME in finding.traits]

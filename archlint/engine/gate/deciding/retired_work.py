@@ -44,6 +44,7 @@ class Retirement:
         field = self._fields[route]
         if route[0] not in (COMPONENT, "flows"):
             return False
+        # The first two steps name the component or flow, and the rest is the field.
         if route[2:] in _COUNT_FIELDS:
             return field.new is not None and field.new.text == "0"
         if route[2:] in _SCHEDULE_FIELDS:
@@ -83,6 +84,7 @@ class Retirement:
 
     def _gains_edge(self, route: Route) -> bool:
         """Return whether the change adds a call, a publish or a consume to the component of this route."""
+        # A link's route has four steps: the section, the component, the list and the item.
         return any(
             other[:2] == route[:2] and len(other) == 4 and other[2] in _EDGE_FIELDS for other in self._added_routes
         )

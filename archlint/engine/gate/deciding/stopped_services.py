@@ -46,6 +46,7 @@ def stopped_services(comparison: Comparison) -> Iterator[ReportedFinding]:
 
 
 def _known_flows(systems: Mapping[str, System], comparison: Comparison) -> list[Flow]:
+    """Return the flows of all systems, except those whose entry point an importer only guessed."""
     drafts = comparison.after.drafts.values()
     guessed = {(draft.system_name, name) for draft in drafts for name in guessed_flows(draft)}
     flows = (flow for system in systems.values() for flow in system.flows.values())
@@ -79,6 +80,7 @@ def _flows_taken_down(service: Component, lost: Sequence[Component], flows: Sequ
 def _findings_at_replicas(
     comparison: Comparison, pair: SystemPair, service: Component, backend: Backend, flows: Sequence[Flow]
 ) -> Iterator[ReportedFinding]:
+    """Yield the findings on a stopped service that takes down `flows`, placed at its replica count."""
     assert pair.new is not None
     manifest = pair.new.document.name
     file, line = _line_of_replicas(pair, service, backend) or (manifest, 1)

@@ -36,7 +36,10 @@ class Strain:
         self._fields = [field for field in edits.fields.values() if strain_of(field)]
 
     def hides(self, old: ReportedFinding, pair: SystemPair) -> bool:
-        """Return whether the old finding would remain without the strain. A harmless cut may be a real repair."""
+        """Return whether a base finding is only gone because the change removes capacity or adds load.
+
+        A cut that causes no new finding may be a real fix, unless the base finding called for more capacity.
+        """
         if old.address is not None:  # a draft's fields don't show what was edited in an object
             return False
         fields = self._fields if _needs_more_capacity(old) else self._harmful_fields
@@ -47,6 +50,7 @@ class Strain:
             return True
         risk = risk_of(old, pair)
         remains = self._edits.reverting.has_risk_without(fields, old.code, risk)
+        # If no trial is possible, assume that only another edit of the same component can have fixed it.
         if remains is None:
             return not any(route[:2] == risk.field[:2] for route in other_routes)
         return remains
@@ -81,7 +85,8 @@ class Strain:
 
 
 def _needs_more_capacity(finding: ReportedFinding) -> bool:
-    """Return whether no cut can repair the finding. Smaller callers do relieve an overload or a shared limit."""
+    """Return whether the finding is about capacity or redundancy, and can't be fixed by scaling anything down."""
+    # Scaling the callers down does relieve an overload or a shared limit.
     if Trait.SHARED_BUDGET in finding.traits or Trait.OVERLOAD in finding.traits:
         return False
     return is_single_point(finding) or not _OF_CAPACITY.isdisjoint(finding.traits)

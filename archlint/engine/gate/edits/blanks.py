@@ -33,7 +33,7 @@ _NAMES_OF_PARTITION_KEY = (("partition_key",), ("partition_key", "name"), ("key"
 
 
 def filled_blanks(changes: Sequence[ChangedField], pairing: Pairing) -> Iterator[ChangedField]:
-    """Yield each value that documents a system, given all the differences in that system."""
+    """Yield the newly set values ("blanks") that only describe what exists, given all edits of a system."""
     for change in newly_set_fields(changes):
         if not (_names_new_part(change, pairing) or _replaces_a_number(change)):
             yield from _blanks_in(change)
@@ -111,7 +111,10 @@ def _confirms_link(change: ChangedField, pairing: Pairing) -> bool:
 
 
 def replaced_routes(changes: Sequence[ChangedField]) -> list[Route]:
-    """Return the routes of what gets another technology, target or key, so that its fields describe something new."""
+    """Return the routes of the elements and partition keys that get a new technology, target or name.
+
+    Fields below these routes describe something new, so setting them doesn't count as documentation.
+    """
     routes = [change.route[:-1] for change in changes if _changes_identity(change)]
     rekeyed = filter(None, map(with_other_key, changes))
     return routes + [route_steps(route_of(component, "partition_key")) for component in rekeyed]

@@ -88,7 +88,7 @@ class Edits:
         return bool(self._edits_at_routes([route]))
 
     def writes_field_of(self, component: str, apart_from: Container[str]) -> bool:
-        """Return whether a written line gives the component a value, and edits no component in `apart_from`."""
+        """Return whether an added or edited line sets a field of `component`, and none of those in `apart_from`."""
         for edit, routes in self._routes_by_edit.items():
             is_written = edit.line in self._file(edit.file).replaced
             has_value = any(route[1:2] == (component,) and self.fields[route].new for route in routes)
@@ -106,7 +106,7 @@ class Edits:
         return any(route[1] in components for routes in on_line for route in routes if route[1:])
 
     def to_show(self, finding: ReportedFinding, *, is_of_change: bool) -> tuple[Edit, ...]:
-        """Return the edits to show as the causes of a finding. No edit is better than one that may be unrelated."""
+        """Return the edits to show as a finding's causes. Show none rather than one that may be unrelated."""
         return self._described(self._likeliest_edits(finding, is_of_change=is_of_change), finding)
 
     def proven_causes(self, finding: ReportedFinding) -> tuple[Edit, ...]:
@@ -142,13 +142,13 @@ class Edits:
         return edit if edit.before or edit.name == path else replace(edit, full_name=f"{path} ({edit.name})")
 
     def _with_replaced_value(self, edit: Edit) -> Edit:
-        """Return the edit with the old key and value if its key is new and replaces them: `minAvailable was 1`."""
+        """If the edit adds a key in place of another, describe it by the removed one: `minAvailable was 1`."""
         file = self._file(edit.file)
         hunk = file.replaced.get(edit.line)
         if edit.before or not hunk:
             return edit
         removed = [value for value in file.values.get(file.deleted[hunk.start], ()) if value.new is None]
-        # A heading is the whole of what is replaced, unless a single value stood below it.
+        # Name the removed value if there is exactly one, and otherwise the first removed block.
         values = [value for value in removed if value.key != HEADING]
         replaced = values if len(values) == 1 else [value for value in removed if value.key == HEADING][:1]
         if not replaced or replaced[0].key in _TARGET_KEYS or (edit.file, replaced[0]) not in self._changed_values:
@@ -221,6 +221,7 @@ class Edits:
         If that cannot be tried, return the edits at its fields and lines.
         """
         places = [(finding.file, finding.place.line), *((other.file, other.place.line) for other in finding.related)]
+        # A finding on a new component is caused by adding it, so no trial is needed.
         if self._pair.is_added(finding.component) and (added := self._edits_at_routes([route_steps(finding.path)])):
             return [*added, *(edit for edit in self._edits_on_lines(places[:1]) if edit.before)]
         finding_routes = (
@@ -228,6 +229,7 @@ class Edits:
             *(row.path for row in finding.clears_when),
             *(route for route, _ in finding.origins),
         )
+        # A route of two steps is a whole component, which would match all of its edits.
         nearby = self._edits_at_routes([route for route in map(route_steps, finding_routes) if len(route) > 2])
         nearby += [edit for edit in self._routes_by_edit if (edit.file, edit.line) in places and edit not in nearby]
         if finding.address is not None:  # its check reads objects, not fields

@@ -71,6 +71,7 @@ class EditClassifier:
 
     def effect_of(self, change: ChangedField) -> Effect | None:
         """Return the effect of an edit, given its origin and the system's other edits, or None if it has none."""
+        # A whole element is added or removed. Removing a component, link or team doesn't count as deleting a fact.
         if change.either.is_whole and not owner_of(change.either.path).keys:
             is_fact = change.new is None and change.route[0] not in (COMPONENT, "teams")
             return Effect("deleted") if is_fact else None
@@ -109,6 +110,7 @@ class EditClassifier:
 
 
 def _is_split(change: ChangedField) -> bool:
+    """Return whether a lowered `share` or `rate` only moves traffic to the component's other calls or publishes."""
     if owner_of(change.location.path).keys not in (("share",), ("rate",)):
         return False
     from archlint.engine.gate.edits.moved_shares import is_moved_share
@@ -154,7 +156,7 @@ def _component_behind(location: FieldLocation) -> Component | None:
 
 
 def _is_set_by_settings(deleted: ChangedField) -> bool:
-    """Return whether a setting still gives a deleted field its old value, as a plan gives a store its standby."""
+    """Return whether a setting still implies a deleted field's value, as a datastore's plan may imply a standby."""
     if deleted.old is None or deleted.new_location is None:
         return False
     owner = owner_of(deleted.new_location.path)
@@ -166,7 +168,8 @@ def _is_set_by_settings(deleted: ChangedField) -> bool:
 
 
 def _needs_new_table(change: ChangedField) -> bool:
-    """Return whether a store that keeps its name cannot change its partition key. Another name is a new table."""
+    """Return whether the edited datastore keeps its name, and its technology can't change a partition key in place."""
+    # A renamed datastore is already a new table.
     if change.old_location is not None and change.old_location.path[1] != change.location.path[1]:
         return False
     store = element_at(change.either.version, change.either.path[:2])

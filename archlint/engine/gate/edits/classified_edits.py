@@ -139,7 +139,7 @@ class ClassifiedEdits:
 
     @cached_property
     def has_same_facts(self) -> bool:
-        """Return whether the change gives plain manifests only other names or another form."""
+        """Return whether the change only renames parts of plain manifests, or reformats them."""
         pairing = self.pairing
         pairs = changed_pairs(pairing)
         if not pairs or len(self.pairs) < len(pairs) or pairing.after.drafts or pairing.after.report.assumptions:
@@ -164,7 +164,10 @@ class ClassifiedEdits:
         return rewrites
 
     def old_values(self, worst: Sequence[ClassifiedEdit] = ()) -> list[Rewrite]:
-        """Return the old values of what is deleted or eased. The safeguards of `worst` get their worst value."""
+        """Return the rewrites that restore each deleted or relaxed value in the head.
+
+        The safeguards deleted by the edits in `worst` get their worst-case value instead.
+        """
         rewrites = [rollback_of(edit.change, edit.pair) for edit in self.deleted_or_eased]
         for edit in worst:
             assert edit.effect is not None
@@ -271,7 +274,10 @@ def _ends_link_of(edit: ClassifiedEdit, flow: SystemPart) -> bool:
 
 
 def _lost_in(takeover: Takeover, pair: SystemPair, system_changes: Sequence[ChangedField]) -> Iterator[ClassifiedEdit]:
-    """Yield an edit for each safeguard that a takeover loses. For a successor, also for each other lost fact."""
+    """Yield an edit for each safeguard that is lost when another element takes over work.
+
+    If the new element fully replaces the old one, also yield the other differences that have an effect.
+    """
     changes = differences_from(takeover, pair)
     classifier = EditClassifier([*system_changes, *changes])
     former_owner = label_of(owner_of(takeover.old.path), takeover.old.version, is_quoted=True)
@@ -281,6 +287,7 @@ def _lost_in(takeover: Takeover, pair: SystemPair, system_changes: Sequence[Chan
             continue
         if takeover.is_successor and change.route[len(takeover.route)] not in _OF_THE_CALLER:
             yield ClassifiedEdit(pair, change, effect, is_declared=True, former_owner=former_owner)
+        # Part of the work may need fewer zones or days than the whole, so smaller numbers and lists don't count.
         elif effect.kind == "weakened" and (effect.name or not _is_number_or_list(change.new)):
             yield ClassifiedEdit(
                 pair, change, Effect("weakened"), is_declared=True, former_owner=former_owner, is_only_named=True
@@ -288,7 +295,6 @@ def _lost_in(takeover: Takeover, pair: SystemPair, system_changes: Sequence[Chan
 
 
 def _is_number_or_list(field: Field | None) -> bool:
-    """Return whether a value is a number or a list. A part of the work may need fewer zones or days than the whole."""
     return field is not None and type(field.value) in (int, float, tuple)
 
 

@@ -51,7 +51,7 @@ class BaseAndHead:
     """The systems that references join with the changed ones, if the run has several."""
 
     def with_other_after(self, after: CheckedRevision) -> BaseAndHead:
-        """Return the sides of a change that leads to this side instead."""
+        """Return the same base paired with `after`, an edited copy of the head."""
         edits = ClassifiedEdits(Pairing(self.before, after), is_first=False)
         return BaseAndHead(self.before, after, edits, self.after_with, self.before_with, self.before_with_new_facts)
 
@@ -128,7 +128,7 @@ def check_sides(base_input: SideInput, head_input: SideInput, check_side: SideCh
 
 
 def _joined_systems(base_input: SideInput, head_input: SideInput) -> JoinedSystems | None:
-    """Return the systems around the change, or None if the run has only one, and that has no measured load."""
+    """Return the systems whose loads the change may raise, or None for a single system without a measured load."""
     request, sources = head_input
     touched = (source for source in sources if source.name in request.others.touched)
     has_origins = any("origins" in decode(source.content)[0] for source in touched)

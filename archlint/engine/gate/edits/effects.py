@@ -74,7 +74,7 @@ def strain_of(change: ChangedField) -> str | None:
 
 
 def safeguards_in(change: ChangedField) -> set[str]:
-    """Return the safeguards that the new value gives, by name. One without a name has that of its field."""
+    """Return the names of the safeguards in the new value. An unnamed safeguard goes by its field's path."""
     kind, keys = _owner_and_keys(change)
     if change.new is None:
         return set()
@@ -87,7 +87,7 @@ def safeguards_in(change: ChangedField) -> set[str]:
 
 
 def worst_value(field: Field) -> object:
-    """Return the value that a safeguard has without its protection, or None if the field is no safeguard."""
+    """Return the value that disables a safeguard, such as `none`, or None if the field isn't a safeguard."""
     owner = owner_of(field.path)
     rows = (row for row, below, _ in _safeguard_rows(field, owner.kind, owner.keys) if not below)
     return next((_worst_value(row, field) for row in rows), None)
@@ -123,6 +123,7 @@ def _values_compared(change: ChangedField) -> Iterator[tuple[tuple[str, ...], An
 
 
 def _effect_of_deletion(old: Field, kind: str, keys: tuple[str, ...]) -> Effect | None:
+    """Return the effect of deleting a field, with the worst-case values of any safeguards in it."""
     if any(row.kind == "note" for row in _rows_for(kind, keys)):
         return None
     safeguards = list(_safeguard_rows(old, kind, keys))
@@ -145,6 +146,7 @@ def _safeguard_rows(field: Field, kind: str, keys: tuple[str, ...]) -> Iterator[
 
 
 def _worst_value(row: _Row, field: Field) -> Any:
+    # For a collection such as `zones`, "1" means keeping only its first item.
     if row.worst == "1" and isinstance(field.data, list | dict):
         return list(field.data)[:1]
     return _WORST_VALUES.get(row.worst, row.worst)

@@ -93,7 +93,7 @@ def _location_of_item(items: FieldLocation | None, item: Field | None) -> FieldL
 
 
 def differences(pair: SystemPair) -> list[ChangedField]:
-    """Return what differs in a system, each at the outermost place. A part that comes or goes is one change."""
+    """Return a system's edits, each at the outermost path that differs. An added or removed part is one edit."""
     walk = _SystemDiffer(pair)
     return [*walk.sections(), *walk.parts(), *walk.removed_parts()]
 
@@ -141,6 +141,7 @@ def rollback_of(change: ChangedField, pair: SystemPair) -> Rewrite:
         return Rewrite(location, ABSENT)
     data = pair.pairing.translated(old.data, change.route[-1], old.version, pair.name)
     has_other_origin = new is not None and new.origin is not None and _origin_text(new) != _origin_text(old)
+    # If the old value had no origin, "read" overwrites the new one. An empty origin leaves `origins` as it is.
     return Rewrite(location, data, (_origin_text(old) or "read") if has_other_origin else "")
 
 
@@ -181,6 +182,7 @@ class _SystemDiffer:
         self._new = self._pairing.new.get(pair.name)
 
     def sections(self) -> Iterator[ChangedField]:
+        """Yield the edits in the sections that have no named parts, such as `system` and `topology`."""
         if self._old is None or self._new is None:
             return
         for section in _UNNAMED_SECTIONS:
@@ -192,6 +194,7 @@ class _SystemDiffer:
                 yield from (change for change in changes if change.route != ("system", "name"))
 
     def parts(self) -> Iterator[ChangedField]:
+        """Yield each added part, and the edits inside the parts that both revisions have."""
         pairing = self._pairing
         for part, (version, path) in pairing.new_parts.items():
             if version is not self._new:
@@ -245,6 +248,7 @@ class _SystemDiffer:
             yield ChangedField(change.route, old, new, change.old_location, change.new_location, has_other_value=False)
 
     def compare_mappings(self, change: ChangedField, old: Field | None, new: Field | None) -> Iterator[ChangedField]:
+        """Yield the edits between two mappings, ignoring keys that only spell out a default or change notation."""
         before = old.inner if old else {}
         after = new.inner if new else {}
         before = before | _dropped_empty_lists(old, new)

@@ -119,17 +119,19 @@ class EditList:
     def line_of(self, change: ChangedField) -> tuple[str, int]:
         """Return the file and line of an edit. A deleted value is placed where its line used to be."""
         location = change.new_location
-        old = change.old.version.line_of(change.old.path) if change.old else None
-        new = None
+        old_place = change.old.version.line_of(change.old.path) if change.old else None
+        new_place = None
         # The manifest has no line for a value that the deployment files no longer give.
         is_undrafted = change.new is None and change.old is not None and change.old.version.is_drafted(change.old.path)
         if location is not None and not is_undrafted:
             path = change.new.path if change.new else location.path
-            new = location.version.line_of(path)
-        is_written = change.new is not None and new is not None and new[1] in self._file(new[0]).replaced
+            new_place = location.version.line_of(path)
+        is_written = (
+            change.new is not None and new_place is not None and new_place[1] in self._file(new_place[0]).replaced
+        )
         if not is_written and (deletion := line_of_deletion(change, self._file)):
             return deletion
-        return new or old or (change.either.version.document.name, 1)
+        return new_place or old_place or (change.either.version.document.name, 1)
 
     def _system_edits(self, pair: SystemPair) -> Iterator[ListedEdit]:
         """Yield the edit that adds, removes or renames the system itself, if there is one."""
@@ -240,7 +242,7 @@ def _with_inner_edits(edits: Iterable[ClassifiedEdit]) -> Iterator[ClassifiedEdi
 
 
 def _links_of(whole: ChangedField) -> Iterator[ChangedField]:
-    """Yield a change for each link and each operation of a thing that comes or goes."""
+    """Yield an edit for each link and operation of an added or removed element."""
     for key, field in whole.either.inner.items():
         for member in _members_of(key, field):
             location = FieldLocation(member.version, member.path)

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 def is_moved_share(change: ChangedField) -> bool:
-    """Return whether other sends of the same component take over all that a lower `share` or `rate` gives up."""
+    """Return whether the traffic that a lower `share` or `rate` removes all moves to sibling calls or publishes."""
     old = _send_at(change.old_location)
     new = _send_at(change.new_location)
     if old is None or new is None or _kind_of(old) != _kind_of(new):

@@ -61,7 +61,7 @@ def owner_of(path: Path) -> Owner:
 
 
 def ends_of(link: Owner, version: Version) -> list[tuple[str, str]]:
-    """Return the source and the target of each way that a link takes. Messages go from a topic to its consumer."""
+    """Return a link's (source, target) pairs, one for each alternative. For a consumer, the topic is the source."""
     holder = str(link.path[1])
     ends = [(holder, target) for target in targets_of_link(value_at(version.merged, link.path))]
     return [(target, source) for source, target in ends] if link.kind == "consumes" else ends

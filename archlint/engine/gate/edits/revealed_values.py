@@ -119,7 +119,7 @@ def _text_of(part: Part) -> str:
 
 
 def _fills_gap(old: str, new: str, value: str) -> bool:
-    """Return whether the new text has the value where the old text has an unknown.
+    """Return whether `new` has the value where `old` has UNKNOWN_TEXT, as when `--pool $SIZE` becomes `--pool 5`.
 
     A position is identified by the word before it.
     """

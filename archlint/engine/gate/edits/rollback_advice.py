@@ -31,6 +31,6 @@ def _only_declares_risk(edit: Edit, finding: ReportedFinding) -> bool:
 
 
 def _is_advised(edit: Edit, finding: ReportedFinding) -> bool:
-    """Return whether the usual remedy is the old value anyway."""
+    """Return whether the finding's first fix already advises the value from before the edit."""
     values = (value for alternative in finding.alternatives[:1] for value in alternative.values)
     return any(field_of(value.path) == field_of(edit.name) and value.value == edit.before for value in values)

@@ -38,6 +38,7 @@ def reduced_parts(
 
 
 def _lines_of_part(name: str, inputs: Iterable[UnreadInput], lines: Set[int]) -> set[int]:
+    """Return those `lines` that belong to the named part. A part without line numbers covers the whole file."""
     return {line for unread in inputs if unread.name == name for line in unread.lines or lines if line in lines}
 
 
@@ -50,7 +51,7 @@ def _auxiliary_inputs(side: CheckedRevision) -> Iterator[UnreadInput]:
 
 
 def inputs_of_named_sources(side: CheckedRevision) -> Iterator[UnreadInput]:
-    """Yield the unread inputs of the sources that choose nothing, and so have no inventory."""
+    """Yield the unread inputs of the drafts that have no inventory, because their sources need no search."""
     for draft in side.drafts.values():
         if draft.inventory is None:
             yield from draft.imported.unread_inputs

@@ -88,7 +88,7 @@ class ChangedFileVerdicts:
         return self._verdict_on_skipped_file(path)
 
     def _verdict_on_skipped_file(self, path: str) -> FileVerdict | None:
-        """Return the verdict on a file that no production reads. A guess alone may not be enough to pass it."""
+        """Return the verdict on a file that isn't read. One that was skipped on a guess may be "not checked"."""
         verdict = self._verdict_on_unused_file(path)
         entry = self._unused.set_aside_entry(path)
         if verdict is None or verdict.status == "not-judged" or entry is None or entry.rule not in GUESSES:
@@ -222,7 +222,7 @@ class ChangedFileVerdicts:
         changed = {ancestor for path in self._revision.changed for ancestor in with_folders(path)}
         for side, other_side, verb in ((self._old, self._new, "no longer"), (self._new, self._old, "now")):
             if not other_side.entries:
-                continue  # that side has no live manifest: to add one changes nothing that is deployed
+                continue  # that side has no live manifest: adding one changes nothing that is deployed
             known = {*changed, *other_side.inputs, *(unread.path for unread in other_side.unread_inputs)}
             switched: dict[str, list[UnreadInput]] = {}
             for unread in side.unread_inputs:

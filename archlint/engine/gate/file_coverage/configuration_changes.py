@@ -60,7 +60,7 @@ def with_policy_changes(
 
 
 def _is_required(easing: RelaxedCheck) -> bool:
-    """Return whether the check may not be ignored, and could stop a change."""
+    """Return whether the relaxed check is mandatory: it can't be ignored, and is severe enough to block a change."""
     check = easing.check
     if check is None or easing.is_adopted:
         return False
@@ -95,7 +95,7 @@ def _easings_of_plugin(plugin: str, report: Report) -> Iterator[RelaxedCheck]:
 def _warning(
     easing: RelaxedCheck, changed: Sequence[str], compared: ComparedProduction, request: Request
 ) -> ReportedFinding:
-    """Return the finding on a required check that is eased. It has the code of that check, so it always runs."""
+    """Return the warning that a mandatory check is relaxed. It uses that check's code, so it is always reported."""
     check = easing.check
     assert check is not None
     file, line = _edited_line(changed, check, request)

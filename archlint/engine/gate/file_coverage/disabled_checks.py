@@ -62,9 +62,8 @@ def find_easings(manifests: Sequence[str], request: Request, settings_of: Settin
         base_run = request.configurations.of_run()
         easings += _easings_of_run(base_run, head_configurations.of_run(), name, before)
         adopted: list[RelaxedCheck] = []
-        if (
-            policy := _adopted_policy(request.configurations.of_manifest(name), head_configurations.of_manifest(name))
-        ) is not None:
+        policy = _adopted_policy(request.configurations.of_manifest(name), head_configurations.of_manifest(name))
+        if policy is not None:
             adopted += _easings_of_settings(before, head_settings.under(policy, name))
             adopted += _easings_of_run(base_run, policy, name, before)
         for easing in easings:
@@ -74,7 +73,7 @@ def find_easings(manifests: Sequence[str], request: Request, settings_of: Settin
 
 
 def _adopted_policy(before: Configuration, after: Configuration) -> Configuration | None:
-    """Return only the files of the plugin that a change begins to extend, or None if it extended one before."""
+    """Return the configuration from a plugin that the change starts to `extend`, unless the base extended one too."""
     shipped = tuple(file for file in after.files if file.plugin)
     return Configuration(shipped) if shipped and not any(file.plugin for file in before.files) else None
 
@@ -124,7 +123,7 @@ def _options(check: Check, settings: Settings) -> str:
 def _easings_of_run(
     before: Configuration, after: Configuration, manifest: str, settings: Settings
 ) -> Iterator[RelaxedCheck]:
-    """Yield the easings by keys that act on all checks of a run."""
+    """Yield the ways in which run-wide keys, such as `fail-on` and `exclude`, become less strict."""
     old_fail_on = before.stated("fail-on")
     new_fail_on = after.stated("fail-on")
     old_level = old_fail_on.value if old_fail_on else "error"

@@ -45,10 +45,10 @@ def changed_policy(since: Revision, sources: Sequence[Source], request: Request)
     """Return the paths of the configurations and rule files that differ. Their old versions check the change."""
     changed: list[str] = []
     if (base := request.configurations) is not None:
-        today = base.at(since.head.with_untracked)
+        head = base.at(since.head.with_untracked)
         manifests = (source.name for source in sources if not source.is_other)
-        pairs = [(today.of_run(), base.of_run())]
-        pairs += ((today.of_manifest(name), base.of_manifest(name)) for name in manifests)
+        pairs = [(head.of_run(), base.of_run())]
+        pairs += ((head.of_manifest(name), base.of_manifest(name)) for name in manifests)
         changed += (path for now, before in pairs for path in _changed_configuration_files(now, before))
     rules = (path for path in request.rules if not _is_installed(path, since, request))
     return list(dict.fromkeys((*changed, *_changed_files(since, rules))))
@@ -59,7 +59,7 @@ def _changed_files(since: Revision, paths: Iterable[str]) -> list[str]:
 
 
 def _is_installed(path: str, since: Revision, request: Request) -> bool:
-    """Return whether a plugin ships the file, and no commit has it. Its environment may be inside the repository."""
+    """Return whether the file is an untracked part of a plugin, as in a virtual environment in the repository."""
     files = request.configurations.of_run().files if request.configurations else ()
     folders = tuple(os.path.join(os.path.dirname(file.path), "") for file in files if file.plugin)
     return path.startswith(folders) and not since.is_file(path)

@@ -42,7 +42,7 @@ def undecided_files(
 
 
 def _with_steps_of(other: FileVerdict, verdict: FileVerdict) -> FileVerdict:
-    """Return the verdict with the steps for another cause in its file, because a report shows only one reason."""
+    """Add the unread parts and needed ignores of `other` to `verdict`, because a file only shows one verdict."""
     return replace(verdict, parts=(*other.parts, *verdict.parts), ignores=(*other.ignores, *verdict.ignores))
 
 
@@ -80,9 +80,9 @@ def _unknown_values(report: Report) -> Iterator[FileVerdict]:
 
 
 def _unevaluated_cuts(report: Report) -> Iterator[FileVerdict]:
-    """Yield "not checked" for each weakening whose check gives only information: it cannot tell the effect.
+    """Yield "not checked" for each weakening that is only an info finding because its impact is unknown.
 
-    A team that raises these findings to warnings gets a verdict. A manifest is no deployment file, and gets none.
+    This doesn't apply if the team raises such findings to warnings, or if the edit is in a manifest.
     """
     codes = {rule.definition.code for rule in report.rules if rule.definition.severity == INFO}
     for finding in report.unsuppressed:

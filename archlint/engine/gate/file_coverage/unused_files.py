@@ -97,7 +97,10 @@ class UnusedFiles:
         return entry.rule != CONFIGURED and not self._is_chosen
 
     def _is_left_by_choice(self, copy: Entry) -> bool:
-        """Return whether the user has chosen the folder that a copy repeats. `--env prod-us` may name neither."""
+        """Return whether a duplicate folder is skipped because the user's `--env` selects its original instead.
+
+        An environment such as `prod-us` may match neither folder.
+        """
         chosen = self._new.environments if self._is_chosen else ()
         originals = (entry for entry in self._new.of("deploys") if entry.form == copy.form)
         return not production_of(copy.path, chosen) and any(production_of(entry.path, chosen) for entry in originals)

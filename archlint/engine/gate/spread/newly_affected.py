@@ -38,7 +38,7 @@ class NewlyAffected:
         self._new_name = new_name
 
     def by(self, finding: ReportedFinding, base_findings: Sequence[ReportedFinding]) -> list[Affected]:
-        """Return the flows and writes that the finding affects but its `base_findings` matches didn't."""
+        """Return the flows and writes that the finding affects, but that the matching `base_findings` didn't."""
         base_findings = [old for old in base_findings if self._before.subject_of(old) is not None]
         return [*self._flows(finding, base_findings), *self._writes(finding, base_findings)] if base_findings else []
 
