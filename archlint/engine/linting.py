@@ -153,7 +153,10 @@ def _notes_on_swallowed_answers(linked: LinkedManifests) -> Iterator[Note]:
 
 
 def _may_end_with_answer(text: str) -> bool:
-    """Return whether one of the last lines starts like a path. This cheap test spares most runs the search."""
+    """Return whether one of the last lines starts like a pasted answer, such as `services.web.replicas: 2`.
+
+    This cheap test lets most runs skip the full search.
+    """
     starts = [first_key(line.lstrip()) for line in text[-_TAIL_LENGTH:].splitlines()]
     return not SECTIONS.keys().isdisjoint(starts)
 

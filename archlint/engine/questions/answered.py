@@ -98,7 +98,7 @@ def is_worth_asking(element: Element, field: str, load: Load) -> bool:
 
 
 def is_out_of_reach(element: Element, field: str, threshold: float) -> bool:
-    """Return whether a declared value keeps the field at or below the value at which its finding begins."""
+    """Return whether another declared field caps this one at or below `threshold`, as `timeout` caps a duration."""
     specs = [owner.spec for owner in (element, element.component) if owner is not None]
     bounds = [stated(spec, bound) for spec in specs for bound in _UPPER_BOUNDS.get(field, ())]
     return any(isinstance(bound, int | float) and bound <= threshold for bound in bounds)
@@ -173,7 +173,7 @@ def _has_known_spread(element: Element) -> bool:
         return False
     key = key_of(element)
     hot = place_with_most_writes(key)
-    # Another part of a key that rises may spread its writes, or not.
+    # In a composite key that increases over time, another part may or may not spread the writes.
     has_open_part = len(key.parts) > 1 and (hot is None or hot.is_least or bool(hot.assumes))
     is_only_rising = key.rises and not has_open_part
     return key.values == 1 or is_only_rising or _sets_any(element, "partition_key.zipf") or _has_unique_key(element)
@@ -189,7 +189,7 @@ def _cannot_rise_into_one_unit(element: Element) -> bool:
 
 
 def _has_known_largest_value(store: Element) -> bool:
-    """Return whether no limit bounds the data under one key, or declared values tell how much the largest has."""
+    """Return whether `partition_key.largest` needs no question, because no limit applies or it can be derived."""
     if not isinstance(store, Datastore) or not size_limits(store) or _has_unique_key(store):
         return True
     return not lacks_largest_value(store, load_of(store.system.workspace))
@@ -438,7 +438,7 @@ def _is_rented_nat_gateway(element: Element) -> bool:
 
 
 def _team_chose_a_key(element: Element) -> bool:
-    """Return whether a key of the team may decide the partition. Indexes and buckets need none."""
+    """Return whether the element may have a partition key that the team chose. Search indexes and buckets don't."""
     if isinstance(element, Datastore) and not _sets_any(element, "partition_key"):
         is_index = stated(element.spec, "model") == "search" or behaves(element, "asks-all-shards")
         return not is_index and not keeps_objects(element)
@@ -467,7 +467,7 @@ def _is_one_partition(store: Element) -> bool:
 
 
 def _may_have_hot_row(store: Datastore, load: Load) -> bool:
-    """Return whether a relational store gets more writes than one row takes."""
+    """Return whether a relational database gets more writes than a single row can handle."""
     lane = lane_of_any_row(store, load)
     return lane is not None and lane.load > lane.limit
 

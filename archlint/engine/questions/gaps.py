@@ -1,4 +1,4 @@
-"""Finds what one system does not set: the fields that checks missed, and fields with a known ordinary answer."""
+"""Finds a system's unset fields that are worth a question: those that checks need, or that have a typical answer."""
 
 from __future__ import annotations
 
@@ -294,6 +294,7 @@ class GapFinder:
                 if candidate := self._candidate(position, answer):
                     candidates[position] = candidate
                 continue
+            # A paired answer is only tried together with the row above it, so both must apply.
             first = candidates.pop(position - 1, None)
             if first and (partner := self._candidate(position, answer)):
                 candidates[position - 1] = replace(first, partner=partner)
@@ -333,13 +334,16 @@ class GapFinder:
         return any(path not in drafted for path in paths)
 
     def _may_have_threshold(self, answer: OrdinaryAnswer, paths: Sequence[Path]) -> bool:
-        """Return whether declared values may give the answer a threshold: of a ceiling, a capacity or its finding."""
+        """Return whether the question may be able to name the value at which a finding begins."""
         if answer.topic == "partition" or answer.risky_side:
             return True
         return any(needed_capacity(self._system, path, self._analyses) for path in paths)
 
     def _value_of(self, answer: OrdinaryAnswer) -> str:
-        """Return the answer to try. For `SAME`, it is what another element declares; of a list, its first item."""
+        """Return the answer to try, as YAML.
+
+        For `SAME or X`, copy the field from another element, with a list cut to its first item. Use X if none sets it.
+        """
         if not answer.value.startswith(_SAME):
             return answer.value
         paths = ((*element.path, answer.field) for element in _elements(self._system, answer.subject))
@@ -363,7 +367,7 @@ class GapFinder:
                     yield element, path
 
     def _unset_paths(self, element: Element, field: str) -> Iterable[Path]:
-        """Return the paths at which the element does not set the field. An empty mapping declares nothing."""
+        """Return the paths at which the element leaves this field unset. An empty mapping counts as unset."""
         # The name of a setting may have dots.
         steps = field_keys(field)
         path = (*element.path, *steps)

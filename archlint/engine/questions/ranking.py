@@ -209,12 +209,12 @@ def _raised_by_system(questions: Sequence[Question]) -> list[Question]:
 
 
 def _waits_for_zones(question: Question, shown: Container[tuple[str, str]]) -> bool:
-    """Return whether it asks for hosts while the component is asked for its zones, which may settle both."""
+    """Return whether a question on `domains` should wait, because one on the same component's `zones` is shown."""
     return field_of(question.path) == "domains" and (question.system, f"{parent_of(question.path)}.zones") in shown
 
 
 def _is_for_screen(candidate: CandidateAnswer) -> bool:
-    """Return whether the screen asks the candidate's question if its answer gives a finding."""
+    """Return whether the terminal report shows the candidate's question, provided its answer gives a finding."""
     if candidate.raised_by == "any" and _topic(candidate.answer) not in RISKS:
         return bool(candidate.specific) or candidate.may_have_threshold
     return candidate.raised_by != "few"
@@ -342,7 +342,7 @@ def _group_for_joint_questions(worst_first: Iterable[ConfirmedQuestion]) -> Iter
 
 
 def _places_in_turn(group: Sequence[ConfirmedQuestion]) -> list[AnswerPlace]:
-    """Return the places of the group's answers in turn, so that ten services do not crowd out the one database."""
+    """Return the places of the group's answers interleaved, so that ten services don't crowd out one database."""
     in_turn = chain.from_iterable(zip_longest(*(confirmed.places for confirmed in group)))
     return [place for place in in_turn if place is not None]
 
@@ -370,10 +370,10 @@ def _topic(answer: int) -> str:
 
 
 def _each_field_once(missed: Iterable[MissedFieldQuestion], first: Container[str]) -> Iterator[Question]:
-    """Yield one question for each missed field, by weight, at the system where it matters most.
+    """Yield one question for each missing field, by weight, at the system where it matters most.
 
-    Fields whose key is in `first` come first, then those with a threshold. All but the first are general: no ordinary
-    answer to them is known to give a finding.
+    Fields whose key is in `first` lead, followed by those with a threshold. A question is marked as general unless its
+    key is in `first`, or an answer to it is known to give a finding.
     """
 
     def order(field: MissedFieldQuestion) -> tuple[bool, bool, float, bool, str]:

@@ -110,7 +110,9 @@ class JoinedSystems:
 
     @cached_property
     def _propagation(self) -> _Propagation | None:
+        """Return the systems with the change's extra load added, or None if no declared load can be raised."""
         touched = self._request.others.touched
+        # If only one manifest is edited, its own loads are only raised if they were measured.
         served = (source for source in self._sources if touched != {source.name} or may_be_measured(source))
         if not any(_LOAD_KEY.search(decode(source.content)[0]) for source in served):
             return None
@@ -181,7 +183,7 @@ def _declared_loads(linked: LinkedManifests) -> Iterator[tuple[_LoadField, Compo
 
 
 def _arriving(linked: LinkedManifests) -> dict[_LoadField, float]:
-    """Return for each declared load the known part of what the callers send."""
+    """Return the known rate that callers send to each component with a declared load, by load field."""
     rates = {}
     for key, component, _ in _declared_loads(linked):
         _, _, load_field = key

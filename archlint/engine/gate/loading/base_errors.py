@@ -20,7 +20,7 @@ BaseChecker = Callable[[Sequence["Source"]], "CheckedRevision"]
 
 
 def repaired_manifests(before: CheckedRevision, after: CheckedRevision) -> dict[str, set[int]]:
-    """Return the manifests whose errors the change ends by editing them, each with the base lines of the errors."""
+    """Map each manifest whose errors the change fixes to the lines of those errors in the base."""
     errors = _error_lines(before)
     if not errors:
         return {}

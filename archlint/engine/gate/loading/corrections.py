@@ -97,6 +97,7 @@ def _at_lines(hunks: Sequence[_DiffPiece], lines: Set[int]) -> Iterator[int]:
 
 
 def _text(pieces: Sequence[_DiffPiece], applied: Set[int]) -> str:
+    """Join the pieces, taking the head's text for the indexes in `applied` and the base's for the rest."""
     return "".join(piece.new if index in applied else piece.old for index, piece in enumerate(pieces))
 
 

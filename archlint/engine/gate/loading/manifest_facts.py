@@ -74,7 +74,7 @@ class ManifestChanges:
         return with_data(self._old, changed)
 
     def new_with_old_demands(self, tree: Tree) -> list[Source] | None:
-        """Return the new manifests with the demands that the change removes put back, or None if it removes none."""
+        """Return the head manifests with their removed loads, SLOs and capacities restored, or None if unchanged."""
         changed = {name: data for name, data in self._dropped.items() if not tree.has(name)}
         for _, old, name, new in self._pairs:
             if reads_files(old):
@@ -193,7 +193,10 @@ def _restore_silencing_keys(new: Data, old: Data) -> Data:
 
 
 def _choose_from_field(preferred: Data, data: Data, name: str, tree: Tree) -> Any:
-    """Return the `from` of the `preferred` manifest if the tree has all its paths, else that of `data`."""
+    """Return the `from` of `preferred` if all its paths exist in `tree`, and otherwise that of `data`.
+
+    If `data` reads no deployment files, return the `from` of `preferred` reduced to its existing paths.
+    """
     reachable = _reachable_from_field(preferred, name, tree)
     return reachable if reachable == preferred[FROM] or not reads_files(data) else data[FROM]
 

@@ -143,5 +143,6 @@ def _remove_and_prune(tree: TreeCopy, path: Path) -> None:
     """Remove a field, and the mappings and lists that become empty, up to its component."""
     if value_at(tree.data, path) is not ABSENT:
         tree.remove(path)
+        # Keep an empty component, whose fields have 3 steps, and an empty topic.
         if len(path) > 3 and not value_at(tree.data, path[:-1]) and path[-3] != "topics":
             _remove_and_prune(tree, path[:-1])

@@ -126,7 +126,7 @@ class Field:
             yield from (((key, *keys), leaf) for keys, leaf in field.leaves())
 
     def as_mapping(self, key: str) -> Field:
-        """Return the field `key` as the mapping that its single value means, or unchanged if there is none."""
+        """Return a short form expanded, such as `replicas: 3` to `{min: 3, max: 3}`. Return any other field as it is."""
         data = long_form(key, self.data)
         if data is self.data:
             return self
@@ -142,7 +142,7 @@ class Field:
         return Field(self.version, (*self.path, key), _as_data(spec), spec, spec)
 
     def default_of_language(self, key: str) -> object:
-        """Return what holds for a key of this mapping if it is left out, such as true for `required`; else None."""
+        """Return the manifest schema's default for a key of this mapping, such as true for `required`, or None."""
         return getattr(type(self._spec), ATTRIBUTES.get(key, key), None) if isinstance(self._spec, Spec) else None
 
 

@@ -96,7 +96,7 @@ class Matching:
         return replace(risk, key=self.pairing.without_changed_names(risk.key), field=())
 
     def _match_hosts(self, head_findings: list[ReportedFinding]) -> None:
-        """Match the unmatched findings on a host or provider that are one risk under another code or component."""
+        """Match the remaining findings on a host or provider, even if another check or component now reports them."""
         for risk, before in list(self._unmatched.values()):
             if not may_be_of_host(before):
                 continue
@@ -141,7 +141,7 @@ class Matching:
             self._inherit(finding, predecessors)
 
     def _match_split_sends(self, base_risks: _Risks, head_risks: _Risks) -> None:
-        """Give the findings of a call or publish to the parts that it is split into, or to the one that merges them."""
+        """Match the findings on calls or publishes to one target that the change splits or merges."""
         unmatched = [risk for risk, finding in head_risks if finding.fingerprint not in self.old]
         unmatched += (risk for risk, _ in self._unmatched.values())
         rules = {risk.rule for risk in unmatched}
@@ -155,7 +155,10 @@ class Matching:
     def _match_standbys(
         self, base_findings: Sequence[ReportedFinding], head_findings: Sequence[ReportedFinding]
     ) -> None:
-        """Let a workload keep its own findings when traffic moves. Nothing on an idle one counts as fixed."""
+        """Match each workload's findings with its own after a traffic switch, such as a blue-green deployment.
+
+        Findings on a workload that is idle don't count as fixed.
+        """
         from archlint.engine.gate.matching.standbys import is_on_standby, own_predecessors
 
         for finding in head_findings:
@@ -212,7 +215,7 @@ class Matching:
 
     @cached_property
     def _spreads(self) -> Spreads | None:
-        """Return the comparison of whom findings affect, or None if no finding can have spread."""
+        """Return the analysis of which flows and writes existing findings newly affect, or None if none can."""
         before = self._before
         after = self._after
         if before.has_systems_of(after) and not after.request.is_what_if:

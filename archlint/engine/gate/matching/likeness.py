@@ -53,6 +53,7 @@ class _RevisionParts:
         version, path = self.parts[part]
         if part.broker:
             return TOPICS
+        # Only a component's namespace differs from its section. Flows, teams and the like have no technology.
         return version.resolved_kind(part.name) if part.namespace != path[0] else path[0]
 
     def facts(self, part: SystemPart) -> frozenset[_Fact]:
@@ -84,6 +85,7 @@ class _RevisionParts:
         return frozenset(Counter((key, self._label(user)) for key, user in self._users.get(part, ())).items())
 
     def section(self, part: SystemPart) -> Hashable:
+        # `parts` holds (version, path) pairs, and a path starts with its section.
         return TOPICS if part.broker else self.parts[part][1][0]
 
     def callers(self, part: SystemPart) -> set[tuple[str, SystemPart]]:
@@ -237,7 +239,7 @@ class SimilarityMatcher:
         return 2 * len(before & after) >= min(len(before), len(after))
 
     def _use_the_same(self, old: SystemPart, new: SystemPart) -> bool:
-        """Return whether two similar parts need the same other part, as two workers that read one topic do."""
+        """Return whether two parts are similar, and the dependencies of one include all those of the other."""
         before, after = (
             {side.names(target) for _, target in _references_of(side.parts, part) if target in side.parts}
             for side, part in ((self._old, old), (self._new, new))
@@ -265,6 +267,7 @@ class SimilarityMatcher:
     def _by_words(self) -> dict[SystemPart, SystemPart]:
         """Return the pairs within one system whose names share their words."""
         pairs: dict[SystemPart, SystemPart] = {}
+        # `part[:2]` is a part's system and namespace.
         for system, namespace in dict.fromkeys(part[:2] for part in self._new.unpaired):
             removed = {
                 part.name: part for part in self._old.unpaired if self._old.names(part)[:2] == (system, namespace)

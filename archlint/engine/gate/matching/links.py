@@ -41,7 +41,7 @@ class ComparedLink:
         return self.field.data.get("access") in ("write", "read-write")
 
     def may_succeed(self, old: ComparedLink) -> bool:
-        """Return False if this link is optional and the old one was required, unless both have the same ends."""
+        """Return whether this link can replace `old`. An optional link only replaces a required one with equal ends."""
         if (self.holder, self.targets) == (old.holder, old.targets):
             return True
         return is_optional(old.field) or not is_optional(self.field)

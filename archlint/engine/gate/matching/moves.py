@@ -124,6 +124,7 @@ class Moves:
         return [link for link in self.links.gained if link not in moved]
 
     def _has_other_holder(self, old: ComparedLink, new: ComparedLink) -> bool:
+        """Return whether `new` may be `old` moved to another caller, because its targets and access are the same."""
         return old.targets == new.targets and old.has_access_of(new)
 
     def _is_behind_new_service(self, old: ComparedLink, new: ComparedLink) -> bool:
@@ -138,17 +139,20 @@ class Moves:
         return any(link.holder == old.holder and new.holder in link.targets for link in self.links.gained)
 
     def _has_other_target(self, old: ComparedLink, new: ComparedLink) -> bool:
+        """Return whether `new` may be `old` redirected, because the same caller uses it for the same purpose."""
         return old.holder == new.holder and self._has_same_role(old, new)
 
     def _has_other_ends(self, old: ComparedLink, new: ComparedLink) -> bool:
+        """Return whether `new` serves the purpose of `old`, from a component that took over work from its caller."""
         return new.holder in self.takers.get(old.holder, ()) and self._has_same_role(old, new)
 
     def _goes_to_provider(self, old: ComparedLink, new: ComparedLink) -> bool:
-        """Return whether a provider, or another system, may now do what a store did."""
+        """Return whether the same caller may now use a provider or another system in place of the old target."""
         is_outside = self._section(new.target) in ("externals", "")
         return is_outside and old.holder == new.holder and old.has_access_of(new)
 
     def _has_same_role(self, old: ComparedLink, new: ComparedLink) -> bool:
+        """Return whether both targets serve the same purpose, such as data or messages, with compatible access."""
         roles = (_ROLES.get(self._section(link.target), "") for link in (old, new))
         # One link that reads and writes may replace two, but a read does not do the work of a write.
         return len(set(roles)) == 1 and (old.has_access_of(new) or new.field.data["access"] != "read")

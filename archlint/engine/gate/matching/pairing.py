@@ -175,7 +175,7 @@ class Pairing:
             self._swap(switch, old_name, system)
 
     def _swap(self, switch: Switch, old_name: str, system: str) -> None:
-        """Pair the services of a switch by their roles: the two with traffic, and the two without."""
+        """Pair the services of a traffic switch by role: the old active one with the new, and likewise the standbys."""
         old = SystemPart(old_name, COMPONENT, switch.old.component)
         new = SystemPart(system, COMPONENT, switch.new.component)
         standby = SystemPart(system, COMPONENT, (switch.new_standby or switch.old).component)
@@ -231,7 +231,7 @@ class Pairing:
         return new.system, (*new.route, *self._moved_below(old, new, route[len(old.route) :]))
 
     def _moved_below(self, old: SystemPart, new: SystemPart, steps: Route) -> Route:
-        """Return the steps below a part, with each list item under the step that it has now."""
+        """Translate the route steps below a part from base to head, following renamed and renumbered list items."""
         if len(steps) < 2 or old not in self.old_parts or self.is_unchanged(old, new):
             return steps
         before: Field | None = self.old_field(old)
@@ -255,7 +255,7 @@ class Pairing:
         return tuple(moved)
 
     def is_unchanged(self, old: SystemPart, new: SystemPart) -> bool:
-        """Return whether nothing is renamed, and both parts are written equally. Most are, and then need no walk."""
+        """Return whether a part needs no detailed comparison, because its data is equal and nothing was renamed."""
         if new in self.standbys:  # it counts as absent, and is compared when it gets traffic again
             return True
         if self.has_renames or new not in self.new_parts:

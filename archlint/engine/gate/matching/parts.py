@@ -80,7 +80,7 @@ def part_at(system: str, route: Route) -> SystemPart | None:
 
 
 def target_of(reference: str, namespace: str, version: Version) -> SystemPart:
-    """Return the part that a reference of this version names. A name of its own system wins."""
+    """Return the part that a reference names. `a/b` is a topic if `a` is a component, or else in system `a`."""
     first, _, rest = reference.partition("/")
     if rest and namespace == "flows" and first in version.kinds:
         namespace = COMPONENT  # `in` also takes a topic

@@ -68,6 +68,7 @@ def _subject_route(finding: ReportedFinding, route: Route) -> Route:
     """Return the route cut to the finding's subject: its component, topic or flow, or a list item such as a call."""
     if finding.unproven or not finding.harm or route[0] not in (COMPONENT, "flows"):
         return route
+    # The key already names the zone, region or host, whichever component the finding is placed at.
     if Trait.FAILURE_DOMAIN in finding.traits and finding.key:
         return ()
     if item := item_route(finding.path):
@@ -134,7 +135,7 @@ def is_margin_of(finding: ReportedFinding, overload: ReportedFinding) -> bool:
 
 
 def is_milder_for_one_instance(finding: ReportedFinding, single_point: ReportedFinding) -> bool:
-    """Return whether the other finding is about a single instance, for which this risk is only information."""
+    """Return whether `single_point` reports a single instance, and `finding` is only info while there is just one."""
     return Trait.MILD_FOR_ONE_INSTANCE in finding.traits and _is_single_instance(single_point)
 
 
@@ -155,14 +156,14 @@ def _may_be_one_risk(finding: ReportedFinding, before: ReportedFinding) -> bool:
     """Return whether two findings are one risk, if they are about the same host."""
     if Trait.WHOLE_HOST in finding.traits:
         return finding.selector == before.selector
-    # A host is a single instance while it runs one, and a failure domain while it runs more.
+    # A host that runs one component is reported as a single instance, and one that runs more as a failure domain.
     if _is_shared_host(finding):
         return _is_single_instance(before)
     return _is_single_instance(finding) and _is_shared_host(before)
 
 
 def is_same_outage(finding: ReportedFinding, before: ReportedFinding, pair: SystemPair) -> bool:
-    """Return whether both findings are about the loss of one provider. Each stands at one of its callers."""
+    """Return whether both findings report the outage of the same provider, possibly at different callers."""
     if not _is_single_instance(finding) or finding.selector != before.selector or not finding.lost:
         return False
     is_at_caller = not set(route_steps(finding.path)[2:]).isdisjoint(EDGE_KEYS)

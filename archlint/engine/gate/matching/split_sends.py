@@ -24,7 +24,7 @@ _Risks = Iterable[tuple["Risk", "ReportedFinding"]]
 def redistributed(
     pairing: Pairing, base_risks: _Risks, head_risks: _Risks
 ) -> Iterator[tuple[ReportedFinding, list[ReportedFinding]]]:
-    """Yield each finding on a split or merged send with its base findings, if no more requests have the risk."""
+    """Yield each finding on a split or merged call or publish with its base findings, unless its traffic grows."""
     old_groups = _by_risk_and_target(pairing.before, base_risks)
     for key, group in _by_risk_and_target(pairing.after, head_risks).items():
         old_group = old_groups.get(key)
@@ -38,6 +38,8 @@ def redistributed(
 
 
 def _by_risk_and_target(side: CheckedRevision, risks: _Risks) -> dict[Hashable, dict[Send, ReportedFinding]]:
+    """Group the findings on calls and publishes, so that `calls[db]` and `calls[db#2]` share one for each risk."""
+
     @cache
     def sends_in(name: str) -> dict[str, Send]:
         system = side.analyses.systems.get(name)

@@ -77,7 +77,7 @@ class SystemPair:
 
     @cached_property
     def decided(self) -> dict[str, str]:
-        """Return the old stand-in of each component whose `count`, `for_each` or condition has become known."""
+        """Map each component whose `count`, `for_each` or condition is now resolved to its placeholder in the base."""
         if self.revisions is None or self.old_draft is None or self.new_draft is None:
             return {}
         from archlint.production.certainty import Guess

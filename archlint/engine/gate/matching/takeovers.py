@@ -75,7 +75,11 @@ class Takeovers:
         return _place_in(self._replaced[part], part, route) if part and part in self._replaced else None
 
     def heirs_of(self, system: str, route: Route) -> list[Place]:
-        """Return the matching places in the elements that take part of a route's work, or that now lead to it."""
+        """Return the places that a route's findings may move to when its element's work is split.
+
+        For a moved link, these are in the new links from its old caller to its new one. For a component, they are in
+        each component that takes over some of its work.
+        """
         if old := self._moved_link_at(system, route):
             hops = (hop for hop in self._moves.links.gained if self._leads_to(hop, old))
             return [_place_in(hop, old, route) for hop in hops if hop.may_succeed(old)]
@@ -135,7 +139,7 @@ class Takeovers:
         ]
 
     def _has_work_of(self, link: ComparedLink, old: ComparedLink) -> bool:
-        """Return whether each end of a link is that of another base link, or takes over from it."""
+        """Return whether `link` may do the work of a different base link, with each end the same or its successor."""
         if link.key != old.key or (link.holder, link.targets) == (old.holder, old.targets):
             return False
         has_holder = link.holder in (old.holder, *self._moves.takers.get(old.holder, ()))
@@ -153,5 +157,5 @@ class Takeovers:
 
 
 def _place_in(new: ComparedLink | SystemPart, old: ComparedLink | SystemPart, route: Route) -> Place:
-    """Return the place in `new` that a route has in `old`."""
+    """Return the system and route that result from replacing the prefix `old.route` with `new.route`."""
     return new.system, (*new.route, *route[len(old.route) :])

@@ -135,9 +135,9 @@ def _first_production_name(default: ComparedProduction, displaced: Sequence[Prod
 def _only_losses(
     removed: ComparedProduction, comparisons: Sequence[ComparedProduction], revision: Revision
 ) -> ComparedProduction:
-    """Return a removed production's comparison with only the findings on what is really deleted.
+    """Return a removed environment's comparison with only the findings on objects that are really deleted.
 
-    The files of such a subject have changed, and it does not appear in another system.
+    An object counts if the change edits or deletes its file, and none of the `comparisons` gains it.
     """
     arrived: set[tuple[str, str]] = set()
     for comparison in comparisons:

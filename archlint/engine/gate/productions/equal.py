@@ -102,7 +102,7 @@ class _ComparedProduction:
         return all(objects == survey.without_name(copy.name, copy.names) for survey, objects in self._surveys)
 
     def comparison_for(self, copy: ProductionPair) -> ComparedProduction:
-        """Return the comparison with the files of the copy, so that they are counted and get their verdicts."""
+        """Return this comparison relabelled with the file paths of `copy`, so that those get verdicts too."""
         report = self._comparison.report
         sources = {self._renamed(name, copy): text for name, text in report.sources.items()}
         before, after = (
@@ -115,7 +115,7 @@ class _ComparedProduction:
 
     @cached_property
     def _follows_from_objects(self) -> bool:
-        """Return whether the results depend only on what the surveys show, and not on the letters of the name."""
+        """Return whether the results depend only on the rendered objects, and not on the environment's name."""
         # A merge has a third revision. A plugin or a rule of the team may look at any name.
         is_built_in = all(rule.distribution == BUILT_IN for rule in self._comparison.report.rules)
         if self._revision.other_parents() or not is_built_in or any(len(side.drafts) != 1 for side in self._sides):

@@ -46,7 +46,7 @@ def with_environments(report: Report, names: Sequence[str]) -> Report:
 
 
 def results_of_further(report: Report) -> list[object]:
-    """Return what the report of a further production adds to the merged one, as far as that tells results apart."""
+    """Return the findings, notes and errors that an additional environment contributes to the merged report."""
     since = report.since
     assert since is not None
     findings = (*report.unsuppressed, *report.newly_accepted, *since.fixed, *since.revealed, *since.accepted_worse)
@@ -153,6 +153,7 @@ def _is_used_elsewhere(finding: ReportedFinding, reports: Sequence[Report]) -> b
     if Trait.UNUSED_ACCEPTANCE not in finding.traits:
         return False
     reading = (report for report in reports if finding.file in report.sources)
+    # An environment uses it if it reads the file but has no such finding at the same place.
     return not all(any(other.order[:4] == finding.order[:4] for other in report.findings) for report in reading)
 
 

@@ -23,10 +23,10 @@ _RENAMED_SHARE = 0.5
 
 
 def pair_productions(default: ComparedProduction, revision: Revision) -> list[ProductionPair]:
-    """Return the pairs of productions that remain to compare after the `default` comparison.
+    """Return the pairs of base and head production environments that `default` hasn't compared.
 
-    In that comparison each side has read its first production. A pair that `is_first` replaces it, because its two
-    sides have read different productions.
+    In `default`, each revision read its own first environment. If those aren't the same one, a pair with `is_first` is
+    returned to replace that comparison.
     """
     before = default.before.inventory
     after = default.after.inventory
@@ -120,9 +120,9 @@ def _paths_in(inventory: Contents) -> list[str]:
 
 
 def is_touched(pair: ProductionPair, revision: Revision, verdicts: Mapping[str, FileVerdict]) -> bool:
-    """Return whether the change may affect this production.
+    """Return whether the change may affect this production environment.
 
-    It does not only if each changed file deploys nothing, or belongs to another production or environment.
+    It is unaffected only if every changed file deploys nothing or belongs to another environment.
     """
     if pair.before != pair.after:
         return True

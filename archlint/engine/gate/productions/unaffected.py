@@ -102,7 +102,7 @@ class UnaffectedProductions:
         return Survey(old.imported, self._revision.tree), Survey(new.imported, self._revision.now)
 
     def _is_for_all_productions(self, path: str) -> bool:
-        """Return whether a file names no environment, and nothing chooses its chart. A survey would be in vain."""
+        """Return whether a chart's file applies to every environment, so that rendering them can't rule any out."""
         inventory = self._first.after.inventory
         unchosen = {entry.path for entry in inventory.of("deploys") if entry.rule == UNNAMED}
         is_shared = read_path(self._revision.from_root(path)).label is None

@@ -22,7 +22,10 @@ _Counts = Mapping["Call", float]
 def added_writes(
     before: RepeatedWrites, old_subjects: Sequence[Element], after: RepeatedWrites, subject: Element
 ) -> list[Call]:
-    """Return a write to each target that gains one, unless it only takes over the share that other targets lose."""
+    """Return one write for each target that `subject` now duplicates more harmful writes to.
+
+    Writes that only move from one target to another don't count.
+    """
     # Known harm is also compared alone, because removing a milder write doesn't make up for it.
     selections = (RepeatedWrites.harmful_of, RepeatedWrites.serious_of)
     added = (write for select in selections for write in _added_among(select, before, old_subjects, after, subject))

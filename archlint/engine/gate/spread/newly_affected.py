@@ -73,15 +73,17 @@ class NewlyAffected:
 
     @cached_property
     def _existing_flows(self) -> int:
+        """Return a bit mask of the head's flows that the base has too."""
         return self._renumbered(self._before.units.origins.of(*self._before.flows))
 
     @cached_property
     def _new_critical_flows(self) -> int:
+        """Return a bit mask of the critical flows that the change adds."""
         critical = (flow for flow in self._after.flows if flow.spec.tier == "critical")
         return self._after.units.origins.of(*critical) & ~self._existing_flows
 
     def _renumbered(self, old_flows: int) -> int:
-        """Return a mask of the base flows with the bits that they have in the head revision."""
+        """Convert a bit mask of base flows into the mask of the same flows in the head."""
         flows = 0
         for shift, group in self._flows_by_shift.items():
             moved = old_flows & group
@@ -90,7 +92,10 @@ class NewlyAffected:
 
     @cached_property
     def _flows_by_shift(self) -> dict[int, int]:
-        """Return the base flows, grouped by how far their bits move. Most changes leave one or two groups."""
+        """Map each distance that a flow's bit moves from base to head to a bit mask of those base flows.
+
+        Most changes give only one or two distances.
+        """
         new_bits = {(flow.system.name, flow.name): self._after.units.origins.of(flow) for flow in self._after.flows}
         groups: dict[int, int] = defaultdict(int)
         for flow in self._before.flows:

@@ -98,14 +98,14 @@ def _is_significant(point: SinglePoint) -> bool:
 
 
 def _instance_points(component: Component, analyses: Analyses) -> list[SinglePoint]:
-    """Return what the loss of one instance stops, immediately or once a protection has run out."""
+    """Return the outages that losing one instance causes, immediately or once a fallback runs out."""
     lapses = filter(None, (analyses.lapses.of_instance(component), analyses.lapses.of_full_answers(component)))
     points = (*analyses.single_failures.points_at(component), *(lapse.point for lapse in lapses))
     return [point for point in points if not isinstance(point.element, Domain)]
 
 
 def _domain_points(finding: ReportedFinding, component: Component, analyses: Analyses) -> list[SinglePoint]:
-    """Return what the loss of the finding's domain stops, immediately or once a protection has run out."""
+    """Return the outages that losing the finding's zone, region or host causes, at once or after a fallback ends."""
     lapses = (*analyses.lapses.of_domains(component), *analyses.lapses.of_full_answers_in_domains(component))
     points = (*analyses.single_failures.points_at(component), *(lapse.point for lapse in lapses))
     return [point for point in points if isinstance(point.element, Domain) and point.element.label in finding.lost]

@@ -31,7 +31,8 @@ def join_findings_of_one_edit(comparison: Comparison) -> None:
 
 
 def _is_lost_safeguard(finding: ReportedFinding) -> bool:
-    """Return whether a finding in deployment files is on a weakening or a practice. Data is decided store by store."""
+    """Return whether a finding in a deployment file reports a weakened safeguard or a missing practice."""
+    # Data loss is left out, because it needs a separate decision for each datastore.
     if finding.excerpt is None or finding.harm >= LOSS_OF_DATA:
         return False
     return Trait.WEAKENING in finding.traits or is_practice(finding)

@@ -54,7 +54,7 @@ def with_needed_ignores(report: Report, suppressors: Sequence[Suppressor], ignor
 def _fewest_ignores(
     stopping: Sequence[ReportedFinding], shown: Container[str], ignore_for: IgnoreFinder
 ) -> dict[str, NeededIgnore]:
-    """Return the ignore that accepts each finding, by fingerprint. The places of one cause share that of the worst."""
+    """Return the ignore for each blocking finding, by fingerprint. Findings with one cause share one ignore."""
     ignores: dict[str, NeededIgnore] = {}
     causes = AcceptedCauses()
     for finding in sorted(stopping, key=lambda finding: (finding.is_consequence, by_urgency(finding))):

@@ -194,7 +194,7 @@ class Authors:
         )
 
     def _in_bystander(self, finding: ReportedFinding) -> ReportedFinding:
-        """Return a finding in an unchanged system at the edits that cause it, or else at the nearest own line."""
+        """Move a finding in an unchanged system to the edits that cause it, or else to the author's nearest link."""
         if edits := self._proven_edits(finding, self._authors) or self._nearest_edits(finding):
             return self._at_edits(finding, edits)
         # A new system has no edits, and neither has a run with `--set`.
@@ -209,17 +209,18 @@ class Authors:
         return tuple(edit for system in systems for edit in self._joint_edits(system).proven_causes(finding))
 
     def _nearest_edits(self, finding: ReportedFinding) -> tuple[Edit, ...]:
-        """Return the edits of what sends to the finding's subject or is needed by it; without any, the first edits."""
+        """Return the edits upstream or downstream of the finding's subject, or failing that, the first edits."""
         subject = subject_of(finding, self._joined.after.workspace)
         for is_near in (True, False):
             for system in self._authors:
+                # The empty route matches every edit.
                 routes = routes_around(subject, system) if subject and is_near else [()]
                 if edits := self._comparison.edits(system).at_routes(routes, finding):
                     return edits
         return ()
 
     def _at_edits(self, finding: ReportedFinding, edits: Sequence[Edit], own_fix: str = "") -> ReportedFinding:
-        """Return the finding at the first of its edits. By default, its Fix begins with taking that edit back."""
+        """Return the finding moved to its first edit. Its fix starts with `own_fix`, or else with reverting the edit."""
         edit = edits[0]
         place = _place_of(edit, self._comparison.file(edit.file).new)
         workspace = self._joined.after.workspace
@@ -261,7 +262,7 @@ class Authors:
         return Note(f"{finding.message} (this error predates the change)", finding.file, finding.place.line)
 
     def _at_removal(self, error: ReportedFinding) -> ReportedFinding:
-        """Return a reference to another system at the edit that breaks it, and any other error as it is."""
+        """Move an error on a cross-system reference to the edit that breaks it. Return any other error unchanged."""
         reference = reference_of(error, self._comparison.after)
         if reference is None or error.system not in self._joined.after.workspace.systems:
             return error

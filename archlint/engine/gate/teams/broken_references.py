@@ -30,7 +30,7 @@ class Reference:
 
 
 def reference_of(error: ReportedFinding, side: CheckedRevision) -> Reference | None:
-    """Return the reference to another system at which a manifest error stands, or None if it stands elsewhere."""
+    """Return the cross-system reference that a manifest error points at, or None if it points at anything else."""
     version = side.versions.get(error.system)
     if version is None or error.system not in side.report.scope.codes_of:
         return None

@@ -24,7 +24,7 @@ _ADVISED_TERM = datetime.timedelta(days=90)
 def find_accepting_waiver(
     finding: ReportedFinding, ways: Sequence[Element], comparison: Comparison
 ) -> Suppressed | None:
-    """Return how a waiver on one of the ways accepts the finding, or None.
+    """Return the suppression from a waiver on one of `ways`, the author's elements behind the finding, or None.
 
     An existing waiver without `at` covers no risk that has become worse.
     """

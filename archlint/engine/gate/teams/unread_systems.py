@@ -27,7 +27,7 @@ _SIZES = frozenset({"replicas", "nodes", "partitions", "capacity", "connections"
 
 
 def may_harm(edits: ClassifiedEdits, unread: UnreadSystem) -> bool:
-    """Return whether the change alters what a link to the system carries, or takes away what the system uses."""
+    """Return whether the change alters traffic to the unread system, or removes or weakens something that it uses."""
     for pair in edits.pairs:
         changes = [edit for edit in edits.of(pair) if _is_of_fact(edit)]
         if unread.is_path:  # any system may be in there
@@ -40,6 +40,7 @@ def may_harm(edits: ClassifiedEdits, unread: UnreadSystem) -> bool:
 
 
 def _is_of_fact(edit: ClassifiedEdit) -> bool:
+    """Return whether the edit changes a value that matters at run time, unlike a label, an origin or a waiver."""
     return edit.change.has_other_value and _LABELS.isdisjoint(edit.owner.keys) and edit.change.route[0] != "waivers"
 
 
@@ -114,6 +115,7 @@ def _lost_parts(pair: SystemPair) -> set[str]:
 
 
 def _is_cut_of(edit: ClassifiedEdit, components: Container[str]) -> bool:
+    """Return whether the edit lowers the capacity of one of these components, or has any classified effect on it."""
     part = part_at(edit.pair.name, edit.change.route)
     if part is None or part.name not in components:
         return False
