@@ -188,7 +188,7 @@ class _WorkspaceGraph:
                 yield 1 << index, _union(chosen(file_sets, remote_callers))
 
     def _needs_from_shared_losses(self, file_sets: Sequence[FileSet]) -> Iterator[tuple[FileSet, FileSet]]:
-        """Yield (files, all that a system depends on) for the callers that one loss in that system may hurt.
+        """Yield bit masks of (callers' files, files that a system depends on) if an outage there may hurt them.
 
         Such a loss is a single point of failure, or a region whose loss exceeds an error budget of the caller.
         """
@@ -217,7 +217,7 @@ class _WorkspaceGraph:
 
 
 def _links_to_only_topics(links: Sequence[OutlineEdge], outlines: Iterable[Outline]) -> list[OutlineEdge]:
-    """Return a link to the only topic of each broker that a call, a flow or a gateway may send to."""
+    """For each call, flow or gateway that sends to a broker with just one topic, return a link to that topic."""
     topics = (name for outline in outlines for name in _qualified_names(outline, outline.only_topics))
     topic_of = {topic.rpartition("/")[0]: topic for topic in topics}
     publishes = {(link.source, link.targets[0]) for link in links if link.plain and not link.is_call}

@@ -80,7 +80,7 @@ def _sources_for_trial(finding: ReportedFinding, sources: Sequence[Source]) -> t
 
 
 def _try_fixes_of_system(system: System, fixes: Sequence[FixToTry], trials: FixTrials) -> Iterator[TriedFix]:
-    """Yield the Fix of each finding whose values add risks, fit no manifest, or find the budget spent.
+    """Yield each fix that adds a risk, is invalid in the manifest, or is skipped because the budget is spent.
 
     Most Fixes add none, and one trial of all shows that. Only a Fix that may be the cause of a risk is tried alone.
     """

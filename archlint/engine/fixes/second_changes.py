@@ -111,7 +111,10 @@ def _reverts(value: AdvisedValue, earlier: AdvisedValue) -> bool:
 
 
 def _what_it_sets(value: AdvisedValue) -> str:
-    """Return the value's path. Fewer consumers undo more replicas, so a service's counts have the same one."""
+    """Return the value's path, with all of a service's instance counts mapped to its `replicas`.
+
+    These counts conflict with each other: lowering a consumer's `instances` undoes raising `replicas`.
+    """
     if value.path.endswith((".replicas.min", ".replicas.max")):
         return parent_of(value.path)
     consumer = item_of(value.path, ("consumes",))

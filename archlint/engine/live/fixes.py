@@ -135,7 +135,10 @@ class FixSubject:
         return self.call.values if self.call else self.resource.body.part
 
     def needs_other_deployment(self, finding: ReportedFinding) -> bool:
-        """Return whether a higher count cannot help: Compose has one host; a plain container replicates no store."""
+        """Return whether raising a count can't fix the finding.
+
+        Compose runs all replicas on one host, and more plain containers don't replicate a datastore's data.
+        """
         if Trait.SINGLE_INSTANCE in finding.traits and self.source == "compose" and not self.has_other_hosts:
             return True
         is_container = self.source in ("compose", "kubernetes") and not self.deployment.is_operated
@@ -325,9 +328,10 @@ class Remedies:
 def _instruction_of_installer(
     finding: ReportedFinding, subject: FixSubject, source: str, setter: str
 ) -> Instruction | None:
-    """Return the input or value to set in a call of a module or a release of a chart; empty if that is not known.
+    """Return the instruction for a field that is set through a Terraform module call or a Helm release.
 
-    Return None for any other place, and where the key that sets the field today is known.
+    It is empty if the input to set is unknown. Return None if the field is set in another way, or if `setter`, the key
+    that sets it today, can be used instead.
     """
     if source != "terraform":
         return Instruction() if source == "kubernetes" and not setter and is_in_release(subject.origin) else None
@@ -376,7 +380,7 @@ def _members_instruction(subject: FixSubject, count: str) -> str:
 
 
 def _fit_to_files(instruction: Instruction, subject: FixSubject, field_setter: str = "") -> Instruction:
-    """Return the instruction without the steps that are done, and with what sets each remaining key today."""
+    """Drop the steps that the files already satisfy, and name the variable behind each remaining key."""
     values = subject.current_values
     if values is not None:
         instruction = instruction.without_done_steps(values)
@@ -463,7 +467,7 @@ def instruction_for_key(check: str, subject: FixSubject) -> Instruction:
 
 
 def _key_of_count(subject: FixSubject) -> str:
-    """Return the key at the subject's place if its number is the subject's value, else ""
+    """Return the key at the subject's location if its number equals the field's value, and otherwise "".
 
     They differ if the count is a sum, or if the key counts something else, such as the replicas next to a leader.
     """

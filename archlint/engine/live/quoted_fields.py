@@ -38,7 +38,7 @@ class Quote:
         return replace(self, after=self.after.partition(")")[2]) if is_glossed else self
 
     def with_value_replaced(self, old: str, new: str) -> Quote:
-        """Return the quote with the first `old` after it replaced, if that is a whole word."""
+        """Return the quote with the first whole word `old` in the text after it replaced by `new`."""
         words = self.after.split(" ")
         for index, word in enumerate(words):
             if word.rstrip(".,;") == old:

@@ -96,12 +96,12 @@ def _add_findings_of_hidden_load(outcomes: Outcomes, analyses: Analyses, demande
 
 
 def hidden_load_of(subject: Element, load: DemandedLoad) -> HiddenLoad | None:
-    """Return the nearest hidden load that a check of the subject reads, or None."""
+    """Return the nearest upstream load that a rate limit or declared load hides from the subject, or None."""
     return load.hidden_before(_components_with_relevant_load(subject))
 
 
 def _name_hidden_load(raised: Raised, load: DemandedLoad) -> Raised:
-    """Return the finding with the reason why the protection before its subject does not count."""
+    """Return the finding with the reason why the upstream rate limit or declared load doesn't protect it."""
     hidden = given(hidden_load_of(raised.subject, load))
     name = hidden.component.label
     finding = replace(

@@ -1,4 +1,4 @@
-"""Finds the parts of other teams' systems that a change of the own ones can affect. The gate checks no others."""
+"""Finds the parts of other teams' systems that a change to ours can affect. The gate skips the rest."""
 
 from __future__ import annotations
 

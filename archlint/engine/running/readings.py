@@ -44,7 +44,7 @@ def _risk_of(raised: Raised) -> tuple[str, Element, str]:
 
 
 def only_in_harsher_reading(mild: Outcomes, harsh: Outcomes) -> list[Raised]:
-    """Return the findings of the harsher reading that the milder one does not have, or has as smaller risks."""
+    """Return the findings that are new or worse in the `harsh` run, which assumes more load than `mild`."""
     finding_key = finding_key_for(mild.raised, harsh.raised)
     # A warning that something is nearly full must not hide that it may be overloaded.
     overloaded = {finding_key(raised) for raised in harsh.raised if _is_over_limit(raised)}
@@ -67,7 +67,7 @@ def with_assumption(finding: Finding, assumes: str) -> Finding:
 
 
 def lowered_for_guess(raised: Raised, without_guess: Severity | None, guess: Path | None) -> Raised:
-    """Return the finding with the severity that it has without a guess; information if it is then gone.
+    """Return the finding with the severity that it has without a guessed value, or as info if it is then gone.
 
     If no warning is left, the first question asks for the guessed field at the path.
     """
@@ -130,6 +130,7 @@ def _clear_for_both(clear: Clear, replaced: Raised) -> Clear | None:
     declared = stated((clear.at or replaced.finding.at).spec, clear.field)
     if isinstance(clear.value, str) or not isinstance(declared, float | int):
         return clear
+    # The value furthest from the declared one clears both findings.
     return max([clear, *rivals], key=lambda rival: abs(float(rival.value) - declared))
 
 

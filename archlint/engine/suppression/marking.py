@@ -100,7 +100,11 @@ def _mark_if_suppressed(finding: ReportedFinding, suppressors: Sequence[Suppress
 
 
 def deciding_suppression(suppressions: Sequence[Suppressed]) -> Suppressed | None:
-    """Return the first suppression, or None. One that is shared or extended gives way to one for this place."""
+    """Return the suppression to report, which is normally the first, or None if there is none.
+
+    If the first is shared between environments or extended from another finding, prefer an ignore or waiver written for
+    this finding.
+    """
     if not suppressions:
         return None
     first = suppressions[0]

@@ -42,12 +42,12 @@ class AcceptedCauses:
 
 
 def _follows_from(finding: ReportedFinding, accepted: ReportedFinding) -> bool:
-    """Return whether the accepted finding stands at the cause of the other, as a host does for all that runs on it."""
+    """Return whether `accepted` is reported at the finding's cause, such as the host that its component runs on."""
     return finding.is_consequence and finding.causes[0] == (accepted.system, accepted.path)
 
 
 def _is_other_place(finding: ReportedFinding, accepted: ReportedFinding, cause: Cause) -> bool:
-    """Return whether a finding is the ignored risk at another place of this cause."""
+    """Return whether the ignore comment on `accepted` also covers this finding, which shares its `cause`."""
     # A waiver says by its `path` how far it reaches.
     if accepted.suppressed is None or accepted.suppressed.by != "inline" or cause not in accepted.causes:
         return False

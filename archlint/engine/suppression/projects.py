@@ -52,7 +52,7 @@ class Projects:
             return reach.covers_production(site) and self.has_moved(entry, system)
         if self.has_read(entry, system) or not self.tree.has(self.located(entry.file)):
             return True
-        # Its file is there, and the system is not read from it.
+        # The entry's file still exists, but wasn't read for this system.
         if not site.paths:
             return bool(entry.source)  # `import` has made a manifest of the files
         return self.is_of_project(entry, system) and len(site.paths) == 1
@@ -102,9 +102,9 @@ class Projects:
         return [path for path in paths if not os.path.exists(os.path.join(self.root, path, GIT))]
 
     def _may_be_for(self, entry: Entry, system: str) -> bool:
-        """Return whether an entry of an earlier release may be for this system.
+        """Return whether a baseline entry from an earlier release, which names no project, may be for this system.
 
-        It names no project. But with `--from`, its system has the last name of that project's folder.
+        With `--from`, such an entry's system is named after its project's folder.
         """
         site = self.sites[system]
         is_drafted = bool(site.source) or entry.fingerprint.startswith(ADDRESS_VERSION)
@@ -128,7 +128,11 @@ class Projects:
 
 
 def _root_of(baseline_folder: str, projects: Sequence[str]) -> str:
-    """Return the folder at which stored paths start: the root of the repository, or without git the nearest to that."""
+    """Return the folder that the baseline's paths are relative to.
+
+    That is the repository root. Without git, it is the baseline's folder if that contains all projects, and otherwise
+    the current folder.
+    """
     for folder in (baseline_folder, os.curdir, *projects[:1]):
         root = repository_root(Path(os.path.realpath(folder)))
         if not (root / GIT).exists():

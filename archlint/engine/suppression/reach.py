@@ -40,7 +40,7 @@ class SuppressionScope:
         return any(self._is_production_of(name, site) for name in self.productions)
 
     def _is_production_of(self, name: str, site: Site) -> bool:
-        """Return whether a name means the production that the site is."""
+        """Return whether `name` refers to the production environment that was read for the site."""
         from archlint.importers.selection.environments import PRODUCTION, is_same_production, production_of, read_path
 
         site_production = site.production

@@ -99,7 +99,7 @@ class Absences:
         return system if is_same else None
 
     def _is_only_origin(self, entry: Entry, system: str) -> bool:
-        """Return whether nothing but this system can have written an entry that names no project."""
+        """Return whether a baseline entry without a project can only have been written for this system."""
         site = self._projects.sites[system]
         if not site.source:
             return True
@@ -193,9 +193,9 @@ class Absences:
 
 
 def _is_of_whole_component(entry: Entry, site: Site) -> bool:
-    """Return whether a finding is about one component that was read whole.
+    """Return whether the entry's finding depends on only one component, all of whose files were read.
 
-    One with an exposure is not: a load or a number of connections is a sum over the neighbours.
+    A finding with an exposure doesn't count, because a load or connection count is summed over neighbours.
     """
     steps = route_steps(entry.route)
     is_of_component = steps[0] == COMPONENT and len(steps) > 1 and steps[1] in site.whole_components

@@ -156,7 +156,7 @@ def joined_with(
     candidates: Sequence[DescribedSystem],
     refers: Callable[[DescribedSystem, str], bool],
 ) -> list[DescribedSystem]:
-    """Return the candidates that references join with `start`, in any direction and also through a third."""
+    """Return the candidates that are connected to `start` by references, in either direction and transitively."""
     reached = list(start)
     waiting = [candidate for candidate in candidates if candidate not in start]
     for known in reached:

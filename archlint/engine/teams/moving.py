@@ -25,7 +25,7 @@ _MAX_NAMED = 4
 
 
 def is_their_own_matter(finding: ReportedFinding) -> bool:
-    """Return whether a finding in another system is none of its users' doing, however much they need that system.
+    """Return whether a finding in another system is that team's concern alone, because no caller can cause it.
 
     That holds for remarks on its manifest, and for what it does to keep its data, such as a backup.
     """
@@ -123,7 +123,7 @@ def _users_text(elements: Sequence[Element]) -> str:
 def _alternatives(
     finding: ReportedFinding, workspace: Workspace, own_files: Container[str], own_fix: str, is_own: bool = False
 ) -> tuple[ReportedAlternative, ...]:
-    """Return what the own team can do first, and then the other alternatives as one request to their team."""
+    """Return the fixes that our team can apply, followed by one request to the other team for the rest."""
     alternatives = [ReportedAlternative(own_fix)] if own_fix else []
     for_other_team = []
     for alternative in finding.alternatives:

@@ -73,7 +73,7 @@ class OwnAcceptances:
             yield ignore
 
     def _is_on_the_way(self, ignore: Ignore, ways: Sequence[Element], finding: ReportedFinding, system: System) -> bool:
-        """Return whether the ignore stands where the gate may have asked for it: at any edit behind the finding."""
+        """Return whether the ignore is on one of `ways`, or on another line whose edit could cause the finding."""
         links = [way for way in ways if not isinstance(way, Component)]
         if any(ignore.path[: len(link.path)] == link.path for link in links):
             return True

@@ -126,7 +126,7 @@ class Field:
             yield from (((key, *keys), leaf) for keys, leaf in field.leaves())
 
     def as_mapping(self, key: str) -> Field:
-        """Return a short form expanded, such as `replicas: 3` to `{min: 3, max: 3}`. Return any other field as it is."""
+        """Expand a short form, such as `replicas: 3` to `{min: 3, max: 3}`. Return any other field as it is."""
         data = long_form(key, self.data)
         if data is self.data:
             return self

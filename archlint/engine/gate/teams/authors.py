@@ -220,7 +220,7 @@ class Authors:
         return ()
 
     def _at_edits(self, finding: ReportedFinding, edits: Sequence[Edit], own_fix: str = "") -> ReportedFinding:
-        """Return the finding moved to its first edit. Its fix starts with `own_fix`, or else with reverting the edit."""
+        """Move the finding to its first edit. Its fix starts with `own_fix`, or else with reverting the edit."""
         edit = edits[0]
         place = _place_of(edit, self._comparison.file(edit.file).new)
         workspace = self._joined.after.workspace
