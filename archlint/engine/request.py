@@ -47,7 +47,7 @@ class Imports:
     last: dict[str, Imported] = field(default_factory=dict)
     """By the name of the manifest."""
     joined: dict[str, object] = field(default_factory=dict)
-    """The last `Joined` of each manifest, a type of the layer above. The trials of Fixes ask for it again."""
+    """The last `JoinedManifest` of each manifest, reused when fixes are tried. The type is in a higher layer."""
     may_read: bool = True
     """If false, a manifest is joined with what was last read for it. An editor reads no files at a keystroke."""
 
@@ -111,7 +111,7 @@ class Request:
     before: Tree | None = None
     """The files that the checks of changes compare `tree` with."""
     drafts_before: tuple[tuple[str, object], ...] = ()
-    """The `Joined` of each manifest in `before`, by name. It shows where declared traffic went in that revision."""
+    """The `JoinedManifest` of each manifest in `before`, by name. It shows where declared traffic went then."""
     unsaved: tuple[Source, ...] = ()
     tries_fixes: bool = False
     """Whether to try the values that remedies name, for a report that shows them."""

@@ -101,7 +101,7 @@ def _files_named_in(report: Report, request: Request) -> Iterator[str]:
     if report.since is not None:
         yield from (verdict.file for verdict in report.since.files)
         yield from (edit.file for edit in report.since.named_edits)
-    # A deleted manifest is no source, but it has edits.
+    # A deleted manifest isn't among the sources, but its edits are reported.
     changed = request.revision.changed if request.revision else ()
     yield from (shown_path(path) for path in changed if is_manifest(os.path.basename(path)))
 
@@ -109,7 +109,7 @@ def _files_named_in(report: Report, request: Request) -> Iterator[str]:
 def _check_without_others(
     request: Request, settings_of: SettingsOf, registry: Registry
 ) -> tuple[list[Source], Report] | None:
-    """Return the manifests and the report of a change that edits no system, such as one of a README; else None.
+    """Return the manifests and report if the change edits no system, as with a README edit. Otherwise None.
 
     Such a change cannot harm another team, so the paths of `others` are not read.
     """
@@ -154,7 +154,7 @@ def _names_others(request: Request, sources: Sequence[Source]) -> bool:
 
 
 def _read_baselines(sources: Sequence[Source], request: Request, registry: Registry, files: Files) -> list[Baseline]:
-    """Return the baselines of the projects if the request asks for them, then that of the run."""
+    """Return each project's baseline, if the request asks for them, followed by the run's own baseline."""
     if request.baseline is None and not request.takes_project_baselines:
         return []
     from archlint.engine.suppression.baseline_file import read_baseline
@@ -177,7 +177,7 @@ def _read_baselines(sources: Sequence[Source], request: Request, registry: Regis
 def _check_or_compare(
     sources: Sequence[Source], request: Request, settings_of: SettingsOf, registry: Registry
 ) -> Report:
-    """Return the report of a plain run, or of a comparison with a base revision. Apply baselines, try fixes."""
+    """Run an audit or compare with the base, and return the report with baselines applied and fixes tried."""
     if request.others.settings_from:
         settings_of = settings_finder(request, registry)
     own_sources = [source for source in sources if not source.is_other]

@@ -14,7 +14,7 @@ _NO_FAILOVER = "This chart doesn't support failover, so use an operator or a man
 
 
 def redundancy_instruction(mark: Part, slug: str, pods: int, setter: str) -> Instruction:
-    """Return which values to change for a failover among at least this number of pods; empty if that is not known.
+    """Return the chart values to change to get failover across at least `pods` pods. It is empty if unknown.
 
     `mark` is the workload's `KNOWN_CHART`, and `setter` the key that counts its pods today.
     """

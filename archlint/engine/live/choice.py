@@ -11,7 +11,7 @@ from archlint.importers.selection.record import Choice, StatedRole
 
 
 def configured_choice(configuration: Configuration) -> Choice:
-    """Return the choice of production that `env`, `applications` and `roles` of the configuration make.
+    """Return the production selected by the configuration's `env`, `applications` and `roles` settings.
 
     Raises UsageError for a folder of `applications` that does not exist, unless a base revision names it.
     """

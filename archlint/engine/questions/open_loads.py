@@ -1,4 +1,4 @@
-"""Asks for the facts without which a known load can be read in two ways, each with what depends on the answer."""
+"""Asks for the facts that would settle an ambiguous load, and says what depends on each answer."""
 
 from __future__ import annotations
 

@@ -64,7 +64,7 @@ def _question(component: Component, breach: Breach, checks: Sequence[Check]) -> 
 
 
 def _usual_plan(breach: Breach) -> str:
-    """Return the plan that a team with this value is likely to have: one in which it fits, or else the next larger."""
+    """Return the example answer: a plan that fits the value, or else the next one up from the exceeded plan."""
     if breach.larger_plan is not None:
         return str(breach.larger_plan.condition.tier)
     names = breach.subject.technology.plans.names

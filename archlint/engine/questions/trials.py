@@ -161,7 +161,7 @@ class AnswerTrials:
         return first_warnings(candidate, stakes, partial(self._findings_with, candidate))
 
     def _findings_with(self, candidate: CandidateAnswer, answers: Iterable[CandidateAnswer]) -> Iterator[Raised]:
-        """Return the new findings that these answers give, of the candidate's checks and of those that warn sooner."""
+        """Return the new findings that the answers cause in the candidate's checks and in any that warn sooner."""
         copy = self._link(_with_answers(self._document_of(candidate.file), answers))
         own_codes = {check.code for check in self._checks(candidate)}
         selected = self._settings_of(candidate.file).checks
@@ -172,7 +172,7 @@ class AnswerTrials:
     def _confirm_by_finding(
         self, candidate: CandidateAnswer, causes: Sequence[tuple[Raised, Path]], analyses: Analyses
     ) -> ConfirmedQuestion:
-        """Return the confirmed question for the first likely one of the findings that the answer gave."""
+        """Build the confirmed question from the first likely finding in `causes`, or the first if none is likely."""
         answer = ordinary_answers()[candidate.answer]
         likely = next((cause for cause in causes if self._is_likely(candidate, cause, analyses)), None)
         raised, path = likely or causes[0]
@@ -220,7 +220,7 @@ class AnswerTrials:
                     yield self._question(partner, system, paired, raised.reach, stake)
 
     def _stake(self, candidate: CandidateAnswer, cause: tuple[Raised, Path], analyses: Analyses) -> Stake:
-        """Return what is at stake: the threshold of a ceiling or a capacity, or else the sentence of the answer."""
+        """Return what is at stake: a partition or capacity threshold if there is one, or else the answer's own text."""
         answer = ordinary_answers()[candidate.answer]
         raised, path = cause
         threshold = self._thresholds(candidate.file).get(path) if answer.topic == "partition" else None
@@ -296,7 +296,7 @@ class AnswerTrials:
                     yield raised, path
 
     def _thresholds(self, file: str) -> Mapping[Path, Stake | None]:
-        """Return the sentences on the thresholds of a file's open ceilings, by the path of the missing field."""
+        """Return the threshold for each partition limit that depends on an unset field, keyed by that field's path."""
         from archlint.engine.questions.thresholds import thresholds_in
 
         if file not in self._thresholds_by_file:
@@ -308,7 +308,7 @@ class AnswerTrials:
     def _is_new(self, raised: Raised) -> bool:
         """Return whether the run has no such finding, or has it only as info while this is at least a warning."""
         before = self._existing_severities.get(code_system_and_route(raised))
-        # Only up to a warning, and without exposure: whoever has a warning at this place needs no question on it.
+        # An existing warning already makes the question redundant, so cap the severity and ignore the exposure.
         return before is None or is_worse(Size(min(raised.severity, WARNING)), Size(before))
 
     @cached_property
@@ -391,7 +391,7 @@ def _is_specific_risk(cause: tuple[Raised, Path], candidate: CandidateAnswer) ->
 
 
 def _places(causes: Iterable[tuple[Raised, Path]]) -> tuple[AnswerPlace, ...]:
-    """Return one Place for each distinct path among the causes, in their order."""
+    """Return one `AnswerPlace` for each distinct path among the causes, in their order."""
     places: dict[Path, AnswerPlace] = {}
     for raised, path in causes:
         if path not in places:

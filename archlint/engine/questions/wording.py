@@ -88,7 +88,7 @@ def target_in_words(system: System, path: Path) -> str:
 
 
 def _where_to_find_answer(words: FieldQuestion, system: System, path: Path) -> str:
-    """Return the usual place of the answer, unless it needs a tool that the component does not have."""
+    """Return where to look up the answer, without suggesting Kubernetes or Kafka tools where they don't apply."""
     component = system.components.get(str(path[1])) if words.found_needs else None
     if component is None:
         return words.found
@@ -134,7 +134,7 @@ def name_at(system: System, path: Path) -> str:
 
 
 def label_at(system: System, path: Path) -> str:
-    """Return the name that findings have for what the path leads into: a topic is named with its broker."""
+    """Return the label that findings use for the element at `path`. A topic's label includes its broker."""
     name = name_at(system, path)
     return f"{path[1]}/{name}" if len(path) > 3 and path[2] == "topics" else name
 

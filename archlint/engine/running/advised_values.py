@@ -18,11 +18,11 @@ class UnfitValueError(Exception):
 
 
 ReadValues = dict[AdvisedValue, tuple[Path, object]]
-"""The path and the data of the values that have been read. The Fixes of a service's callers repeat the same ones."""
+"""A cache of each advised value's path and parsed data. The fixes for a service's callers repeat the same values."""
 
 
 def fields_of(values: Iterable[AdvisedValue], data: object, read: ReadValues | None = None) -> dict[Path, object]:
-    """Return the values as data, or REMOVE, by their paths in a manifest's tree. Raises UnfitValueError."""
+    """Map each advised value's path to its parsed value, or to `REMOVE`. Raises UnfitValueError."""
     read = {} if read is None else read
     fields = {}
     for advised in values:
@@ -42,7 +42,7 @@ def _field_of(advised: AdvisedValue, data: object) -> tuple[Path, object]:
 
 
 def _path_of(route: str, data: object) -> Path:
-    """Return the path of a route. Its last keys may be missing, also below a `none`."""
+    """Resolve a route to a path. Its trailing keys don't have to exist, even if their parent is set to `none`."""
     path: Path = ()
     for part in parse_route(route):
         holder = value_at(data, path)

@@ -1,4 +1,4 @@
-"""Imports a built-in check only when a run needs it: most manifests need a third of the checks.
+"""Imports a built-in check only when a run needs it. Most manifests need only a third of the checks.
 
 What a run must know about each check before the import is in `checks/index.py`, which `make schemas` writes.
 """

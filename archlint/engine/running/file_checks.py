@@ -85,7 +85,7 @@ class FileSubjects:
             raise CheckError("`needs` and `states` refer to manifest fields; raise Unknown instead")
         if check.applies is not None and not check.applies(subject.arguments[0]):
             raise NotApplicable
-        twins: Counter[str] = Counter()
+        count_by_key: Counter[str] = Counter()
         finding: object
         # A check may leave out the trailing parameters that it doesn't need.
         arguments = (*subject.arguments, options)[: _parameter_count(check.function)]
@@ -102,13 +102,13 @@ class FileSubjects:
             if finding.about is not None and self.subject_at is not None:
                 place = FilePlace(self.subject_at(finding.about), finding, 1)
             else:
-                twins[key] += 1
-                place = FilePlace(subject, finding, 1 if check.subject in CHANGE_SUBJECTS else twins[key])
+                count_by_key[key] += 1
+                place = FilePlace(subject, finding, 1 if check.subject in CHANGE_SUBJECTS else count_by_key[key])
             yield _to_element_finding(finding, place, key)
 
 
 def _parameter_count(function: Callable[..., object]) -> int | None:
-    """Return how many positional parameters the undecorated function has, or None if it is no plain function.
+    """Return the undecorated function's positional parameter count, or None if it isn't a plain function.
 
     The caller passes all arguments for None.
     """

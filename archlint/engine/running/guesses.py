@@ -1,4 +1,4 @@
-"""Lowers the severity of findings that rest on guessed calls.
+"""Lowers the severity of findings that depend on guessed calls.
 
 A guessed call may rank a finding, but is never its only reason. The checks that warned run again without the guessed
 calls, and no finding stays more severe than it is in that run.

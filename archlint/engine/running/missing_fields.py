@@ -1,4 +1,4 @@
-"""Turns what checks could not evaluate into the fields that each component does not set.
+"""Works out which fields each component must set so that the skipped checks can run.
 
 A check names what it needs relative to its subject (`pool.hold`), from the top (`changes`), or as a pattern for a
 neighbour of its subject (`services.*.publishes.size`). People need the component and the field to write.
@@ -85,7 +85,7 @@ def missing_fields_of(subject: Element, needs: Iterable[str]) -> tuple[MissingFi
 
 
 def _locate_need(subject: Element, need_text: str) -> list[Field]:
-    """Return the nearest elements that could set a needed field and do not, each with that field."""
+    """Return an (element, field) pair for each of the nearest elements that leave the needed field unset."""
     if subject.kind == IN_FILES:
         return [(subject, need_text)]
     need = _parse_need(need_text)

@@ -109,9 +109,10 @@ class Origins:
         return replace(outcomes, raised=annotated)
 
     def _annotate(self, raised: Raised, second_run: _SecondRun | None, run_without: _RunWithout) -> tuple[Raised, bool]:
-        """Return the finding with its origins and assumptions, and whether it rests on a common default.
+        """Return the finding with its origins and assumptions, and whether it depends on a common default.
 
-        Such a default must be of the finding's own component. Nearly every system has that finding, so it becomes info.
+        Only defaults on the finding's own component count. Nearly every system has such a finding, so it is lowered to
+        info.
         """
         values = list(dict.fromkeys(self._values_at_places(raised.finding)))
         assumed = [(system, origin) for system, origin in values if origin.is_assumed]
@@ -308,7 +309,7 @@ def _holder_path(path: Path) -> Path:
 
 
 def _upstream_and_downstream(system: System) -> set[Element]:
-    """Return the system's components, all that lead to them or that they lead to, and the flows that enter.
+    """Return the system's components, everything upstream or downstream of them, and the flows that reach them.
 
     Other dependencies of its callers, and other callers of its targets, are left out.
     """

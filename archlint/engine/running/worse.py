@@ -19,11 +19,11 @@ if TYPE_CHECKING:
 _Finding = TypeVar("_Finding")
 
 TOLERANCE = 1.1
-"""A risk that a team lives with counts again when its exposure is above this multiple of what it was."""
+"""An existing risk is reported again when its exposure grows by more than this factor."""
 
 
 class Size(NamedTuple):
-    """How bad a risk is, where no reported finding is at hand."""
+    """A risk's severity and exposure, for comparisons without a `ReportedFinding`."""
 
     severity: Severity
     exposure: float | None = None
@@ -65,7 +65,7 @@ class Effect(Generic[_Finding]):
     same_risk: Callable[[_Finding], Hashable]
 
     def new_or_worse(self) -> list[_Finding]:
-        """Return the findings that the change adds or makes worse. Of several older ones of a risk, the last counts."""
+        """Return the findings that the change adds or worsens, compared with each risk's last earlier finding."""
         known = {self.same_risk(old): old for old in self.before()} if self.after else {}
         findings = []
         for finding in self.after:

@@ -79,7 +79,7 @@ def _ports_used(address: addresses.Address, name: str, settings: _Settings) -> f
 
 
 def _port_next_to(name: str, settings: _Settings) -> Value | None:
-    """Return the value of the port setting that belongs to a host setting, as `DB_PORT` to `DB_HOST`; else None."""
+    """Return the port setting that matches a host setting, such as `DB_PORT` for `DB_HOST`, or None."""
     if not _HOST_ENDING.search(name):
         return None
     stem = _HOST_ENDING.sub("", name).lower()
@@ -100,7 +100,7 @@ def _usual_ports(technology: str | None) -> frozenset[int]:
 
 
 def _ports_of_program(program: Program | None) -> Ports:
-    """Return a program's ports: those set to listen on, else its technology's, plus those that it declares.
+    """Return the ports that a program declares or listens on. The latter default to its technology's ports.
 
     The result is empty if a setting or a configuration file that could name a port is not known.
     """
