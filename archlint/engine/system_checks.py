@@ -200,7 +200,7 @@ class SystemChecker:
 def _both(
     first: Callable[[Element], bool] | None, second: Callable[[Element], bool] | None
 ) -> Callable[[Element], bool] | None:
-    """Return the filter that accepts what both do. None accepts all."""
+    """Combine two filters so that an element must pass both. A filter of None accepts everything."""
     if first is None or second is None:
         return first or second
     return lambda element: first(element) and second(element)
@@ -280,9 +280,9 @@ def _hide_unselected_rules(outcomes: Outcomes, left_out: Collection[tuple[str, s
 
 
 def _drop_info_findings(outcomes: Outcomes, severities: Mapping[tuple[str, str], Severity]) -> Outcomes:
-    """Return the outcomes without findings of severity info, except the twins of a warning or an error.
+    """Drop info findings, unless they share their code, element, field and key with a warning or an error.
 
-    Twins have the same code, element, field and key. They stay because fingerprints number them.
+    Such findings are numbered in their fingerprints, so dropping one would change the others' fingerprints.
     """
 
     def identity(raised: Raised) -> tuple[object, ...]:

@@ -22,7 +22,7 @@ def run_key(request: Request) -> str:
 def options_key(request: Request) -> str:
     """Return a digest of the check timeout and of the rule, technology and price files. Raises OSError.
 
-    In the gate, the own references decide which parts of other teams' systems are checked.
+    In the gate, the team's references decide which parts of other teams' systems are checked.
     """
     revision_files = request.revision or DISK
     rules = [(file, (revision_files if revision_files.is_file(file) else DISK).content(file)) for file in request.rules]

@@ -54,7 +54,7 @@ def _join(manifest: Document, imported: Imported, request: Request, *, is_writte
 
 
 def draft_key(manifest: Document, request: Request) -> object:
-    """Return a key of all that decides a valid manifest's draft, except the files' contents. Raises JoinError."""
+    """Return a cache key for all inputs to the manifest's draft, except file contents. Raises JoinError."""
     files = _files_to_read(manifest, request)
     return (
         files.objective,

@@ -33,7 +33,7 @@ class Drafts:
         return partial(_join_again, self.of[name]) if name in self.of else None
 
     def add_sites(self, report: Report) -> Report:
-        """Return the report with the project and the production that each draft is of."""
+        """Return the report with each draft's project and production environment added to its scope."""
         if not self.of:
             return report
         from archlint.engine.live.site import site_of

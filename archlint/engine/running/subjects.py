@@ -124,7 +124,7 @@ def _collect_keys(parent: str, value: object, keys_by_parent: defaultdict[str, s
 
 
 def mentioned_near(systems: Collection[System], words: set[str]) -> dict[System, set[str]]:
-    """Return for each system the words that it mentions, or that a system which it calls or is called by mentions."""
+    """Map each system to the `words` that it, its direct callers or its direct dependencies mention."""
     words_of = cache(lambda system: mentioned_in(system) & words)
     words_by_system = {}
     for system in systems:

@@ -37,7 +37,7 @@ _timed_out_threads: set[int] = set()
 
 
 class TimedOut(BaseException):
-    """The time limit has passed. This is no `Exception`, because a check that catches those would continue."""
+    """The time limit has passed. It doesn't extend `Exception`, so a check's `except Exception` can't swallow it."""
 
 
 def has_timed_out() -> bool:

@@ -106,7 +106,7 @@ def _update(comparison: BaselineComparison, entries: list[Entry], added: int) ->
 
 
 def _acceptable_findings(report: Report) -> list[ReportedFinding]:
-    """Return the findings that a baseline can accept: not suppressed, and no manifest errors."""
+    """Return the findings that a baseline can accept, which excludes suppressed ones and manifest errors."""
     return [
         finding for finding in report.findings if finding.suppressed is None and finding.code not in MANIFEST_ERRORS
     ]

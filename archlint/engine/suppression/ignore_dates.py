@@ -1,4 +1,4 @@
-"""Names the dates in ignore comments. An ignore never ends, although its author may think so."""
+"""Warns about dates in ignore comments. Their authors may expect them to expire, but they never do."""
 
 from __future__ import annotations
 

@@ -80,7 +80,7 @@ def _is_blank_or_comment(line: str) -> bool:
 
 
 def _syntax_mistake(text: str) -> Mistake:
-    """Return the mistake that explains why a comment's text is no valid `ignore[...]`."""
+    """Return the mistake that explains why the comment isn't a valid `ignore[...]`."""
     if not text:
         return Mistake(f"Expected a directive after `{MARK}`", _SYNTAX_REMEDY)
     if not re.match(r"ignore(?![\w-])", text):

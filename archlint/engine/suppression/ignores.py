@@ -115,7 +115,7 @@ class Ignores:
             text.system.ignores = [self._register_comment(text, comment) for comment in text.comments]
 
     def widen_to_calls(self, report: Report) -> None:
-        """Let an ignore at an argument of a module act for the whole call, unless its own line has such a finding."""
+        """Extend an ignore on a module argument to the whole module call, unless it already matches a finding."""
         findings = report.with_subsumed if self._in_calls else ()
         matched = {id(ignored) for finding in findings for ignored in self._matching_names(finding)}
         for ignored, call in self._in_calls:
@@ -177,7 +177,7 @@ class Ignores:
 
     @property
     def lasting(self) -> list[Ignore]:
-        """Return the ignores that hold until they are deleted: not those that are malformed, or for one change."""
+        """Return the ignores that apply until they are deleted, which excludes malformed and one-off ignores."""
         ignores = (ignored.ignore for group in self._names_by_line.values() for ignored in group)
         return list({id(ignore): ignore for ignore in ignores}.values())
 

@@ -53,14 +53,14 @@ def apply_ignores(
 
 
 def _with_ignores(report: Report, ignores: Ignores) -> Report:
-    """Return the report with the uses of the ignores, and the notes on the dates in its own ones."""
+    """Record where each ignore was used, and add a note for each of the team's ignores that has an end date."""
     own_ignores = (ignore for ignore in ignores.lasting if not ignore.system.is_other)
     notes = tuple(dict.fromkeys((*report.note_records, *notes_on_dates(own_ignores))))
     return replace(report, note_records=notes, ignore_uses=(*report.ignore_uses, *ignores.uses))
 
 
 def _check_acceptances(report: Report, checked: RunInput, run_checks: RunChecks) -> Report:
-    """Run the checks of ignores and waivers, and add their findings. It must be known by now which were used."""
+    """Run the checks on ignores and waivers, and add their findings. Call `settle` first to mark unused ones."""
     checks = [check for check in checked.checks if check.subject in ACCEPTANCE_SUBJECTS]
     if not checks:
         return report

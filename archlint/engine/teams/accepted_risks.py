@@ -51,7 +51,7 @@ def as_export_entry(risk: AcceptedRisk) -> dict[str, object]:
 
 
 def _accepted_in_exports(sources: Iterable[Source]) -> Iterator[AcceptedRisk]:
-    """Yield the entries of all exports. One that is malformed is left out: it decides nothing."""
+    """Yield the accepted risks listed in exports. Skip malformed entries, because they don't affect the verdict."""
     for source in sources:
         if ACCEPTED not in decode(source.content)[0]:
             continue
@@ -69,7 +69,7 @@ def _accepted_in_exports(sources: Iterable[Source]) -> Iterator[AcceptedRisk]:
 
 
 def _accepted_in_run(report: Report, linked: LinkedManifests) -> Iterator[AcceptedRisk]:
-    """Yield what the ignores, waivers and baselines of the linked systems accept among the findings of the report."""
+    """Yield a risk for each finding that a linked system's ignore, waiver or baseline accepts."""
     systems = linked.workspace.systems
     acceptances = OwnAcceptances(linked, report.findings)
     accepting = [system for system in systems.values() if _may_accept(system, linked)]

@@ -90,7 +90,7 @@ def _concerns_own(finding: ReportedFinding, alone: ReportedFinding | None, own_f
 
     `alone` is the same finding in a run without those systems, if it has one.
     """
-    # No team has accepted the own share of another's risk, so any share counts.
+    # Nobody has accepted our share of another team's risk, so any increase counts.
     if alone is None or is_worse(finding, alone, tolerance=_SAME_EXPOSURE, even_if_milder=True, unknown_exposure=0):
         return True
     return any(related.file in own_files for related in finding.related)

@@ -64,7 +64,10 @@ def why_invalid(manifest: DescribedSystem) -> UnreadSystem | None:
 
 
 def missing_settings(manifest: DescribedSystem, of_plugins: Mapping[str, str]) -> UnreadSystem | None:
-    """Return what an export leaves out of the settings that plugins read, or None. `of_plugins` has their readers."""
+    """Return an `UnreadSystem` if the export omits settings that plugins read, and otherwise None.
+
+    `of_plugins` maps each such setting to the plugin that reads it.
+    """
     digests = digests_left_out(manifest.loaded.document)
     keys = sorted(key for key in of_plugins if digest_of_key(key) in digests)
     if not keys:

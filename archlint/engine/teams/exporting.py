@@ -75,7 +75,7 @@ def export_text(
 
 
 def settings_left_out(document: Document, catalogue: Catalogue, of_plugins: Container[str]) -> list[str]:
-    """Return the keys of settings that an export does not have, each once, without credentials."""
+    """Return the sorted, distinct keys of the settings that an export omits, with credentials redacted."""
     keys: set[str] = set()
     for _, settings in settings_in(document.data or {}, ()):
         keys |= settings.keys() - _public_settings(settings, catalogue, of_plugins).keys()
@@ -123,7 +123,7 @@ def _waivers_for(waivers: Iterable[dict[str, Any]], site: Site | None) -> Iterat
 
 
 def _with_origins(document: Document) -> dict[str, Any]:
-    """Return the data with the origin of each value that has one, so that no guess or default becomes a fact."""
+    """Return the data with explicit `origins`, so that other teams don't take guesses and defaults for facts."""
     data = document.data or {}
     by_holder: dict[Path, dict[str, str]] = {holder: {} for holder, _ in elements_with_origins(data)}
     if document.layers is None:
@@ -169,7 +169,7 @@ def _is_private(key: str, path: Path) -> bool:
 
 
 def _is_name(text: str) -> bool:
-    """Return whether the text is a name, a reference or a quantity, and no credential."""
+    """Return whether the text is a name, reference or quantity without a credential or local path in it."""
     is_word = re.fullmatch(r"[A-Za-z0-9][\w.@%-]*(?:/[\w.-]+){0,2}", text) is not None
     return is_word and not holds_credentials(text) and ("/" not in text or not _LOCAL_PATH.search(text))
 

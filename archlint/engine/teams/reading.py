@@ -35,7 +35,7 @@ _VALIDATED_BYTES = 50_000
 def read_with_others(
     request: Request, note: NoteCallback = ignore_note, *, with_copies: bool = True, registry: Registry | None = None
 ) -> tuple[Request, list[Source]]:
-    """Return the request with its `others`, and the manifests to link: the own ones, then the copies.
+    """Return the request with its `others`, and the manifests to link: the team's own, then the copies.
 
     With `--new-since`, a linked manifest of the repository counts as the team's own if the change touches it.
     Without `with_copies`, the paths of `others` are not read. `registry` has the checks that will run.
@@ -101,7 +101,7 @@ def _excluding_others(request: Request, manifests: Sequence[str]) -> Request:
 
 
 def _named_copies(request: Request, own: Sequence[DescribedSystem]) -> tuple[list[DescribedSystem], list[UnreadSystem]]:
-    """Return the manifests in the paths of `others`, and the paths that give none."""
+    """Return the manifests found in the `others` paths, and an `UnreadSystem` for each path without any."""
     files = frozenset(manifest.file for manifest in own)
     copies: list[DescribedSystem] = []
     unread = []
@@ -121,7 +121,7 @@ def _read_linked(
     request: Request,
     registry: Registry | None,
 ) -> OtherSystems:
-    """Return the plain copies of the linked manifests, and why the others of them cannot be read."""
+    """Return plain copies of the linked manifests, along with the reason for each one that can't be read."""
     if not linked:
         return NO_OTHERS
     # No configuration applies to another team's checkout: not theirs, and not ours.
@@ -155,7 +155,7 @@ def _read_linked(
 def _with_links(
     unread: UnreadSystem, manifest: DescribedSystem, own: Sequence[DescribedSystem], linked: Sequence[DescribedSystem]
 ) -> UnreadSystem:
-    """Return the record of a manifest that cannot be read, with how it is linked to the own ones."""
+    """Return `unread` with the references that connect its manifest to the team's own."""
     joined = [manifest, *joined_with([manifest], [*own, *linked], DescribedSystem.mentions)]
     files = [manifest, *manifest.twins] if manifest.is_ambiguous else [manifest]
     return replace(
@@ -195,10 +195,10 @@ def _with_users(start: Sequence[DescribedSystem], manifests: Sequence[DescribedS
 
 
 def _is_drafted_broker(name: str, manifest: DescribedSystem, request: Request) -> bool:
-    """Return whether only the deployment files of a live manifest show that the name means no other system."""
+    """Return whether `name` looks like another system, but is a broker in a live manifest's deployment files."""
     if is_live(manifest.source):
         with suppress(UsageError):
-            # With its own imports: a comparison must read the base revision first.
+            # Use a fresh import cache, because a comparison must read the base into the shared one first.
             joined, _ = join_with_files(manifest.loaded, replace(request, revision=None, imports=Imports()))
             return name not in link([joined]).absent
     return False

@@ -40,7 +40,7 @@ class RepositoryManifests:
 
     @cached_property
     def own_in_base(self) -> list[DescribedSystem]:
-        """Return the older versions of the own manifests that the change edits, moves or deletes."""
+        """Return the base versions of the team's manifests that the change edits, moves or deletes."""
         files = {source.name for source in self._old_manifests(below_places=True)}
         return [
             old for old in self._base_manifests if old.file in files and os.path.realpath(old.file) in self._changed
@@ -96,7 +96,7 @@ class RepositoryManifests:
         return frozenset(old.file for old in self._base_manifests if old.name in names)
 
     def removed_systems(self, manifests: Sequence[DescribedSystem]) -> Iterator[RemovedSystem]:
-        """Yield the own systems that the change removes or renames, if one of the manifests still refers to them."""
+        """Yield the team's systems that the change removes or renames, if a manifest still refers to them."""
         if not self.own_in_base or any(manifest.stated_name is None for manifest in self._own):
             return
         names = {manifest.name for manifest in (*self._own, *self.siblings)}
