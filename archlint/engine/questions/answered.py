@@ -98,7 +98,7 @@ def is_worth_asking(element: Element, field: str, load: Load) -> bool:
 
 
 def is_out_of_reach(element: Element, field: str, threshold: float) -> bool:
-    """Return whether a declared value keeps the field at or below the value at which its finding begins."""
+    """Return whether another declared field caps this one at or below `threshold`, as `timeout` caps a duration."""
     specs = [owner.spec for owner in (element, element.component) if owner is not None]
     bounds = [stated(spec, bound) for spec in specs for bound in _UPPER_BOUNDS.get(field, ())]
     return any(isinstance(bound, int | float) and bound <= threshold for bound in bounds)
@@ -110,7 +110,7 @@ def _sets_any(element: Element, *fields: str) -> bool:
 
 
 def _has_known_speed(consume: Element) -> bool:
-    """Return whether a consume declares how fast a message is handled, or its service does and has no other work."""
+    """Return whether a consumer's speed is declared, directly or on a service that does nothing but consume."""
     if not isinstance(consume, Consume):
         return False
     if _sets_any(consume, "per_instance", "processing.mean", "processing.p50"):
@@ -173,7 +173,7 @@ def _has_known_spread(element: Element) -> bool:
         return False
     key = key_of(element)
     hot = place_with_most_writes(key)
-    # Another part of a key that rises may spread its writes, or not.
+    # In a composite key that increases over time, another part may or may not spread the writes.
     has_open_part = len(key.parts) > 1 and (hot is None or hot.is_least or bool(hot.assumes))
     is_only_rising = key.rises and not has_open_part
     return key.values == 1 or is_only_rising or _sets_any(element, "partition_key.zipf") or _has_unique_key(element)
@@ -189,7 +189,7 @@ def _cannot_rise_into_one_unit(element: Element) -> bool:
 
 
 def _has_known_largest_value(store: Element) -> bool:
-    """Return whether no limit bounds the data under one key, or declared values tell how much the largest has."""
+    """Return whether `partition_key.largest` needs no question, because no limit applies or it can be derived."""
     if not isinstance(store, Datastore) or not size_limits(store) or _has_unique_key(store):
         return True
     return not lacks_largest_value(store, load_of(store.system.workspace))
@@ -232,7 +232,7 @@ def _is_only_accessed_by(access: str, store: Element) -> bool:
 
 
 def _is_declared_harmless(call: Element) -> bool:
-    """Return whether the manifest sets that a duplicate of the call does no harm."""
+    """Return whether the manifest declares duplicates of this call harmless."""
     return isinstance(call, Call) and harm_of_call(call) is Harm.HARMLESS
 
 
@@ -438,7 +438,7 @@ def _is_rented_nat_gateway(element: Element) -> bool:
 
 
 def _team_chose_a_key(element: Element) -> bool:
-    """Return whether a key of the team may decide the partition. Indexes and buckets need none."""
+    """Return whether the element may have a partition key that the team chose. Search indexes and buckets don't."""
     if isinstance(element, Datastore) and not _sets_any(element, "partition_key"):
         is_index = stated(element.spec, "model") == "search" or behaves(element, "asks-all-shards")
         return not is_index and not keeps_objects(element)
@@ -467,7 +467,7 @@ def _is_one_partition(store: Element) -> bool:
 
 
 def _may_have_hot_row(store: Datastore, load: Load) -> bool:
-    """Return whether a relational store gets more writes than one row takes."""
+    """Return whether a relational database gets more writes than a single row can handle."""
     lane = lane_of_any_row(store, load)
     return lane is not None and lane.load > lane.limit
 
