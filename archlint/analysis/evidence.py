@@ -102,7 +102,7 @@ def of_rehearsals(system: System, scenario: str, target: Component | None) -> It
 
 @once
 def plays(name: str, scenario: str, target: Component | None = None) -> bool:
-    """Return whether a freely chosen name in `scenarios` means this scenario for the target.
+    """Return whether a drill's free-form `name` describes this scenario for the target.
 
     For example, `redis-failover` shows nothing about PostgreSQL.
     """
@@ -112,10 +112,12 @@ def plays(name: str, scenario: str, target: Component | None = None) -> bool:
     describes_loss = scenario in ("dependency-loss", "database-loss") and re.search(_LOSS_WORDS, words)
     if describes_loss and target is not None and _is_mentioned(target, words):
         return True
+    # A drill that only slows a zone or region down doesn't test losing it.
     if scenario in ("zone-loss", "region-loss") and re.search(r"latency|slow|delay|packet|time.?zone", words):
         return False
     if scenario not in _SCENARIO_PATTERNS or not re.search(_SCENARIO_PATTERNS[scenario], words):
         return False
+    # A drill that names no component covers all of them.
     return target is None or _is_mentioned(target, words) or not _mentions_any_component(target.system, words)
 
 
@@ -137,6 +139,7 @@ def _is_mentioned(component: Component, words: str) -> bool:
         return True
     from archlint.knowledge.known_names import NAMES
 
+    # Also match other names for the same technology.
     return technology in NAMES and any(NAMES.get(word) == NAMES[technology] for word in words.split())
 
 
@@ -154,6 +157,7 @@ def of_experiment(system: System, name: str) -> Evidence:
 def of_protection(holder: Element, field: str) -> Evidence:
     """Return the latest evidence for the control `field` of a component or call, from its dates and from tests."""
     evidence = [of_control(stated(holder.spec, field), field)]
+    # Drills name a call's first target, or the component itself.
     target = next(iter(getattr(holder, "targets", ())), holder.component)
     if field in _SCENARIO_OF_CONTROL:
         evidence += of_rehearsals(holder.system, _SCENARIO_OF_CONTROL[field], target)

@@ -41,6 +41,7 @@ def lapse_by_full_queue(component: Component, lost: Instance | Domain, analyses:
     """Return the flows that go down because a queue overflows before the component recovers from this loss."""
     failures = analyses.single_failures
     overflows = _overflows(analyses)
+    # A group with no other alternative means that this loss alone takes the component down.
     if not overflows or Group((lost,)) not in failures.losses.groups.get(component, ()):
         return None
     if isinstance(lost, Instance):
@@ -96,6 +97,7 @@ def _overflows(analyses: Analyses) -> list[_Overflow]:
 
 
 def _overflows_of(topic: Topic, analyses: Analyses) -> Iterator[_Overflow]:
+    """Yield each way in which the topic rejects or drops messages while its consumers are down."""
     rejected_after = time_until_rejected(topic, analyses.load, analyses.measures)
     if rejected_after is not None:
         yield _Overflow(topic, tuple(topic.consumers), rejected_after, QUEUE_REJECTS)

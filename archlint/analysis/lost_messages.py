@@ -53,11 +53,16 @@ def _is_inside_publisher(publish: Publish) -> bool:
 
 
 def has_one_of_several_nodes(topic: Topic) -> bool:
-    """Return whether the topic has one copy, on a broker that has more nodes or does not say how many."""
+    """Return whether the topic is unreplicated although its broker has, or may have, several nodes."""
     nodes = least_instances(topic)
-    size = redundancy(topic)
-    is_alone = isinstance(nodes, Known) and nodes.value <= 1
-    return not is_alone and not is_in_memory(topic.broker) and isinstance(size, Known) and size.value.copies == 1
+    replicas = redundancy(topic)
+    is_single_node = isinstance(nodes, Known) and nodes.value <= 1
+    return (
+        not is_single_node
+        and not is_in_memory(topic.broker)
+        and isinstance(replicas, Known)
+        and replicas.value.copies == 1
+    )
 
 
 def is_in_memory(broker: Component) -> bool:
@@ -87,6 +92,7 @@ def early_ends(consume: Consume, analyses: Analyses) -> Iterator[Deadline]:
 
 def _start_of_last_attempt(consume: Consume, given_up: Deadline) -> float | None:
     """Return the seconds from the first attempt to the last, which is the longest outage that a message survives."""
+    # The deadline's `amount` is the number of deliveries, and `after` is their total duration.
     if given_up.after is None or not given_up.amount:
         return given_up.after
     delays = (given_up.amount - 1) * (consume.spec.retry_delay or 0.0)

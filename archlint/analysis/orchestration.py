@@ -85,17 +85,17 @@ def is_called(component: Component) -> bool:
 
 
 def unspread(component: Component) -> Absent | Unknown | None:
-    """Return the missing anti-affinity if two instances may share a host; None if they cannot, or there is one."""
+    """Return the missing anti-affinity rule if two instances may share a host, and otherwise None or Unknown."""
     rules = [stated(component.spec, f"scheduling.{name}") for name in ("anti_affinity", "spread")]
     if any(rule not in (None, NONE) for rule in rules):
         return None
     is_stated_none = NONE in rules
     if not is_stated_none and _states_separate_places(component):
         return None
-    most = greatest(component)
-    if isinstance(most, Unknown):
-        return most
-    return Absent("scheduling.anti_affinity", is_stated_none) if most.value > 1 else None
+    max_instances = greatest(component)
+    if isinstance(max_instances, Unknown):
+        return max_instances
+    return Absent("scheduling.anti_affinity", is_stated_none) if max_instances.value > 1 else None
 
 
 def _states_separate_places(component: Component) -> bool:
@@ -135,7 +135,7 @@ def budget_of(component: Component) -> Absent | Blocked | Unknown | None:
 
 
 def left_by_budget(component: Component) -> tuple[str, int, int] | None:
-    """Return the disruption budget's field, the instances that must stay, and the fewest instances; or None."""
+    """Return (disruption budget field, instances that must stay up, minimum instances), or None if unknown."""
     least = fewest(component)
     max_unavailable = stated(component.spec, f"{BUDGET}.max_unavailable")
     min_available = stated(component.spec, f"{BUDGET}.min_available")
@@ -166,6 +166,7 @@ def _blocking_budget(budget: Any, min_instances: Known[int] | Unknown) -> Blocke
     if min_available is None:
         return Unknown(field)
     if count is None:
+        # An int is a number of pods and a float is a share, so only 1.0 means all of them.
         keeps_all = not isinstance(min_available, int) and min_available == 1
         return Blocked(field, None, None) if keeps_all else Unknown(*min_instances.fields)  # type: ignore[union-attr]
     must_stay = _budget_as_count(min_available, count)
@@ -212,7 +213,7 @@ def _has_health_check(network: Network) -> bool:
 
 
 def unreserved(component: Component) -> list[Absent]:
-    """Return the missing requests for processor and memory. A limit counts as a request, as in Kubernetes."""
+    """Return the missing CPU and memory requests. A limit counts as a request, as in Kubernetes."""
     requests = stated(component.spec, "scheduling.requests")
     missing = [
         name
@@ -226,7 +227,7 @@ def unreserved(component: Component) -> list[Absent]:
 
 
 def unlimited(component: Component) -> list[Absent]:
-    """Return the missing limits for memory and processor. `memory.limit` counts as a limit."""
+    """Return the missing memory and CPU limits. `memory.limit` counts as a limit."""
     is_stated_none = stated(component.spec, "scheduling.limits") == NONE
     missing = [name for name in ("memory", "cpu") if not _states_number(component, f"scheduling.limits.{name}")]
     if "memory" in missing and _states_number(component, "memory.limit"):

@@ -40,8 +40,8 @@ def despite_copies(component: Component, analyses: Analyses) -> Iterator[Despite
     """Yield each declared reason why the component's other instances do not replace a lost one."""
     for shortfall, at, field in _shortfalls(component, analyses):
         count = least_instances(component)
-        has_finding = Instance(component) in analyses.single_failures.losses.own.get(component, ())
-        if isinstance(count, Known) and count.value > 1 and not has_finding:
+        is_already_single_point = Instance(component) in analyses.single_failures.losses.own.get(component, ())
+        if isinstance(count, Known) and count.value > 1 and not is_already_single_point:
             yield DespiteCopies(component, shortfall, at, field, _matters(component, analyses))
 
 
@@ -56,6 +56,7 @@ def _shortfalls(component: Component, analyses: Analyses) -> Iterator[tuple[Shor
         yield gaps.COMMON_CAUSE.shortfall(share=format_quantity(common, "fraction")), component, "common_cause"
     cells = present(stated(component.spec, "cells.count")) or 1
     count = least_instances(component)
+    # With fewer than two instances per cell, some cell has no spare.
     if cells > 1 and isinstance(count, Known) and count.value < 2 * cells and not standbys(component):
         yield gaps.ALONE_IN_CELL.shortfall(cells=f"{cells:,}"), component, "replicas"
     if is_scheduled(component) and probes_of(component, "readiness"):
@@ -65,7 +66,7 @@ def _shortfalls(component: Component, analyses: Analyses) -> Iterator[tuple[Shor
 
 
 def _uncopied_state(broker: Broker, analyses: Analyses) -> Iterator[tuple[Shortfall, Component, str]]:
-    """Yield each internal topic of a Kafka that clients use, and that is set to have one copy."""
+    """Yield a shortfall for each internal Kafka topic that is in use and has a replication factor of 1."""
     if not broker.spec.settings or not behaves(broker, "keeps-partitions"):
         return
     topics = broker.topics.values()

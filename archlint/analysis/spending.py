@@ -156,6 +156,7 @@ class Spending:
         availability = max(TIGHT, solved.at("usual").low or solved.at("usual").high)
         weights: dict[DowntimeSource, float] = {}
         gains: dict[DowntimeSource, float] = {}
+        # The limit is large enough to include every contribution.
         for loss in solved.contributions(10**9):
             payer = self.payer(loss.part)
             gain = loss.downtime / YEAR
@@ -207,6 +208,7 @@ def failings(paid: Sequence[ChargedDowntime], *, long: bool) -> list[Failing]:
     downtime_by_cost: dict[float, float] = {}
     for payer, downtime, counted_share, _ in paid:
         shortest_repair, longest_repair = payer.repair
+        # The seconds of error budget that one failure uses. Failures that cost the same are merged.
         cost = (longest_repair if long else shortest_repair) * counted_share
         downtime_by_cost[cost] = downtime_by_cost.get(cost, 0.0) + downtime
     return [Failing(downtime / YEAR / cost, cost) for cost, downtime in downtime_by_cost.items() if cost > 0]
@@ -318,6 +320,7 @@ def _split_spender(whole: Spender, share: float) -> Iterator[Spender]:
 
 
 def _kind(part: FalliblePart) -> Literal["component", "leader", "domain", "changes", "other"]:
+    """Return the category that a report shows for this source of downtime."""
     if isinstance(part, Change):
         return "changes"
     if isinstance(part, Domain):

@@ -219,9 +219,9 @@ def behind_pooler(target: Component | None) -> Component | None:
 
 
 def server_of(store: Component) -> Component | None:
-    """Return the store or cache on which a logical store runs, or None if this is no logical store.
+    """Return the server that hosts a logical datastore, such as one of several databases on it, or None.
 
-    A store with its own nodes, or on the storage of another technology, is no logical store.
+    A datastore isn't logical if it has its own nodes, or runs on a different technology.
     """
     if not getattr(store.spec, "runs_on", None) or not isinstance(store, Datastore | Cache):
         return None
@@ -301,7 +301,7 @@ def tier_in(component: Component, technology: Technology) -> str | None:
 
 
 def limits_in_plan(component: Component, measure: str) -> list[Limit]:
-    """Return the technology's limits on a measure, except those of other plans than the one that is set."""
+    """Return the technology's limits on a measure that apply to the component's plan, or all if that is unknown."""
     technology = known_technology(component)
     if technology is None:
         return []

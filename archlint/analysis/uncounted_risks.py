@@ -112,7 +112,7 @@ class UncountedRisks:
         return tuple(call.label for call, share in failing if exceeds(share, allowed))
 
     def worst_cost_of_overloads(self, flow: Flow, needed: Needs) -> float:
-        """Return the share of time that the flow is down if each loss of `overloading` is a whole outage."""
+        """Return the flow's unavailability if every failure that overloads a component takes the flow down."""
         costs = [self._worst_downtime(lost) for lost, _ in self._moving_losses(flow, needed)]
         costs += (self._worst_time_with_one_lost(component) for component in self._without_spare if component in needed)
         return min(1.0, sum(costs))
@@ -153,13 +153,16 @@ class UncountedRisks:
         return costs
 
     def overloading(self, flow: Flow, needed: Needs) -> tuple[Overloading, ...]:
-        """Return the losses that harm the flow only because the load that they move overloads a component."""
-        moved = [
+        """Return the failures that only affect the flow because their redirected load overloads a component."""
+        redirected = [
             Overloading(lost.label, overloaded, label_parts(lost))
             for lost, overloaded in self._moving_losses(flow, needed)
         ]
-        tight = (component.label for component in self._without_spare if component in needed)
-        return (*moved, *(Overloading(f"one instance of {name}", name, ("one instance of ", name)) for name in tight))
+        without_spare = (component.label for component in self._without_spare if component in needed)
+        return (
+            *redirected,
+            *(Overloading(f"one instance of {name}", name, ("one instance of ", name)) for name in without_spare),
+        )
 
 
 def _has_open_expiry(cache: Cache) -> bool:

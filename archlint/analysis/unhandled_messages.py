@@ -161,6 +161,7 @@ def unhandled(
         drain = drain_of(consume, analyses, at_peak=True)
         keeps_up = drain.keeps_up
         limited_by = None if drain.limited_by is consume.consumer else drain.limited_by
+        # The time to clear the backlog from one minute of outage.
         catch_up = CatchUp(rate, drain.rate, 60.0).time if keeps_up else None
     return Unhandled(
         topic=topic.label,
@@ -226,26 +227,26 @@ def _dead_letters_of(consume: Consume, topic: Topic) -> Topic | None:
 
 
 def end_of_deliveries(analyses: Analyses, consume: Consume, topic: Topic) -> Deadline | None:
-    """Return when a message that always fails is given up, or None if it is delivered again while it is kept."""
+    """Return when a message that always fails runs out of deliveries, or None if it is retried until it expires."""
     fate = _fate_when_given_up(consume, topic)
-    count = deliveries_of(consume)
-    if count is None and _is_taken_once(analyses, consume, topic):
+    max_deliveries = deliveries_of(consume)
+    if max_deliveries is None and _is_taken_once(analyses, consume, topic):
         return Deadline(0.0, "dead letters" if fate == "dead letters" else "dropped", "deliveries", 1)
-    if count is None and (period := default_retry_period(consume.consumer)):
-        return Deadline(period[0], fate, "deliveries", None)
-    count = count or usual_deliveries(consume, analyses.measures)
-    if count == math.inf:
+    if max_deliveries is None and (retry_period := default_retry_period(consume.consumer)):
+        return Deadline(retry_period[0], fate, "deliveries", None)
+    max_deliveries = max_deliveries or usual_deliveries(consume, analyses.measures)
+    if max_deliveries == math.inf:
         return None
-    if count is None:
+    if max_deliveries is None:
         has_an_end = fate == "dead letters" or behaves(topic, "passes-on")
         return Deadline(None, fate, "deliveries", None) if has_an_end else None
     lease = lease_of(consume) or usual(consume, "lease", analyses.measures)
     if worker_default(consume.consumer, "commit") is not None or behaves(topic, "delivers-again-at-once"):
         lease = None  # the failure is reported, and the library or the broker sends the message again
     # Without a lease, the consumer reports the failure, and only a declared delay lies between the deliveries.
-    is_timed = lease is not None or consume.spec.retry_delay is not None or count == 1
-    seconds = time_of_deliveries(consume, int(count), lease or 0.0) if is_timed else None
-    return Deadline(seconds, fate, "deliveries", count)
+    is_timed = lease is not None or consume.spec.retry_delay is not None or max_deliveries == 1
+    seconds = time_of_deliveries(consume, int(max_deliveries), lease or 0.0) if is_timed else None
+    return Deadline(seconds, fate, "deliveries", max_deliveries)
 
 
 def _is_taken_once(analyses: Analyses, consume: Consume, topic: Topic) -> bool:
@@ -254,9 +255,9 @@ def _is_taken_once(analyses: Analyses, consume: Consume, topic: Topic) -> bool:
 
     if worker_default(consume.consumer, "max_deliveries") is not None:
         return False
-    is_late = acknowledges_late(consume)
-    if is_late is not None:
-        return not is_late
+    acknowledges_after_work = acknowledges_late(consume)
+    if acknowledges_after_work is not None:
+        return not acknowledges_after_work
     commit = worker_default(consume.consumer, "commit")
     return delivery_of(topic, analyses) == "at-most-once" or (commit is not None and commit.setting is None)
 
@@ -282,6 +283,7 @@ def _blocks_the_others(consume: Consume, topic: Topic, given_up: Deadline, rate:
     sequences = _parallel_sequences(consume)
     if given_up.after is None or rate is None or sequences is None:
         return True
+    # Little's law: more messages are being retried at once than can be processed in parallel.
     return rate * given_up.after > sequences
 
 

@@ -50,6 +50,7 @@ def unmet(needs: Iterable[Need[N, W]]) -> list[Need[N, W]]:
         open_needs[need.source] = open_needs.get(need.source, 0) + 1
         for node in dict.fromkeys(need.alternatives):
             needs_by_alternative.setdefault(node, []).append(need)
+    # Simulate a cold start: nodes with no needs start first, and the others once all their needs are met.
     started = deque(node for node in needs_by_alternative if node not in open_needs)
     met_ids: set[int] = set()
     while started:
@@ -97,13 +98,13 @@ def _shortest_cycle(
     """
     subgraph = graph.subgraph(set(members).__contains__)
     best: list[N] = []
-    ends: dict[N, list[N]] = {}
+    closing_sources_by_start: dict[N, list[N]] = {}
     for source, target in subgraph.edges():
         if closes(steps[source, target].why):
-            ends.setdefault(target, []).append(source)
-    for start in sorted(ends, key=rank.__getitem__)[:CYCLE_STARTS]:
+            closing_sources_by_start.setdefault(target, []).append(source)
+    for start in sorted(closing_sources_by_start, key=rank.__getitem__)[:CYCLE_STARTS]:
         tree = reachable(subgraph, [start])
-        paths = [path_in(tree, end) for end in sorted(ends[start], key=rank.__getitem__)]
+        paths = [path_in(tree, end) for end in sorted(closing_sources_by_start[start], key=rank.__getitem__)]
         shortest = min(paths, key=len)
         if not best or len(shortest) < len(best):
             best = shortest

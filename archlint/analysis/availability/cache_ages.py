@@ -45,23 +45,23 @@ class CacheAges(Generic[N]):
 
     def _work(self) -> int:
         """Return the number of pairs of different rounded ages, summed over all nodes."""
-        classes = {age: self.rounded(age) for age in set[float]().union(*self._ages.values())}
-        counts = (len({classes[age] for age in ages if age}) for ages in self._ages.values())
+        rounded_ages = {age: self.rounded(age) for age in set[float]().union(*self._ages.values())}
+        counts = (len({rounded_ages[age] for age in ages if age}) for ages in self._ages.values())
         return sum(count * (count - 1) // 2 for count in counts)
 
 
 def _longest_age_per_path(start: N, below: Callable[[N], Iterable[tuple[N, float]]]) -> dict[N, set[float]]:
     """Return, for each node, the longest `max_age` on each path from `start` to it; 0 for a path without a cache."""
     ages_by_node = {start: {0.0}}
-    new = {start: {0.0}}
-    while new:
-        waiting, new = new, {}
-        for node, ages in waiting.items():
+    next_frontier = {start: {0.0}}
+    while next_frontier:
+        frontier, next_frontier = next_frontier, {}
+        for node, ages in frontier.items():
             for child, cache_age in below(node):
                 known_ages = ages_by_node.setdefault(child, set())
                 child_ages = {max(age, cache_age) for age in ages} if cache_age else ages
                 added_ages = child_ages - known_ages
                 if added_ages:
                     known_ages.update(added_ages)
-                    new.setdefault(child, set()).update(added_ages)
+                    next_frontier.setdefault(child, set()).update(added_ages)
     return ages_by_node

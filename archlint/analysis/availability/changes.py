@@ -80,12 +80,14 @@ def exposed_share(system: System, spec: ChangeSpec, entry: Component) -> Share:
     steps = [float(step) for step in spec.steps] if isinstance(spec.steps, list) else []
     if not steps:
         steps = [_share_of_one_step(system, spec, entry)]
+    # Without a bake time, the change reaches everyone. If it is merely unset, it may stop at the first step.
     if spec.bake is None or isinstance(spec.bake, str):
         return Share(steps[0] if spec.bake is None else 1.0, 1.0)
     bake = float(spec.bake)
     detection = detection_time(system)
     if detection is None or detection <= bake:
         return Share(steps[0], steps[0])
+    # The rollout advances one step per bake time until the problem is detected.
     steps_passed = int(detection / bake) if bake else len(steps)
     reached_share = steps[steps_passed] if steps_passed < len(steps) else 1.0
     return Share(reached_share, reached_share)
@@ -148,18 +150,18 @@ def detection_time(system: System) -> float | None:
 
 def _share_of_one_step(system: System, spec: ChangeSpec, entry: Component) -> float:
     """Return the share of users that one step of the change affects; 1 if the scope isn't set."""
-    parts = 1
+    step_count = 1
     if spec.scope in ("instance", "host"):
         count = fewest(entry)
-        parts = count.value if isinstance(count, Known) else 1
+        step_count = count.value if isinstance(count, Known) else 1
     elif spec.scope == "cell":
         return _share_of_largest_cell(entry)
     elif spec.scope == "zone":
-        parts = len(zones(entry))
+        step_count = len(zones(entry))
     elif spec.scope == "region" and system.manifest.topology is not None:
         regions = system.manifest.topology.regions or {}
-        parts = sum(any(zone in (region.zones or ()) for zone in zones(entry)) for region in regions.values())
-    return 1.0 / max(1, parts)
+        step_count = sum(any(zone in (region.zones or ()) for zone in zones(entry)) for region in regions.values())
+    return 1.0 / max(1, step_count)
 
 
 def _share_of_largest_cell(entry: Component) -> float:

@@ -311,7 +311,7 @@ class SingleFailures:
         return component in self._domain_points or any(kind not in ("zone", "region") for kind in kinds)
 
     def leaves_too_few(self, point: SinglePoint) -> bool:
-        """Return whether each component that the domain stops has members elsewhere, but too few for a quorum."""
+        """Return whether each component that the domain takes down keeps some members, but loses its quorum."""
         domain = point.element
         if not isinstance(domain, Domain) or point.cause != "replicas":
             return False
@@ -339,7 +339,7 @@ class SingleFailures:
 
     @cached_property
     def _solution(self) -> _Solution:
-        """Return which losses stop which entries, after following every entry through its needs."""
+        """Return which failures take down which entries, by following each entry's dependencies."""
         solution = _Solution({}, {}, {})
         followed_together = list[tuple[Entry, Component]]()
         losses = self.losses
@@ -351,6 +351,7 @@ class SingleFailures:
             flow = entry if isinstance(entry, Flow) else None
             requirements = losses.requirements_of(flow) if flow and extent.restricted else losses.requirements
             self._add_hits(requirements, entry, reach(_entrances(component, flow), losses.graph), solution)
+        # Large workspaces are solved in batches. `Together(0)` is a virtual entry that needs the whole batch.
         for members in _group_by_error_budget(followed_together, self.promises):
             flows = [(component, entry if isinstance(entry, Flow) else None) for entry, component in members]
             sources = [source for component, flow in flows for source in _entrances(component, flow)]
@@ -361,7 +362,7 @@ class SingleFailures:
     def _add_hits(
         self, requirements: Requirements[Node], entry: Node, reach: Mapping[Component, Reached], solution: _Solution
     ) -> None:
-        """Add a hit to `solution` for each node whose loss stops the entry."""
+        """Record in `solution` each component, instance or domain whose failure alone takes down the entry."""
         stopped_by_loss = self._stopped_by_loss(reach)
         critical: dict[Node, None] = {
             component: None for component, reached in reach.items() if reached.entry is component
@@ -384,13 +385,13 @@ class SingleFailures:
         solution.used.update(dict.fromkeys(reach))
 
     def _stopped_by_loss(self, components: Iterable[Component]) -> dict[Node, list[Component]]:
-        """Return, for each loss, which of these components it stops, in the order of the manifests."""
-        users: dict[Node, list[Component]] = {}
+        """Map each possible failure to the given components that it takes down, in manifest order."""
+        by_loss: dict[Node, list[Component]] = {}
         for component in sorted(self._manifest_position.keys() & components, key=self._manifest_position.__getitem__):
             leader_nodes = (StoreLeader(component),) if component in self.losses.read_groups else ()
             for node in (*leader_nodes, *self.losses.own[component]):
-                users.setdefault(node, []).append(component)
-        return users
+                by_loss.setdefault(node, []).append(component)
+        return by_loss
 
     def _stopped_by_system(
         self, domain: Domain, users: list[Component], critical: Container[Node]
@@ -541,6 +542,8 @@ class SingleFailures:
             affected = [member for member in required if not self._is_stopped_by_smaller_loss(member, domain)]
         else:
             affected = down  # none is needed on its own, so they are alternatives that fail together
+        # Smaller failures explain all the required components, but the domain may still take down a set of
+        # alternatives.
         if required and not affected and already_reported is None:
             affected = self._needed_together([member for member in down if member not in required])
             required = []
@@ -558,6 +561,7 @@ class SingleFailures:
             return None
         cause: Cause = "replicas" if required else "alternatives"
         if any(losses.failover_targets(member, domain) for member in affected):
+            # The domain also takes down a failover target. List the components that have one first.
             cause = "rescuer"
             affected.sort(key=lambda member: not losses.failover_targets(member, domain))
         place = _alternative_to_move(affected) if cause == "alternatives" else affected[0]
@@ -739,7 +743,7 @@ def _exceeds_as_stated(point: SinglePoint) -> bool:
 
 
 def is_major(point: SinglePoint) -> bool:
-    """Return whether the loss exceeds an error budget, or is neither minor nor of a wide or software domain."""
+    """Return whether a failure exceeds an error budget, or is neither minor nor in a commonly shared domain."""
     is_commonly_shared = isinstance(point.element, Domain) and (
         is_wide(point.element) or point.element.kind in SOFTWARE
     )

@@ -163,8 +163,9 @@ def _build_cycle(
     edges_by_step = _edges_by_ends(edges)
     steps = [_most_used_edge(edges_by_step[step]) for step in zip(ring, (*ring[1:], ring[0]), strict=True)]
     starts = (*range(1, len(ring)), 0)  # where the cycle starts if step i comes last
-    last = min(range(len(ring)), key=lambda i: (*_usage(steps[i]), rank.get(ring[starts[i]], len(rank))))
-    start = starts[last]
+    # Break ties by the rank of the component that would come first.
+    least_used = min(range(len(ring)), key=lambda i: (*_usage(steps[i]), rank.get(ring[starts[i]], len(rank))))
+    start = starts[least_used]
     path = (*ring[start:], *ring[:start])
     steps = [*steps[start:], *steps[:start]]
     in_cycle = set(path)

@@ -137,16 +137,17 @@ class Topologies:
     def _shares_from_zones(self, component: Component, instances: int | None) -> dict[Domain, Share]:
         """Return the component's share in each of its zones, and in the domains that contain those zones."""
         counts = zone_counts(component, instances)
+        # A single instance that may run in several zones is only lost with a domain that contains them all.
         is_movable = instances == 1 and len(counts) > 1
         zone_count = len(counts)
         total = _sum_if_all_known(list(counts.values()))
-        places: dict[Domain, list[int | None]] = {}
+        zone_counts_by_domain: dict[Domain, list[int | None]] = {}
         for zone, count in counts.items():
             for domain in self.around(component.system, zone):
-                places.setdefault(domain, []).append(count)
+                zone_counts_by_domain.setdefault(domain, []).append(count)
         return {
             domain: Share(len(zone_instances), zone_count, _sum_if_all_known(zone_instances), total)
-            for domain, zone_instances in places.items()
+            for domain, zone_instances in zone_counts_by_domain.items()
             if not is_movable or len(zone_instances) == zone_count
         }
 
@@ -238,6 +239,7 @@ def _spread_evenly(names: Iterable[Any], instances: int | None) -> dict[Any, Sha
     names = list(dict.fromkeys(names))
     if instances is None:
         return {name: Share(1, len(names)) for name in names}
+    # With fewer instances than places, the last places stay empty. Any remainder goes to the first ones.
     used = names[:instances]
     per_place, remainder = divmod(instances, len(used)) if used else (0, 0)
     return {name: Share(1, len(used), per_place + (index < remainder), instances) for index, name in enumerate(used)}

@@ -156,17 +156,17 @@ class Failures:
 
     def of_domain(self, domain: Domain) -> Failure | None:
         """Return the failure rate and recovery time of a domain, or None if nothing is known about its kind."""
-        usual = next(
+        default_rate = next(
             (rate for kind, rate in self._rates_by_kind.items() if kind == domain.kind.replace("_", "-")), None
         )
-        if usual is None or usual.recovery is None:
+        if default_rate is None or default_rate.recovery is None:
             return None
-        recovery = usual.recovery.typical
+        recovery = default_rate.recovery.typical
         availability = self._topologies.availability(domain)
         if availability is not None:
             basis = f"stated availability of {domain.label}"
             return Failure((1 - availability) * YEAR / recovery, recovery, basis, summed=True)
-        return Failure(usual.failures_per_year.typical, recovery, f"default of {usual.name}")
+        return Failure(default_rate.failures_per_year.typical, recovery, f"default of {default_rate.name}")
 
 
 def _by_own_availability(component: Component, usual_recovery: float) -> Failure | None:
@@ -200,7 +200,7 @@ def unmeasured_recovery(component: Component, usual: float) -> float | None:
 
 
 def with_stated_recovery(failure: Failure, lost: Iterable[Component], kind: str) -> Failure:
-    """Return the failure with the longest recovery time that a lost component declares, if that is longer."""
+    """Return the failure, extended to the longest recovery time that any lost component declares."""
     if failure.summed or failure.has_stated_rate:
         return failure
     for component in lost:
@@ -213,7 +213,7 @@ def with_stated_recovery(failure: Failure, lost: Iterable[Component], kind: str)
 
 
 def share_of_one_node(store: Component) -> float:
-    """Return the share of requests that need a given node of a sharded store with one copy; 1 for all others."""
+    """Return the share of requests that need one node of an unreplicated, sharded datastore; otherwise 1."""
     largest_share = largest_single_cause(store)
     if largest_share == 1:
         return 1.0

@@ -74,7 +74,7 @@ class ExpiringProtections:
         return point if isinstance(point, SinglePoint) else None
 
     def of_failover(self, store: Component, seconds: float) -> ExpiredProtection | None:
-        """Return what a failover of so many seconds stops because a protection ends before it does, or None."""
+        """Return the outage that results if a protection expires during a failover lasting `seconds`, or None."""
         if self._earliest_expiry.get(store, math.inf) >= seconds:
             return None
         later = self._at_end_of_outage(seconds, of_domain=False)
@@ -85,7 +85,7 @@ class ExpiringProtections:
         return self._lapse(SinglePoint(Instance(store), store, (store,), "replicas", hits, failure))
 
     def of_domains(self, component: Component) -> Iterator[ExpiredProtection]:
-        """Yield what the loss of a zone, host or rack stops because a protection ends before the recovery.
+        """Yield the zone, host and rack failures that take down flows by outlasting a protection.
 
         The component is the one to change first. A domain that has a finding at another component is left out.
         """
@@ -281,7 +281,7 @@ class ExpiringProtections:
 
     @cached_property
     def _earliest_expiry(self) -> dict[Component, float]:
-        """Return, for each component below a protection that ends, the seconds after which the first one does."""
+        """Map each component behind a time-limited protection to the seconds until the first one expires."""
         ends = {edge: min(times) for edge, times in self._expiry_times.items()}
         below = _first_edge_above(sorted(ends, key=ends.__getitem__))
         return {component: ends[edge] for component, edge in below.items()}
@@ -292,7 +292,7 @@ class ExpiringProtections:
         return _first_edge_above(self._covers)
 
     def _at_end_of_outage(self, recovery: float, *, of_domain: bool) -> SingleFailures:
-        """Return the single points at the end of an outage of an instance or a domain that lasts so many seconds."""
+        """Return the single-failure analysis without the protections that expire within `recovery` seconds."""
         if (recovery, of_domain) not in self._by_outage:
             ended = (edge for edge, times in self._expiry_times.items() if min(times) < recovery)
             exposed = {edge: reliance_on(edge, self._covers[edge], Outage(recovery)) for edge in ended}
@@ -308,7 +308,7 @@ class ExpiringProtections:
 
     @cached_property
     def _undecided(self) -> SingleFailures:
-        """Return the single points if no protection with a missing field helps."""
+        """Return the single-failure analysis, assuming that incompletely declared protections don't help."""
         exposed: dict[Dependency, Reliance] = {}
         for edge in self._missing_fields:
             decided = [cover for cover in self._covers[edge] if cover.missing is None]

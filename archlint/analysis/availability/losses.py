@@ -169,7 +169,7 @@ class Losses:
         return self._by_outage_length[seconds]
 
     def with_exposed(self, exposed: Mapping[Dependency, Reliance]) -> Losses:
-        """Return the losses if these edges need what is given for them, because their protections have ended."""
+        """Return a copy in which the `exposed` edges have lost their protections, and need the given providers."""
         later = Losses(self.systems, self.entries)
         later.topologies = self.topologies
         later._shares = self._shares
@@ -194,7 +194,7 @@ class Losses:
         return self._shares[host]
 
     def redundancy(self, component: Component) -> Known[Redundancy] | Unknown:
-        """Return how many copies the component has and needs (`survival.redundancy`, cached)."""
+        """Return how many replicas the component has and needs. The result is cached."""
         if component not in self._redundancies:
             self._redundancies[component] = redundancy(component)
         return self._redundancies[component]
@@ -345,6 +345,7 @@ class Losses:
         return [Group((node.of,)), *self.groups[node.of]] if isinstance(node, StoreLeader) else []
 
     def _groups_of_component(self, component: Component, flow: Flow | None) -> list[Group[Node]]:
+        """Return what the component needs to work, and cache it if it is the same for every flow."""
         loss_groups = self.read_groups.get(component, self.groups.get(component, ()))
         groups = [*loss_groups, *self._edge_groups(component, flow, entered=False)]
         if self.graph.are_for_all(component):
@@ -382,7 +383,7 @@ class Losses:
         )
 
     def with_leaders(self, edge: Dependency, found: tuple[Component, ...]) -> tuple[Component | StoreLeader, ...]:
-        """Return the providers, replacing each store that can serve reads alone by its leader if the edge needs one."""
+        """Return the providers, with a datastore's leader in its place if the edge can't use its read replicas."""
         if not self.read_groups or not needs_leader(edge):
             return found
         return tuple(StoreLeader(component) if component in self.read_groups else component for component in found)
@@ -427,6 +428,7 @@ def _groups_for_fate(component: Component, element: Node, fate: Fate, scope: str
     if fate.unknown:
         yield Group((Undecided(component, scope, fate.unknown),))
     elif fate.lost and fate.rescuers:
+        # A rescuer is a failover target or controller. Each must work while the element is down.
         yield from (Group((element, rescuer)) for rescuer in fate.rescuers)
     elif fate.lost:
         yield Group((element,))

@@ -23,7 +23,7 @@ def measured_availability(component: Component) -> float | None:
 
 
 def own_availability(component: Component) -> float | None:
-    """Return the availability that `own` declares for all copies together, without dependencies; else None."""
+    """Return the availability that `own` declares for all replicas together, without dependencies, or None."""
     own_spec = getattr(component.spec, "own", None)
     if own_spec is None:
         return None

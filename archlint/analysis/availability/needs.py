@@ -138,6 +138,7 @@ class Needs:
         return self._groups[node]
 
     def _build_groups(self, node: Node) -> Sequence[Group[Node]]:
+        """Return the node's requirements. It works if at least one alternative in each group does."""
         if isinstance(node, Flow):
             changes: list[Group[Node]] = [Group((change,)) for change in self.changes]
             networks: list[Group[Node]] = [Group((network,)) for network in passed_by(node)]
@@ -214,7 +215,7 @@ class Needs:
 
     @cached_property
     def _followed_components(self) -> set[Component] | None:
-        """Return the components nearest to the entry, whose calls the budget allows to follow; None if all."""
+        """Return the components nearest the entry that fit the work budget, or None if all of them fit."""
         if self._size <= self._most_followed:
             return None
         nearest = list(dict.fromkeys((self._entry, *passed_by(self._flow))))
@@ -289,6 +290,7 @@ class Needs:
     def _groups_of_overall_estimate(self, component: Component) -> list[Group[Node]]:
         """Return the groups of a component with an overall availability: itself, and each domain that it includes."""
         service = self._parts.regional_service(component)
+        # Queues or buckets of one regional service fail together, so the first stands for all of them.
         first = component if service is None else self._first_of_service.setdefault(service, component)
         # The domains are separate parts, because other components may share them.
         further = filter(self._domain_counts, self._parts.beyond_contract(component))
@@ -348,6 +350,7 @@ class Needs:
             share = self._losses.needing_share(edge, flow, fully=self._fully)
             if providers and share:
                 yield Group((*providers, *skipping(edge, share), *self._successful_retry(edge)))
+            # A cached response only helps if a provider was up within its maximum age.
             bridge = bridge_of(edge, fully=self._fully)
             if bridge is not None and (expired_share := needing_share(edge, flow, Reliance(bridge.others))):
                 others = self._losses.with_leaders(edge, bridge.others)

@@ -96,7 +96,7 @@ class CompletedFailover(Brief):
 
 
 def skipping(edge: Dependency, share: float) -> tuple[Idle, ...]:
-    """Return the event that a request skips an edge that this share of requests takes; nothing if all take it."""
+    """Return the event that a request skips the edge, in a tuple, or () if `share` is all requests."""
     if share >= 1:
         return ()
     # A caller reads the store exactly when the cache misses, so both are the same event.
@@ -284,6 +284,7 @@ class Parts:
             return Whole(Figure(0.0, 0.0, part.chance, "unknown", (_field_route(part.target, "own.repair"),)))
         if isinstance(part, CompletedFailover):
             brief = self._chance_outage_is_brief(part)
+            # The failover completes only if the outage isn't brief, so take the complement.
             return Whole(replace(brief, low=1.0 - brief.high, usual=1.0 - brief.usual, high=1.0 - brief.low))
         if isinstance(part, Brief):
             return Whole(self._chance_outage_is_brief(part))
@@ -324,9 +325,9 @@ class Parts:
         return self._unique_copies.setdefault(copies, copies)  # equal ones are solved once
 
     def _copies_with_own_estimate(self, component: Component) -> Copies | None:
-        """Return the model of copies that have an `own` value and run in domains with a declared availability.
+        """Return the replica model of a component that sets `own` and runs in domains of declared availability.
 
-        Such copies are lost when too many of these domains are. Returns None for any other component.
+        It goes down when too many of these domains do. Returns None for any other component.
         """
         own_estimate = self._estimates.alone(component)
         redundancy = self._losses.redundancy(component)
@@ -353,9 +354,14 @@ class Parts:
         )
 
     def _copies_model(self, component: Component, redundancy: Redundancy) -> Copies:
-        share = stated(component.spec, "common_cause")
-        apart = 1.0 - (USUAL_COMMON_CAUSE if share is None else float(share))
-        common = _USUALLY_APART if share is None else Figure(apart, apart, apart, "stated")
+        """Return the availability model of the component's replicas, including common causes and failover time."""
+        common_cause = stated(component.spec, "common_cause")
+        independent_share = 1.0 - (USUAL_COMMON_CAUSE if common_cause is None else float(common_cause))
+        common = (
+            _USUALLY_APART
+            if common_cause is None
+            else Figure(independent_share, independent_share, independent_share, "stated")
+        )
         return Copies(
             self._estimates.instance(component).to_the(share_of_one_node(component)),
             common,
@@ -502,10 +508,10 @@ class Parts:
         return self._placement(component, redundancy.value).left_after(lost) < redundancy.value.needed
 
     def fatal_pairs(self, component: Component) -> list[tuple[Domain, Domain]]:
-        """Return the pairs of domains of one kind that each hold some copies, and whose joint loss leaves too few."""
+        """Return the pairs of domains, such as two zones, whose joint failure leaves too few replicas."""
         if component not in self._fatal_pairs:
-            split = [domain for domain, share in self._losses.shares(component).items() if not share.whole]
-            pairs = (pair for pair in itertools.combinations(split, 2) if pair[0].kind == pair[1].kind)
+            partial_domains = [domain for domain, share in self._losses.shares(component).items() if not share.whole]
+            pairs = (pair for pair in itertools.combinations(partial_domains, 2) if pair[0].kind == pair[1].kind)
             self._fatal_pairs[component] = [pair for pair in pairs if self.leaves_too_few(component, set(pair))]
         return self._fatal_pairs[component]
 
@@ -545,7 +551,7 @@ class Parts:
         return zone_ranges, round_robins
 
     def _undecided_estimate(self, part: Undecided) -> Figure:
-        """Return the range of availability for an undecided loss: at best harmless, at worst it stops the part."""
+        """Return the availability range for a failure that may or may not take its component down."""
         missing = tuple(_field_route(part.of, field) for field in part.fields)
         worst = self._estimate_if_loss_stops(part)
         return Figure(worst.low, worst.usual, 1.0, "unknown", missing)

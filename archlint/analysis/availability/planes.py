@@ -134,7 +134,7 @@ class DataPath:
         return flows_by_name
 
     def _crossing(self, edge: Dependency, flow: Flow | None) -> Crossing | None:
-        """Return the crossing if requests wait on this edge for the control plane without a lasting fallback."""
+        """Return the edge as a request's dependency on a control plane, or None if it isn't one or is protected."""
         if len(edge.targets) != 1 or (edge.kind not in _REQUEST_EDGE_KINDS and not _is_locked_by_requests(edge)):
             return None
         age = _age_of_polled_copy(edge)
@@ -214,7 +214,7 @@ def _restricting_names(item: Element) -> tuple[str, ...]:
 
 
 def _is_made_by_most_requests(item: Call | Publish) -> bool:
-    """Return whether no flow chooses an operation, and all operations or most requests call the item's target."""
+    """Return whether all operations or most requests use the target. False if any flow names an operation."""
     owner = item.owner
     operations = item.owner.operations
     if getattr(item.spec, "phase", None) == "control" or any(flow.spec.operation for flow in owner.entered_by):
@@ -276,12 +276,14 @@ def _substitute_for_target(edge: Dependency, *, has_slo: bool) -> tuple[Bridge |
     if fallback is None or fallback == NONE or fallback.use == NONE:
         field = _REMEDY_FIELDS.get(edge.kind, "fallback")
         # A coordination store's clients typically cache its data, unless the call describes per-request use.
-        may_copy = fallback is None and edge.kind == "call" and edge.phase == "runtime"
-        is_repeated = may_copy and edge.call is not None and edge.call.spec.per_request > 1
-        is_described = has_slo and (
+        is_plain_runtime_call = fallback is None and edge.kind == "call" and edge.phase == "runtime"
+        is_repeated = is_plain_runtime_call and edge.call is not None and edge.call.spec.per_request > 1
+        describes_per_request_use = has_slo and (
             is_repeated or any(stated(edge.item.spec, name) is not None for name in ("access", "timeout"))
         )
-        may_have_copy = may_copy and not is_described and stated(edge.targets[0].spec, "plane") is None
+        may_have_copy = (
+            is_plain_runtime_call and not describes_per_request_use and stated(edge.targets[0].spec, "plane") is None
+        )
         return "unknown" if may_have_copy else "nothing", None, field
     if any(step.use not in ("cached", NONE) for step in (fallback, *(fallback.then or ()))):
         return None, None, ""

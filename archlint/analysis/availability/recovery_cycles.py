@@ -191,7 +191,7 @@ class RecoveryCycles:
         return RecoveryCycle(tuple(path), (*steps, closing), tuple(others), "certain")
 
     def _serving_need_between(self, source: Component, target: Component) -> ComponentNeed:
-        """Return the need because of which `source` does not serve without `target`."""
+        """Return the dependency that keeps `source` from serving requests without `target`."""
         return next(
             need
             for need in self._needs_by_component[source]
@@ -199,7 +199,7 @@ class RecoveryCycles:
         )
 
     def _cycles_through_shared_domain(self, full_needs: Sequence[ComponentNeed]) -> Iterator[RecoveryCycle]:
-        """Yield a cycle for each component with an RTO for a domain that also holds what recovers the component."""
+        """Yield a cycle wherever a component has an RTO for a domain that also holds its recovery tooling."""
         for need in full_needs:
             if need.why.kind != "recovery":
                 continue
@@ -214,6 +214,7 @@ class RecoveryCycles:
                     break
 
     def _needs_more_than_requests(self, component: Component) -> bool:
+        """Return whether the component has any other kind of dependency, such as for start-up or recovery."""
         return (
             any(_kind_of_need(edge) not in ("request", None) for edge in component.outgoing)
             or any(self._autoscaling_needs(component))
@@ -378,10 +379,11 @@ def _is_call_to_manage_target(edge: Dependency) -> bool:
     if not isinstance(edge.item, Call) or edge.phase == "startup":
         return False
     # A control plane does not need the components that it sends changes to. Only a call for control to a control plane
-    # declares a need of the caller.
+    # makes the caller depend on its target.
     if edge.phase == "control":
         is_to_control_plane = all(_plane(target) == "control" for target in edge.targets)
         return not is_to_control_plane or _plane(edge.source) == "control"
+    # Otherwise, the source manages the target if the target relies on it for recovery or control.
     return any(
         _kind_of_need(return_edge) in ("recovery", "control", "controller") and edge.source in return_edge.targets
         for target in edge.targets

@@ -112,7 +112,7 @@ def reach_of(domain: Domain) -> int:
 
 
 def _copies_in(size: Redundancy, share: Share) -> int:
-    """Return how many copies a domain holds, if they are spread as evenly as possible over zones and regions."""
+    """Return how many replicas a domain holds, if they are spread as evenly as possible over zones and regions."""
     if share.whole:
         return size.copies
     if share.instances is not None and share.total is not None and size.copies >= share.total:
@@ -130,7 +130,7 @@ def _fate_after_losing(component: Component, size: Redundancy, lost: int, reach:
 
 
 def fate_of_total_loss(component: Component, reach: int) -> Fate:
-    """Return an outage that only the component's failover targets can end, if they cover a loss of this size."""
+    """Return the outcome of losing the whole component: it is down, unless a failover covers a loss of this `reach`."""
     targets = failover_targets(component)
     if targets and falls_short(cover_of_takeover(component), Outage(reach=reach)):
         return Fate(lost=True)
@@ -143,6 +143,7 @@ def _fate_of_lost_leader(store: Component, reach: int) -> Fate:
     if failover is None and provider_fails_over(store):
         return SURVIVES if reach <= REACH["zone"] else Fate(lost=True)
     controllers = failover_controllers(store)
+    # If a controller promotes the replica, the datastore only survives while that controller works.
     replaced = Fate(lost=True, rescuers=controllers) if controllers else SURVIVES
     if has_two_failovers(store) and reach <= REACH["zone"]:
         return replaced

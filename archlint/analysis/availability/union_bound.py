@@ -75,15 +75,15 @@ class UnionBounds:
     def _unavailability_of_component(self, component: Component) -> float:
         """Return the unavailability of a component without its dependencies."""
         model = self._parts.own(component)
-        lost = 0.0 if model is None else 1.0 - model.works("doubtful", frozenset())
+        unavailability = 0.0 if model is None else 1.0 - model.works("doubtful", frozenset())
         if self._estimates.alone(component) is None:
             for group in self._losses.groups.get(component, ()):
                 element = group.alternatives[0]
                 if isinstance(element, Undecided) or (isinstance(element, Instance) and self._has_leader(component)):
-                    lost += 1.0 - self._availability_of_part(element)
+                    unavailability += 1.0 - self._availability_of_part(element)
         if component in self._losses.read_groups:
-            lost += 1.0 - self._availability_of_part(Leader(component))
-        return lost
+            unavailability += 1.0 - self._availability_of_part(Leader(component))
+        return unavailability
 
     def _has_leader(self, component: Component) -> bool:
         """Return whether the component has a leader. Only then does the loss of an instance count separately."""

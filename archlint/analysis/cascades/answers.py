@@ -217,7 +217,7 @@ class FailureRates:
         return dict.fromkeys(filter(self._is_stopped_by_domains, self._losses.components)) if self._lost else {}
 
     def _is_stopped_by_domains(self, component: Component) -> bool:
-        """Return whether the lost domains leave the component no copy that its controller can promote."""
+        """Return whether the lost domains take the component down, with no working controller to fail it over."""
         controllers = (node for node in failover_controllers(component) if node not in failover_targets(component))
         working = [controller for controller in controllers if not any(self._lost_domain_groups(controller, ()))]
         return any(group.alternatives[-1] not in working for group in self._lost_domain_groups(component, ()))
@@ -275,6 +275,7 @@ class FailureRates:
         return _failing_share(self.root(subject))
 
     def _solver(self, flow: Flow | None) -> Chances[Node]:
+        """Return the probability solver for a flow. Flows share one unless the affected graph is small."""
         solver_key = flow if flow is not None and self._is_small else None
         if solver_key not in self._chances:
             self._chances[solver_key] = Chances[Node](self._needed_groups, self._own_availability, self._effort)
@@ -385,6 +386,7 @@ class FailureRates:
         if self._late and isinstance(call, Call):
             timed = (flow, call) if flow is not None and (flow, call) in self._late else call
             if self._late.get(timed):
+                # If the first provider responds too late, one of the others must serve the request.
                 yield Group((InTime(timed), *providers[1:], *idle))
 
     def _own_failure_groups(self, component: Component, without: tuple[Component, ...]) -> Iterator[Group[Node]]:
@@ -405,12 +407,14 @@ class FailureRates:
         read_groups = losses.read_groups.get(component)
         for group in losses.groups.get(component, ()) if read_groups is None else read_groups:
             if group.alternatives[0] in self._lost:
+                # `GONE` never works, so one of the remaining alternatives must.
                 yield Group((GONE, *(node for node in group.alternatives[1:] if node not in without)))
         if len(self._lost) > 1 and self._parts.leaves_too_few(component, self._lost):
             yield Group((GONE,))
 
     def _leader_groups(self, store: Component) -> Iterator[Group[Node]]:
         """Yield the groups that the store's writes need and its reads do not."""
+        # Writes fail until the failover completes: `GONE` is a node that never works.
         if store in self._pending:
             yield Group((GONE,))
         for group in self._losses.groups[store]:

@@ -49,8 +49,8 @@ class CachedAnswers:
         No time is below `earliest`.
         """
         times: dict[Element, float] = {}
-        for value, bits in self._reach.levels(*self._search_arguments(entry)):
-            times.update(zip(self._elements.named(bits), repeat(max(earliest, -value))))
+        for negated_age, bits in self._reach.levels(*self._search_arguments(entry)):
+            times.update(zip(self._elements.named(bits), repeat(max(earliest, -negated_age))))
         return times
 
     def _search_arguments(self, entry: Entry) -> tuple[list[_Node], Callable[[_Node], Edges[_Node]]]:

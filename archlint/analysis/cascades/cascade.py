@@ -105,6 +105,7 @@ def cascade(figures: OutageModel, loss: Loss, *, follow: bool = True, unstated: 
     for _ in range(ROUNDS):
         if not _next_round(figures, state):
             break
+        # Each round updates `rejected` in place, through the state.
         state.answers = answers_after(figures, loss, rejected, pools=state.full_pools)
     if state.overloaded and len(state.failed) > 1:
         state.overloaded = with_last_loads(figures, loss, state.answers, rejected, state.overloaded)
@@ -126,6 +127,7 @@ def _next_round(model: OutageModel, state: Cascade) -> bool:
         *_find_ejections(model, state),
     )
     for failure in failing:
+        # Rejected shares only grow, and tiny increases are ignored so that the rounds converge.
         if failure.refused > state.refused.get(failure.component, 0.0) + SETTLED:
             state.refused[failure.component] = failure.refused
             changed = True
@@ -198,7 +200,7 @@ def overloaded_in(model: OutageModel, state: Cascade) -> list[Overloaded]:
 
 
 def uses_in(model: OutageModel, state: Cascade) -> dict[Component, Use]:
-    """Return the load and the capacity that is left of each working component that serves requests."""
+    """Return the load and remaining capacity of each working component that serves requests."""
     contention = Contention(model, state.loss, state.answers, state.refused)
     working = (component for component in contention.now.arriving if _serves_requests(model, state, component))
     uses = {component: use_after(model, state.loss, component, contention.offered) for component in working}
@@ -230,6 +232,7 @@ def _find_overloads(model: OutageModel, state: Cascade, contention: Contention) 
         if use is None or not exceeds(use.load, use.capacity):
             continue
         before = use_at_peak(component, load) or Use(0.0, math.inf)  # it was idle
+        # Ignore an existing overload that the failure doesn't make worse.
         if exceeds(use.load, use.capacity * before.share):
             rejected = 1.0 - use.capacity / use.load if serves_under_overload(component) else 1.0
             yield Overloaded(component, before.load, use, rejected, contention.gets_retries(component))
@@ -312,6 +315,7 @@ def strained(model: OutageModel, end: Cascade) -> list[Component]:
 
 
 def _loses_capacity(model: OutageModel, loss: Loss, component: Component) -> bool:
+    """Return whether the lost instances lower the component's capacity, tested with a fixed sample load."""
     if isinstance(component, Service):
         return True
     after = use_after(model, loss, component, lambda _: _PROBE_LOAD)
@@ -332,7 +336,7 @@ def unknown_loads(figures: OutageModel, end: Cascade) -> list[Component]:
 def if_hanging(figures: OutageModel, end: Cascade) -> Cascade:
     """Return the outcome if the lost parts hang, or `end` itself if that changes nothing.
 
-    If the loss is already a slow one, return the outcome if calls that declare no timeout have none.
+    If the loss is already a slow one, return the outcome if calls with no declared timeout wait forever.
     """
     if end.loss.slow:
         return cascade(figures, end.loss, unstated=True) if delays_in(figures, end).unknown else end

@@ -52,19 +52,20 @@ class CommonCauses:
     ) -> dict[object, float]:
         """Return the extra failing share for each component's instances, and for each kind of failure domain."""
         model = self._model
-        added = dict[object, float]()
+        extra_shares = dict[object, float]()
         # Components with the same replicas in the same domains share one result.
         by_placement: dict[tuple[int, int], list[tuple[str | None, float]]] = {}
         for component in filter(needed.__contains__, counted):
-            placed = id(model.parts.own(component)), id(model.losses.shares(component))
-            if placed not in by_placement:
-                by_placement[placed] = list(
+            placement = id(model.parts.own(component)), id(model.losses.shares(component))
+            if placement not in by_placement:
+                by_placement[placement] = list(
                     _extra_downtime_of_copies(model, component, needed, availability.common_causes)
                 )
-            for kind, extra in by_placement[placed]:
+            for kind, extra in by_placement[placement]:
+                # A kind of None means the component's own instances.
                 key = kind or component
-                added[key] = max(added.get(key, 0.0), needed[component] * extra)
-        return added
+                extra_shares[key] = max(extra_shares.get(key, 0.0), needed[component] * extra)
+        return extra_shares
 
     def _lost_by_alternatives(
         self, flow: Flow, counted: Mapping[Component, None], needed: Mapping[Element, float]
@@ -74,6 +75,7 @@ class CommonCauses:
         added = dict[object, float]()
         for component in filter(needed.__contains__, self._choices):
             for edge, group in self._choices[component].items():
+                # Skip groups with a member that the flow doesn't use, or that is already a single point of failure.
                 if not all(member in counted and member not in needed for member in group):
                     continue
                 if is_on_path(edge, flow, entered=component is flow.entry):

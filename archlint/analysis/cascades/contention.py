@@ -136,6 +136,7 @@ class Contention:
         """Return the call's rate, and the connections that it keeps busy now and before the loss."""
         usual = self._load.of_call_at_least(call)
         rates, answered = self._call_rates(call.caller)
+        # Little's law: connections in use = rate x hold time.
         busy = math.fsum(rate * hold_time(route) for route, rate in answered.items() if carrier(route) is call)
         before = usual.value * hold_time((call, call.targets[0])) if isinstance(usual, Known) else 0.0
         held_for_others = math.fsum(
@@ -189,6 +190,7 @@ class Contention:
                     peak = flow.spec.peak
                     if not peak:
                         continue
+                    # A wait maps seconds to the share of requests that wait that long.
                     wait = {limit: 1.0} if hangs else delays.for_flow(flow).wait(entry)
                     mean_wait = math.fsum(min(time, limit) * share for time, share in wait.items())
                     waiting_by_call[entry_call] = waiting_by_call.get(entry_call, 0.0) + peak * mean_wait
@@ -243,8 +245,12 @@ class Contention:
         rates = {call: self._send_rate(call, requests) for call in caller.calls if call.spec.phase == "runtime"}
         answered: dict[Route, float] = {}
         for call, rate in rates.items():
-            for target, times in self._traffic.asked(call):
-                attempts = rate * times * (self._share_not_counted_by_cache(call) if target in call.targets else 1.0)
+            for target, attempts_per_call in self._traffic.asked(call):
+                attempts = (
+                    rate
+                    * attempts_per_call
+                    * (self._share_not_counted_by_cache(call) if target in call.targets else 1.0)
+                )
                 answered[call, target] = answered.get((call, target), 0.0) + attempts
         self._call_rates_cache[caller] = rates, answered
         return rates, answered
@@ -284,14 +290,14 @@ class Contention:
         delays = self._delays(hanging)
         waits = {call: mean(wait) for call, wait in delays.of_call.items()}
         if any(seconds and restriction_of(call) for call, seconds in waits.items()):
-            weighted: dict[Call, list[tuple[float, float]]] = {}
+            rates_and_waits: dict[Call, list[tuple[float, float]]] = {}
             for system in model.losses.systems.values():
                 for flow in system.flows.values():
                     if flow.entry not in self._answers.callers:
                         continue
                     for call, wait in delays.for_flow(flow).of_call.items():
-                        weighted.setdefault(call, []).append((float(flow.spec.peak or 1.0), mean(wait)))
-            for call, pairs in weighted.items():
+                        rates_and_waits.setdefault(call, []).append((float(flow.spec.peak or 1.0), mean(wait)))
+            for call, pairs in rates_and_waits.items():
                 waits[call] = sum(rate * seconds for rate, seconds in pairs) / sum(rate for rate, _ in pairs)
         waits.update(
             (call, mean(delays.of_admitted(call)))

@@ -92,13 +92,13 @@ class Delays:
             self.of_component[component] = self._compute_wait(component)
 
     def for_flow(self, flow: Flow | None) -> Delays:
-        """Return the waits of one flow, which reuse these waits of any flow. For None, return these waits."""
+        """Return one flow's waits, reusing those that all flows share. For None, return the shared waits."""
         if flow is None:
             return self
         return Delays(self._answers, self._graph, self._capacity, self._retries, flow, self, self._hanging)
 
     def wait(self, component: Component) -> Wait:
-        """Return how long the requests to the component wait, as shares by seconds."""
+        """Return the component's distribution of waits, as a mapping from seconds to the share of requests."""
         if self._shared is not None and component not in self._answers.differing:
             return self._shared.wait(component)
         return self.of_component.get(component, NO_WAIT)
@@ -152,6 +152,7 @@ class Delays:
             hung_share = max(hung_share, sum(map(self._is_hung, call.targets)) / len(call.targets))
         if not hung_share:
             return wait
+        # A hung call has a single wait time, which is the mapping's only key.
         (hung_wait,) = self._wait_of_hung_call(call)
         attempt_timeout = try_limit(call)
         if isinstance(attempt_timeout, Known) and hung_share < 1:  # the next attempt may be answered
@@ -161,7 +162,7 @@ class Delays:
         )
 
     def _hung_share(self, call: Call, target: Component) -> float:
-        """Return the share of attempts that the target never answers: at hung instances or, for a cache, as misses."""
+        """Return the share of attempts that hang at the target, on hung instances or on cache misses."""
         store = target.backed_by if isinstance(target, Cache) else None
         if store is not None and self._hanging.down and self._is_hung(store) and _waits_for_misses(call):
             return self._miss_share(target)

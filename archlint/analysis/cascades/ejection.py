@@ -45,16 +45,16 @@ def ejecting(component: Component) -> dict[Balancer, list[Flow | Call]]:
 
 
 def ejected(component: Component, count: int, delays: Delays, load: Load) -> Iterator[EjectedComponent]:
-    """Yield the ejection by each balancer of the component, unless all its requests are too late anyway."""
-    total = load.at_least(component)
+    """Yield how each load balancer ejects the component's instances, unless all requests time out anyway."""
+    total_rate = load.at_least(component)
     delays_of = cache(delays.for_flow)
     for balancer, arrivals in ejecting(component).items():
-        late = math.fsum(
+        timeout_rate = math.fsum(
             _late_request_rate(arrival, component, balancer.timeout, delays_of, load) for arrival in arrivals
         )
-        share = balancer.ejected_share(count, late, total_rate=total)
-        if share >= NOTICEABLE and exceeds(total, late):
-            yield EjectedComponent(component, balancer, late, share)
+        share = balancer.ejected_share(count, timeout_rate, total_rate=total_rate)
+        if share >= NOTICEABLE and exceeds(total_rate, timeout_rate):
+            yield EjectedComponent(component, balancer, timeout_rate, share)
 
 
 def _late_request_rate(

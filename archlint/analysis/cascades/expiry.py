@@ -63,7 +63,7 @@ class Timely:
         return self._answers[fully]
 
     def _add_entry(self, entry: Entry, deepest: Mapping[Component, Expired | None]) -> None:
-        """Record the entry's waits, its late responses, and where its answers expire first."""
+        """Record the entry's waits, its late responses, and the deepest call that times out."""
         start, flow = start_of(entry)
         answers = self._end.answers
         delays = self.delays.for_flow(flow)
@@ -84,7 +84,7 @@ class Timely:
 def _first_expiry_by_component(
     delays: Delays, expired: Iterable[Expired], shared: Mapping[Component, Expired | None]
 ) -> Mapping[Component, Expired | None]:
-    """Return for each component where its answers expire first: below it, or else at one of its own calls."""
+    """Map each component to its deepest timeout: one downstream, or otherwise one of its own calls."""
     # Reversed, so that each caller keeps its first expired call.
     by_caller: dict[Component, Expired] = {
         expiry.call.caller: expiry for expiry in reversed(list(expired)) if expiry.call is not None
@@ -97,7 +97,7 @@ def _first_expiry_by_component(
 
 
 def _expired_calls(delays: Delays, answers: FailureRates) -> Iterator[Expired]:
-    """Yield the calls with one target whose answers come after the caller has given up."""
+    """Yield the single-target calls whose responses arrive after the caller has given up."""
     expiries = (
         _late_answers(delays, answers, call, call.targets[0]) for call in delays.of_call if len(call.targets) == 1
     )
@@ -105,7 +105,7 @@ def _expired_calls(delays: Delays, answers: FailureRates) -> Iterator[Expired]:
 
 
 def _late_answers(delays: Delays, answers: FailureRates, call: Call | None, target: Component) -> Expired | None:
-    """Return the share of the target's answers that come too late for the call, or None if none do.
+    """Return the share of the target's responses that arrive too late for the call, or None if none do.
 
     Without a call, the users of the entry are the ones who wait.
     """

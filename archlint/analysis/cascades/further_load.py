@@ -105,20 +105,22 @@ def _candidate_losses(
     substitutes: Mapping[Call, Sequence[Component]], at_risk: set[Component], load: Load
 ) -> dict[System, dict[Component, list[Call]]]:
     """Return by system the losses that can send fallback load to its components at risk, each with the calls."""
-    sources: dict[Component, list[Component]] = {}
+    senders_by_target: dict[Component, list[Component]] = {}
     for source, targets in load.downstream.items():
         for target in targets:
-            sources.setdefault(target, []).append(source)
+            senders_by_target.setdefault(target, []).append(source)
     by_system: dict[System, list[Component]] = {}
     for component in at_risk:
         by_system.setdefault(component.system, []).append(component)
-    leads_to: dict[Component, set[System]] = {}
+    at_risk_systems_by_sender: dict[Component, set[System]] = {}
     for system, components in by_system.items():
-        for component in postorder(components, lambda node: sources.get(node, ())):
-            leads_to.setdefault(component, set()).add(system)
+        for component in postorder(components, lambda node: senders_by_target.get(node, ())):
+            at_risk_systems_by_sender.setdefault(component, set()).add(system)
     losses: dict[System, dict[Component, list[Call]]] = {system: {} for system in by_system}
     for call, call_substitutes in substitutes.items():
-        systems = {system for substitute in call_substitutes for system in leads_to.get(substitute, ())}
+        systems = {
+            system for substitute in call_substitutes for system in at_risk_systems_by_sender.get(substitute, ())
+        }
         if not systems:
             continue
         for lost in _needed_by(call):

@@ -58,7 +58,7 @@ class Use:
 def fullest_use(
     component: Component, amounts: Amounts, loss: Scenario = None, load: Load | None = None, running: int | None = None
 ) -> Use | None:
-    """Return the fullest of the component's `capacity_usages`, or None if it has none."""
+    """Return the load and capacity of the component's most utilised resource, or None if none is known."""
     usages = capacity_usages(component, amounts, loss, load, running)
     if usages and usages[0].resource == "rate":  # what a service's rate limit rejects doesn't load its replicas
         return Use(usages[0].peak, usages[0].limit, int(usages[0].serving), field="replicas")

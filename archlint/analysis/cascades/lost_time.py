@@ -58,6 +58,7 @@ class LostTimes:
         cause = stated_common_cause(self._model, elements)
         low = [ends.low for ends in downtimes]
         high = [ends.high for ends in downtimes]
+        # Without a declared common cause, the range runs from independent failures to the default share.
         return Ends(all_lost(low, cause or 0.0), all_lost(high, USUAL_COMMON_CAUSE if cause is None else cause))
 
     def longer_than(self, elements: Sequence[Element], seconds: float) -> float | None:
@@ -93,18 +94,18 @@ class LostTimes:
         if isinstance(element, Domain) and parts.figure_of_domain(element) is None:
             return None
         domains = () if isinstance(element, Domain) else self._exclusive_domains(element)
-        weighted = []
+        downtimes_and_late_shares = []
         for cause in (element, *domains):
             brief = parts.figure_of_whole(Brief(cause if isinstance(cause, Domain) else Own(cause), 0.0, seconds))
             if brief is None or (brief.missing and not assume_length):
                 return None
             down = time_lost(self._model, cause)
-            weighted.append((0.0 if down is None else down.low, 1.0 - brief.usual))
-        total = math.fsum(down for down, _ in weighted)
+            downtimes_and_late_shares.append((0.0 if down is None else down.low, 1.0 - brief.usual))
+        total = math.fsum(down for down, _ in downtimes_and_late_shares)
         if not total:
-            _, share_of_element = weighted[0]
+            _, share_of_element = downtimes_and_late_shares[0]
             return share_of_element
-        return math.fsum(down * late_share for down, late_share in weighted) / total
+        return math.fsum(down * late_share for down, late_share in downtimes_and_late_shares) / total
 
     def _downtime_with_domains(self, element: Element) -> Ends | None:
         """Return the element's share of downtime, including that of the domains which contain nothing else."""
@@ -197,6 +198,7 @@ def time_lost(figures: OutageModel, element: Element) -> Ends | None:
     needed = part.placement.needed
     copies = part.placement.copies
     copy_availability = part.copy.usual
+    # The lowest and highest share of failures that hit all replicas at once.
     causes = (0.0, USUAL_COMMON_CAUSE) if part.common.basis == "default" else (1.0 - part.common.usual,) * 2
     independent, common = (
         1.0 - redundant(needed, copies, copy_availability, cause) * part.takeover.usual for cause in causes

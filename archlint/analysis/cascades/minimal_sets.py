@@ -165,6 +165,7 @@ def _add_failovers(model: OutageModel, sets: MinimalSets, stops_by_set: dict[_Lo
             continue
         del stops_by_set[(component,)]
         _add_further_stops(stops_by_set, (component,), stops, sets.times.until_failover(component, component))
+        # Losing both the component and its only failover target lasts for the whole outage.
         if len(targets) == 1:
             stopped_alone = {stop.entry for stop in stops_by_set.get(targets, ())}
             pair = tuple(sorted((component, *targets), key=lambda member: member.label))
@@ -172,7 +173,7 @@ def _add_failovers(model: OutageModel, sets: MinimalSets, stops_by_set: dict[_Lo
 
 
 def _places_of_manual_failover(model: OutageModel, component: Component) -> Iterator[Domain]:
-    """Yield the domains after whose loss the component is down until people have switched to a copy or a standby."""
+    """Yield the domains whose failure keeps the component down until someone fails it over manually."""
     if stated(component.spec, "failover.automatic") is not False:
         return
     for domain in model.losses.shares(component):
@@ -306,10 +307,12 @@ class MinimalSets:
 
     def _single_losses(self, stopping: Stopping, entry: Entry) -> dict[Element, float]:
         """Return the elements whose loss alone stops requests of the entry, with exact shares if time allows."""
-        widest = stopping.singles(entry)
-        if not self._needs_exact_shares(stopping, entry, len(widest)):
-            return widest
-        shares = ((element, failing_between(stopping.figures, entry, (element,)).high) for element in widest)
+        approximate_shares = stopping.singles(entry)
+        if not self._needs_exact_shares(stopping, entry, len(approximate_shares)):
+            return approximate_shares
+        shares = (
+            (element, failing_between(stopping.figures, entry, (element,)).high) for element in approximate_shares
+        )
         return {element: share for element, share in shares if share > 0}
 
     def _sets_at(self, stopping: Stopping, entry: Entry) -> _EntrySets:
@@ -344,6 +347,7 @@ def _exact_impacts(
     for elements, widest in sets.items():
         ends = failing_between(model, entry, elements)
         if ends.high > 0:
+            # An impact is (largest failing share, smallest if different, share of the outage's duration).
             yield elements, (ends.high, ends.low if ends.low < ends.high else None, 1.0)
         elif len(elements) == 1 and isinstance(elements[0], Component) and failover_targets(elements[0]):
             yield elements, widest  # requests fail until the failover has ended
@@ -363,11 +367,16 @@ def _impact_after(times: LostTimes, elements: _LossSet, impact: _Impact, since: 
 
 def _combine_impacts(first: _FullImpact, later: _FullImpact) -> _FullImpact:
     """Return one impact for a loss that fails some requests early in an outage, and more of them later."""
-    early, _, early_uncovered = first
-    share, least, uncovered = later
-    if early_uncovered is None or uncovered is None:
+    early_share, _, early_uncovered = first
+    later_share, least, later_uncovered = later
+    if early_uncovered is None or later_uncovered is None:
         return first
-    return share, least, (early * early_uncovered + (share - early) * uncovered) / share
+    # Scale the duration so that share x duration equals the failed requests of both phases.
+    return (
+        later_share,
+        least,
+        (early_share * early_uncovered + (later_share - early_share) * later_uncovered) / later_share,
+    )
 
 
 def overloading(figures: OutageModel, entries: Sequence[Flow], fates: SharedFate) -> Iterator[tuple[Element, Stops]]:
@@ -432,6 +441,7 @@ def failing_between(
             for providers, share in needs(node)
         )
         is_gone = answers.is_down(node) and answers.failing(node) >= 1
+        # Results map each loss to its (smallest, largest) failing share. The only loss here has the key None.
         stopped[node] = {None: (1.0, 1.0)} if is_gone else all_stopped(edge_shares)
         dependencies = (provider for providers, _ in needs(node) for provider in providers)
         if shared is not None and node not in answers.differing and all(map(shared.__contains__, dependencies)):

@@ -177,6 +177,7 @@ class _Pools:
 
 @once
 def _pools_of(service: Service) -> _Pools:
+    """Index the service's calls by position and shared pool, and list those with per-thread connections."""
     pools = _pools_with_a_size(tuple(service.calls))
     per_thread = [pool for pool in pools if any(stated(call.spec, "pool.per_thread") is True for call in pool)]
     return _Pools(
@@ -207,7 +208,7 @@ def _time_by_flows(service: Service) -> float:
 
 
 def carrier(route: Route) -> Call | None:
-    """Return the call whose connections the route uses, or None.
+    """Return the call whose connections a (call, target) pair uses, or None.
 
     A fallback uses the connections that the caller has for the same component.
     """
