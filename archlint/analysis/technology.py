@@ -351,7 +351,7 @@ def _built_in_catalogue() -> Catalogue:
 
 
 def slug_of(component: Component) -> str:
-    """Return the slug of the component's technology, whatever name is set; empty if it declares none."""
+    """Return the slug of the component's technology, under any of its aliases, or "" if it has none."""
     running_as = running(component)
     return "" if running_as is None else running_as.slug
 

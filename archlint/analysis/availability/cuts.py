@@ -77,7 +77,7 @@ class SinglePoint:
     `cause` is "replicas" if too many of their instances are in the domain; "alternatives" if they are fallbacks for
     each other and are lost together; "rescuer" if their failover target is lost too.
     `place` is the component to change first. `failure` is None if no failure rate is known.
-    `others` are domains of the same kind. Only the one with the leader matters, and nothing declares which that is.
+    `others` are domains of the same kind. Only the one with the leader matters, and it is unknown which that is.
     `bystanders` are lost with a host too, but no flow is known to need them.
     `critical`: something other than the SLO of a flow shows that the loss matters.
     `planned`: a lost component declares an `rto` for this kind of domain.

@@ -23,7 +23,7 @@ from archlint.system.elements import Component, Flow
 
 
 class UnionBounds:
-    """Upper bounds on the unavailability of flows, with usual values; an unknown part counts as bad."""
+    """Upper bounds on the unavailability of flows, using typical values and the worst case for unknown parts."""
 
     def __init__(self, losses: Losses, figures: ElementAvailabilities, parts: Parts) -> None:
         self._losses = losses

@@ -199,24 +199,26 @@ class _Settings:
 
     def _clients_without(self, key: str) -> list[Element]:
         """Return the clients that don't declare the setting, although a client in the same role does."""
-        stating = {owner for owner, _ in self._stated_by(self._callers, key)}
-        if not stating:
+        declaring = {owner for owner, _ in self._stated_by(self._callers, key)}
+        if not declaring:
             return []
         topic = self._component
         if isinstance(topic, Topic):
-            sides = [
+            roles = [
                 {publish.publisher for publish in topic.publishers},
                 {consume.consumer for consume in topic.consumers},
             ]
-            stating_sides = [side for side in sides if stating <= side]
+            declaring_roles = [role for role in roles if declaring <= role]
             peers = tuple(
-                caller for caller in self._callers if stating_sides and all(caller in side for side in stating_sides)
+                caller
+                for caller in self._callers
+                if declaring_roles and all(caller in role for role in declaring_roles)
             )
         elif any(setting.key == key and setting.means == "of-writers" for setting in self._technology.settings):
             peers = self._callers[1:]  # the writers
         else:
             peers = self._callers[:1]  # the reader
-        return [peer for peer in peers if peer not in stating]
+        return [peer for peer in peers if peer not in declaring]
 
     def values(self, key: str) -> list[object]:
         """Return the values in force for a setting. None in the list means that a client has the default."""
@@ -234,6 +236,7 @@ class _Settings:
             shown = (support for support in ruling.kept if support.value is not None or not support.guarantee.exception)
             reasons = ", ".join(dict.fromkeys(filter(None, map(_reason_text, shown))))
             return Answer(f"{self._technology.name}: {reasons or 'as stated'}", despite=despite)
+        # Put causes that no setting fixes first, then declared values, then defaults.
         lost = sorted(ruling.lost, key=lambda reason: (reason.guarantee.key is not None, reason.value is None))
         changes = {self._name_in_use(key): value for key, value in _needed_values(lost).items()}
         remedy = _remedy(lost, changes, self._technology.name) + _changed_settings(lost, self._component)

@@ -91,6 +91,7 @@ def entrances(requirement: Requirement) -> Iterable[Entrance]:
 
 
 def _parse_label(label: str, owner: System | Flow, index: int) -> Requirement | Misnamed:
+    """Parse a `requires` label such as `BoundedStaleness(5s)`, or return `Misnamed` if it is invalid."""
     match = _LABEL.fullmatch(label.strip())
     if match is None:
         return Misnamed(label, owner, index)

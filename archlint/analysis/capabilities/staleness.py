@@ -198,7 +198,7 @@ def _lag_of_reachable_copies(call: Call, store: Component) -> float | None:
 
 
 def quorums_meet(store: Datastore, analyses: HasMeasures) -> bool | None:
-    """Return whether read and write quorums overlap, so that each read asks a copy with the last write.
+    """Return whether the read and write quorums overlap, so that every read reaches an up-to-date replica.
 
     None means that the size of a quorum isn't set, or that the store elects a leader.
     """

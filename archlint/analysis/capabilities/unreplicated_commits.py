@@ -29,7 +29,7 @@ def gap_in_synchronous_replication(store: Component, analyses: HasMeasures, *cal
 
 
 def gap_in_default_write_concern(store: Component, analyses: HasMeasures) -> Missing | None:
-    """Return the default with which a replica set that has an arbiter waits only for its primary, or None."""
+    """Return the default write concern that makes a replica set with an arbiter wait only for its primary."""
     if not arbiters_of(store) or replication_mode(store) or stated(store.spec, "replication.write_quorum"):
         return None
     writers = [call.caller for call in store.incoming_calls if call.may_write]

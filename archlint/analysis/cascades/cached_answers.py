@@ -1,4 +1,4 @@
-"""Finds when the cached responses expire that shield requests from a lost element. Times are seconds of outage."""
+"""Finds how many seconds into an outage the cached responses in front of a lost element expire."""
 
 from __future__ import annotations
 

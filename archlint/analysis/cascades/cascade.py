@@ -59,7 +59,7 @@ class OutOfSlots:
 
     @property
     def refused(self) -> float:
-        """Return the share of requests that fail because the workers are full."""
+        """Return the share of requests that fail because all workers are busy."""
         # A service that rejects the excess still serves some requests. In a queue, all requests get too old.
         rejects = sheds_load(self.component) or stated(self.component.spec, "queue") == NONE
         return 1.0 - self.slots / (self.waiting + self.other) if rejects else 1.0

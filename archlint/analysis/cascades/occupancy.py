@@ -69,7 +69,7 @@ class Demand:
 
 @dataclass(frozen=True, slots=True)
 class FullPool:
-    """The too small pool of `call`: `rate` calls per second need `demand` connections, and all instances have `size`.
+    """The exhausted pool of `call`: `rate` calls per second need `demand` connections, and all instances have `size`.
 
     `wait` is the seconds that each call waits for a connection, and infinite if no limit is set. `refused` is the
     share that gets no connection, or none in time. With a `server` (a pooler or a store), the values are for its
@@ -189,7 +189,7 @@ def _pools_of(service: Service) -> _Pools:
 
 @once
 def slot_time(service: Service) -> float:
-    """Return the mean seconds for which a healthy request holds a worker, or 0 if nothing declares that."""
+    """Return the mean seconds for which a healthy request holds a worker, or 0 if that is unknown."""
     stated_time = stated(service.spec, slot_time_field(service))
     return float(stated_time or time_by_operations(service) or _time_by_flows(service))
 
@@ -233,7 +233,7 @@ def made_while_kept(call: Call) -> list[Call]:
 
 
 def hold_time(route: Route) -> float:
-    """Return the mean seconds for which a healthy attempt holds a connection, or 0 if nothing declares that."""
+    """Return the mean seconds for which a healthy attempt holds a connection, or 0 if that is unknown."""
     call = carrier(route)
     hold = None if call is None else present(stated(call.spec, "pool.hold"))
     if hold is not None:
@@ -279,6 +279,7 @@ def _full_pools(
     workers = stated(demand.service.spec, "capacity.concurrency") or math.inf
     for calls in _pools_with_a_size(demand.calls):
         per_instance = connections_of_one(calls[0], stated(calls[0].spec, "pool.size"))
+        # A per-thread connection stays in use while its request waits for other calls.
         siblings = dict.fromkeys(sibling for call in calls for sibling in made_while_kept(call))
         held_for_others = math.fsum(waiting.get(sibling, 0.0) for sibling in siblings)
         if per_instance >= workers:
@@ -295,8 +296,10 @@ def _full_pools(
         if exceeds(needed, size):
             busiest = max(calls, key=used.__getitem__)
             routes = routes | hanging
-            limit = stated(busiest.spec, "pool.acquire_timeout")
-            wait = min(limit if isinstance(limit, float | int) else math.inf, request_limit_on(busiest))
+            acquire_timeout = stated(busiest.spec, "pool.acquire_timeout")
+            wait = min(
+                acquire_timeout if isinstance(acquire_timeout, float | int) else math.inf, request_limit_on(busiest)
+            )
             is_queue_unbounded = wait == _bulkhead_places(calls, demand.count) == math.inf
             rejected = 1.0 if is_queue_unbounded else 1.0 - size / needed
             yield calls, FullPool(busiest, tuple(routes), math.fsum(routes.values()), needed, size, wait, rejected)

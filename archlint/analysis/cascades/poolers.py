@@ -85,6 +85,7 @@ def calls_sharing(server: Component) -> list[Call]:
 
 
 def _connection_limits(server: Component) -> Iterator[_ConnectionLimit]:
+    """Yield the limits of a pooler's server pools and client connections, or a datastore's connection limit."""
     if is_pooler(server):
         for calls, size in server_pools(server):
             yield _ConnectionLimit(calls, size, wait_for_a_connection(server), keeps_sessions(server))
@@ -114,6 +115,7 @@ def short_of_connections(
     lost nodes. `instances` gives a caller's number of instances, or None if unknown.
     """
     for limit in _connection_limits(server):
+        # Idle connections that requests keep open only count against some limits.
         connections = {
             call: uses[call].now + uses[call].kept * limit.counts_idle for call in limit.calls if call in uses
         }
@@ -125,8 +127,10 @@ def short_of_connections(
             continue
         for call in connections:
             if limit.wait or strained or connects_on_demand(call):
-                gives_up = min(call.timeout or math.inf, request_limit_on(call))
+                caller_timeout = min(call.timeout or math.inf, request_limit_on(call))
                 # If the caller gives up before the server does, every queued call times out.
-                rejected = 1.0 - size / needed if limit.wait < gives_up else 1.0
+                rejected = 1.0 - size / needed if limit.wait < caller_timeout else 1.0
                 routes = tuple((call, target) for target in call.targets)
-                yield FullPool(call, routes, uses[call].rate, needed, size, min(limit.wait, gives_up), rejected, server)
+                yield FullPool(
+                    call, routes, uses[call].rate, needed, size, min(limit.wait, caller_timeout), rejected, server
+                )

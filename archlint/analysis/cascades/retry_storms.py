@@ -110,9 +110,9 @@ def _overload_inputs(target: Component, amplification: Amplification) -> tuple[D
 def _capacity_and_wait_of_service(service: Service) -> tuple[Derived[float], Derived[float]]:
     """Return the capacity of a service at full scale, and the longest that a request waits and is served."""
     rate = rate_of_one(service)
-    most = greatest(service)
+    max_replicas = greatest(service)
     service_time = stated(service.spec, "capacity.service_time") or 0.0
-    capacity = combine(lambda per_replica, replicas: per_replica * replicas, rate, most)
+    capacity = combine(lambda per_replica, replicas: per_replica * replicas, rate, max_replicas)
     return capacity, combine(lambda wait: wait + service_time, queue_wait(service, rate, capacity))
 
 
@@ -126,6 +126,7 @@ def queue_wait(service: Service, rate: Derived[float], capacity: Derived[float])
         return Known(0.0)
     if limit is not None and isinstance(capacity, Known) and limit <= capacity.value:
         return Known(0.0)
+    # The rate 1.0 is a placeholder: the result is discarded below if it depends on an unknown rate.
     wait = longest_wait(service, rate.value if isinstance(rate, Known) else 1.0)
     if wait is None and (depth := stated(service.spec, "queue.depth")) is not None:  # its only declared bound
         return combine(lambda per_replica: depth / per_replica if per_replica else math.inf, rate)

@@ -174,6 +174,7 @@ class Stopping:
             reached = list(
                 self._reach.levels(starts, lambda component: graph.asked(component, flow, entered=component in starts))
             )
+            # The levels share no bits, so their sum is their union.
             seen = sum(bits for _, bits in reached)
             levels = []
             for share, bits in reached:

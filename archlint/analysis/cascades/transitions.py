@@ -22,7 +22,7 @@ from archlint.system.elements import Caller, Component, Dependency, Service, sta
 
 
 def failing_over(figures: OutageModel, end: Cascade) -> Iterator[Component]:
-    """Yield the components that lose their primary and have a copy left.
+    """Yield the components that lose their primary and have a replica to fail over to.
 
     A primary without a declared place may be anywhere.
     """
@@ -88,7 +88,7 @@ def shortages_in(model: OutageModel, end: Cascade, latencies: Latencies, load: L
 
 
 def fullest_after(model: OutageModel, loss: Loss) -> tuple[float, Component] | None:
-    """Return the highest share of a capacity that the peak uses after a loss, with its component; None without any.
+    """Return the highest peak utilisation after a loss, with its component, or None if none is known.
 
     Autoscaling runs its maximum. Consumers count with the whole peak of their topic.
     """

@@ -1,4 +1,4 @@
-"""Computes the cost of one component: its declared bill, or else its machines, data, usage and options."""
+"""Computes the cost of one component: its declared `cost`, or otherwise its machines, data, usage and options."""
 
 from __future__ import annotations
 
@@ -105,7 +105,7 @@ def _states_machines(component: Component, prices: PriceList) -> bool:
 
 def _charges_apart_from_host(component: Component, host: Component, tariff: Tariff, load: Load) -> Iterator[CostTerm]:
     """Yield the storage and extras of a component whose machines are paid with its host."""
-    # Volumes are rented apart from a cluster's machines. A declared bill of the host is assumed to include them.
+    # Volumes are rented apart from a cluster's machines. The host's declared `cost` is assumed to include them.
     if stated(host.spec, "cost") is None:
         host_tariff = tariff_of(host, tariff.prices)
         tariff = replace(tariff, provider=host_tariff.provider, technology=None, machine=None)

@@ -66,15 +66,17 @@ def estimated_use(component: Component, analyses: DerivedCapacity, lost_nodes: i
     from archlint.knowledge.planning.rates import rates_of
 
     capacities = analyses.knowledge.capacities
-    usual = _remaining(rates_of(capacities, software.lineage, cluster), nodes / cluster.nodes)
-    best = _remaining(rates_of(capacities, software.lineage, cluster, "high"), nodes / cluster.nodes)
-    shares = _utilisation_by_kind(loads, usual)
-    if not shares:
+    typical_rates = _remaining(rates_of(capacities, software.lineage, cluster), nodes / cluster.nodes)
+    best_rates = _remaining(rates_of(capacities, software.lineage, cluster, "high"), nodes / cluster.nodes)
+    utilisations = _utilisation_by_kind(loads, typical_rates)
+    if not utilisations:
         return None
-    kind = max(shares, key=lambda name: shares[name])
-    busy = sum(shares.values())
-    at_best = sum(_utilisation_by_kind(loads, best).values())
-    return Estimate(kind, loads[kind], getattr(usual, kind), getattr(best, kind), busy, at_best, nodes, cluster.vcpu)
+    kind = max(utilisations, key=lambda name: utilisations[name])
+    busy = sum(utilisations.values())
+    at_best = sum(_utilisation_by_kind(loads, best_rates).values())
+    return Estimate(
+        kind, loads[kind], getattr(typical_rates, kind), getattr(best_rates, kind), busy, at_best, nodes, cluster.vcpu
+    )
 
 
 def _remaining(rates: Rates, share_of_nodes: float) -> Rates:

@@ -21,6 +21,7 @@ LOCAL_SLACK = 1.1
 
 
 def storage_charges(component: Component, tariff: Tariff) -> Iterator[Charge | Dependent | Unpriced]:
+    """Yield the monthly charge for the component's disks or stored data, or what is missing to price it."""
     disk = _stated_number(component, "disk.size")
     has_data = isinstance(component, Datastore | Broker) and not does(component, "keeps-in-memory")
     is_sold_by_size = isinstance(component, Cache) and tariff.machine is None and tariff.technology is not None

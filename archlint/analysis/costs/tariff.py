@@ -104,6 +104,7 @@ class Tariff:
 
 
 def tariff_of(component: Component, prices: PriceList) -> Tariff:
+    """Return the prices that apply to the component, by its technology, provider, region and machine type."""
     software = running(component)
     settings = settings_of(component)
     product = stated(component.spec, "billing.product") or _PRODUCT_BY_KIND.get(stated(component.spec, "kind"))
@@ -155,6 +156,7 @@ def named_machine(component: Component) -> str | None:
     """Return the machine type that the component's settings name, or None."""
     settings = settings_of(component)
     machine = next((str(value) for key, value in settings.items() if key in MACHINE_SETTINGS), None)
+    # A tier such as `db-custom-2-7680` names a machine type too.
     tier = str(settings.get("tier", ""))
     return machine or (tier if "." in tier or tier.startswith("db-") else None)
 

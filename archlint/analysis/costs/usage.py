@@ -56,6 +56,7 @@ def usage_charges(
         amount = count_usage(component, load, price)
         if isinstance(amount, Unknown):
             yield Dependent(label, price.amount * _UNIT_SIZES[unit], unit, amount.fields)
+            # Still charge for the part of the load that is known.
             amount = count_usage(component, KnownMeans(load), price)
         if isinstance(amount, Known) and amount.value:
             cost = price.of_volume(amount.value)
@@ -90,7 +91,7 @@ def _monthly_reads(component: Component, load: Load, price: Price) -> Amount:
 
 
 def _monthly_writes(component: Component, load: Load, price: Price) -> Amount:
-    """Return the billed writes a month: in each region with a copy, and for each part of a large item."""
+    """Return the billed write units per month, counting each replica region and each part of a large item."""
     times = regions_of(component) * _billing_units(least_size(component, "write"), price)
     if runs(component, "dynamodb"):  # each global index takes write units of its own, at least one
         keys = stated(component.spec, "indexes.keys") or ()
@@ -196,7 +197,7 @@ def _monthly_bytes_delivered(component: Component, load: Load, price: Price) -> 
 
 
 def _flat_fee_count(component: Component, load: Load, price: Price) -> Amount:
-    """Return how often the component's flat fee is paid: once a region, for a NAT gateway per replica or zone."""
+    """Return how many flat fees apply: one per region, or one per replica or zone for a NAT gateway."""
     regions = regions_of(component)
     if stated(component.spec, "kind") != "nat":
         return Known(float(regions))

@@ -115,7 +115,7 @@ Duplicate = RepeatedCall | RepeatedMessage
 def duplicates_of_call(call: Call, analyses: Analyses) -> list[RepeatedCall]:
     """Return one duplicate for each cause that repeats the call, and against which nothing protects it.
 
-    Without any, raises Unknown if a field that isn't set decides, NotApplicable if the call is never repeated.
+    If there is none, raise Unknown if that depends on an unset field, or NotApplicable if nothing repeats the call.
     """
     second_start = second_start_of(call, analyses)
     second_starts = [second_start] if second_start and _is_key_known(call) else []
@@ -228,6 +228,7 @@ def _raise_unless_protected(call: Call, *, can_start_twice: bool) -> None:
 
 def _repeated_call(call: Call, cause: CallCause, shortfall: Shortfall | None) -> RepeatedCall:
     harm = harm_of_call(call)
+    # A very frequent timer is probably a heartbeat, which every instance is meant to send.
     is_heartbeat = (
         isinstance(cause, Timer) and not isinstance(call.caller, Job) and given(cause.period) < _SHORTEST_TASK
     )
@@ -236,6 +237,7 @@ def _repeated_call(call: Call, cause: CallCause, shortfall: Shortfall | None) ->
 
 
 def _coverage_of_call(call: Call) -> Coverage:
+    """Classify the call's protection against duplicates: downstream, insufficient, absent or not declared."""
     if keys_downstream(call):
         return Coverage.DOWNSTREAM
     if call.reads or idempotency_of(call) not in (None, NONE):
@@ -246,7 +248,7 @@ def _coverage_of_call(call: Call) -> Coverage:
 def duplicates_of_consume(consume: Consume, analyses: Analyses) -> Iterator[Duplicate]:
     """Yield what happens twice when the consumer handles a message again.
 
-    Raises NotApplicable if no message is delivered twice, Unknown if that isn't set.
+    Raises NotApplicable if no message is delivered twice, and Unknown if the manifest doesn't say.
     """
     payments = _payments_of_jobs(consume)
     yield from (_repeated_payment(payment, consume) for payment in payments)
@@ -281,6 +283,7 @@ def _states_no_key(call: Call) -> bool:
 
 
 def _duplicates_without_dedupe(consume: Consume, writes: list[Call], analyses: Analyses) -> Iterator[RepeatedMessage]:
+    """Yield the repeated work of a consumer with no effective `dedupe`, unless it is safe to repeat."""
     cause = repeat_of_message(consume, analyses)
     # A consumer that only declares reads may still have undeclared side effects.
     is_reader = only_reads(consume) and consume.spec.max_deliveries != 1
@@ -306,6 +309,7 @@ def _duplicates_without_dedupe(consume: Consume, writes: list[Call], analyses: A
 
 
 def _duplicates_despite_dedupe(consume: Consume, writes: list[Call], analyses: Analyses) -> Iterator[RepeatedMessage]:
+    """Yield the repeated writes that the consumer's `dedupe` doesn't prevent."""
     uncovered = _writes_not_covered_by_dedupe(consume, writes)
     if consume.spec.dedupe == "natural":
         # `natural` declares all the work idempotent, so only a call that declares otherwise counts.
@@ -337,6 +341,7 @@ def _writes_not_covered_by_dedupe(consume: Consume, writes: list[Call]) -> list[
 
 
 def _coverage_of_message(consume: Consume, writes: list[Call]) -> Coverage:
+    """Classify the consumer's protection against duplicates: insufficient, absent or not declared."""
     without_key = [write for write in writes if _states_no_key(write)]
     if consume.spec.dedupe == NONE:
         return Coverage.ABSENT

@@ -72,7 +72,7 @@ def harm_at_targets(call: Call) -> Harm:
 
 
 def exposed_behind(sent: Sent) -> Iterator[Sent]:
-    """Yield what the receivers of a call or publish do a second time, unless they set `duplicates`."""
+    """Yield the unprotected calls and publishes that a duplicate's receivers repeat, unless they set `duplicates`."""
     if isinstance(sent, Call) and sent.spec.duplicates is not None:
         return
     workers: list[Caller] = [*workers_behind(sent)]
@@ -130,6 +130,7 @@ def _declared_by_consumer(consume: Consume) -> str | None:
 def _harm_of_work(consume: Consume) -> Harm:
     """Return the worst harm of the writes that a message causes."""
     harms = [harm_of_call(call) for call in exposed_effects_of(consume)]
+    # Published messages and the consumer's own state may be affected too, in unknown ways.
     if publishes_of_message(consume) or stated(consume.consumer.spec, "stateful"):
         harms.append(Harm.UNKNOWN)
     return _worst(harms)

@@ -73,7 +73,7 @@ def delivery_of(topic: Topic, analyses: HasMeasures) -> str | None:
 def delivered_again(topic: Topic | None, analyses: HasMeasures) -> str:
     """Return the technology that makes the topic redeliver by default, or "" if `delivery` says so.
 
-    Raises NotApplicable if no message is delivered twice, Unknown if that isn't set.
+    Raises NotApplicable if no message is delivered twice, and Unknown if the manifest doesn't say.
     """
     return redelivering_technology(topic, None if topic is None else delivery_of(topic, analyses))
 
@@ -114,7 +114,7 @@ def _technology_redelivers(topic: Topic) -> bool:
 def repeat_of_message(consume: Consume, analyses: HasMeasures) -> MessageCause:
     """Return why the consumer handles a message again.
 
-    Raises NotApplicable if it never does, Unknown if that isn't set.
+    Raises NotApplicable if it never does, and Unknown if the manifest doesn't say.
     """
     topic = consume.topic
     if topic is None:
@@ -139,7 +139,7 @@ def repeat_of_message(consume: Consume, analyses: HasMeasures) -> MessageCause:
 
 
 def redelivery_behind(call: Call, analyses: HasMeasures) -> RepeatedWork | None:
-    """Return the first consume that makes this call again for a message that it gets again, or None."""
+    """Return the first message redelivery that makes the caller repeat this call, or None."""
     if call not in effects_of_messages(call.caller):
         return None
     for consume in consumes_causing(call):
@@ -212,7 +212,7 @@ def _repeat_beside_broker(consume: Consume, topic: Topic) -> Restart | SecondCop
 
 
 def reads_twice(consume: Consume) -> SecondCopy | None:
-    """Return how the consumer itself asks for a message more than once: in each instance, or at each start."""
+    """Return how a broadcast to several instances, or a replay at start-up, repeats a message; otherwise None."""
     instances = greatest(consume.consumer)
     if consume.spec.broadcast and isinstance(instances, Known) and instances.value > 1:
         return SecondCopy(EACH_INSTANCE_GETS_IT.shortfall(instances=f"{instances.value:,}"))

@@ -43,7 +43,7 @@ def _only_publishes(consume: Consume) -> bool:
 
 
 def _last_consumes(relay: Consume) -> tuple[list[Consume], bool]:
-    """Return the consumes of the relay's system at which its chains of relays end, and whether all chains end there."""
+    """Follow consumers that only republish. Return the final ones, and whether all chains end in this system."""
     reached = {relay: None}
     waiting = [relay]
     is_complete = True

@@ -109,7 +109,8 @@ def _next_sends(sent: Sent) -> Edges[Sent]:
 
 def _of_same_flows(writes: list[Call], direct_writes: Sequence[Call]) -> list[Call]:
     """Return the writes without those that a shared service makes only for other flows."""
-    flows = 0
+    flow_bits = 0
     for call in direct_writes:
-        flows |= causes_of(call).origins or NO_FLOW
-    return writes if flows & NO_FLOW else [write for write in writes if causes_of(write).origins & flows]
+        flow_bits |= causes_of(call).origins or NO_FLOW
+    # Work that belongs to no flow may cause any of the writes.
+    return writes if flow_bits & NO_FLOW else [write for write in writes if causes_of(write).origins & flow_bits]

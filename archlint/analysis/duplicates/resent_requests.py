@@ -115,6 +115,7 @@ def _unguarded(step: Step, link: Link, request: ResentRequest) -> ResentRequest 
 
 
 def _verdict_of_send(send: Call | Publish, guards: list[Call], flow: Flow) -> Protection | Shortfall | None:
+    """Return the guard that stops a retried request from repeating this send, why it doesn't, or None."""
     verdict = verdict_of_guards(send, guards, flow)
     is_suggested = isinstance(verdict, Shortfall) and verdict.gap is GUARD_IS_NOT_STATED
     # Without `idempotency: none`, a probable guard is trusted here, and leads to a question instead of a finding.

@@ -1,4 +1,4 @@
-"""Finds a timer that runs in each instance, and checks the locks that should leave one runner."""
+"""Finds a timer that runs in each instance, and checks the locks meant to let only one run it."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def timer_in_deploys(call: Call) -> Timer | None:
 
 
 def start_spread(call: Call) -> float:
-    """Return the seconds over which the instances start the timer of this call, as far as that is set."""
+    """Return the seconds over which the instances start the timer of this call, or 0 without a `jitter`."""
     jitter = call.caller.spec.jitter if isinstance(call.caller, Job) else call.spec.jitter
     return float(present(jitter) or 0.0)
 
@@ -93,6 +93,7 @@ def verdict_of_scheduler_locks(service: Service, analyses: Analyses) -> Protecti
 
 
 def _scheduler_shortfall(lock: Lock, service: Service, analyses: Analyses) -> Shortfall | None:
+    """Return the first reason why the lock doesn't keep the service's timers to one instance, or None."""
     if lock.spec.scope == "zone" and not possible_zones(service):
         return LOCK_IN_EACH_PLACE.shortfall(lock=lock.name, place="zone")
     writes = [call for call in service.calls if call.trigger == "timer" and call.may_write]
@@ -101,7 +102,7 @@ def _scheduler_shortfall(lock: Lock, service: Service, analyses: Analyses) -> Sh
 
 
 def _shortfall(lock: Lock, holder: Caller, call: Call | None, analyses: Analyses) -> Shortfall | None:
-    """Return why the lock leaves several runners of the call's timer or, without a call, of any timer."""
+    """Return why the lock still lets several instances run the call's timer (any timer if None), or None."""
     spec = lock.spec
     if spec.scope in ("row", "key"):
         return LOCK_OF_ONE_RECORD.shortfall(lock=lock.name, scope=spec.scope)
@@ -131,9 +132,9 @@ def _early_end(lock: Lock, holder: Caller, call: Call | None) -> Shortfall | Non
     """Return a shortfall if the lock expires before the work ends, or is free before all instances have started."""
     ttl = present(lock.spec.ttl) or math.inf
     hold = lock.spec.hold
-    work = max(hold or 0.0, stated(holder.spec, "duration_max") or 0.0)
-    spread = 0.0 if call is None else start_spread(call)
-    for lifetime, delay in ((ttl, work), (min(ttl, hold or math.inf), spread)):
+    work_seconds = max(hold or 0.0, stated(holder.spec, "duration_max") or 0.0)
+    start_jitter = 0.0 if call is None else start_spread(call)
+    for lifetime, delay in ((ttl, work_seconds), (min(ttl, hold or math.inf), start_jitter)):
         if lifetime < delay:
             return LOCK_ENDS_EARLY.shortfall(
                 lock=lock.name, lifetime=format_duration(lifetime), delay=format_duration(delay)

@@ -123,6 +123,7 @@ def _missed_cause(protection: Protection, call: Call, cause: CallCause) -> Short
 
 
 def _may_reach_other_provider(call: Call, cause: CallCause) -> bool:
+    """Return whether the repeat may go to a different provider, which doesn't know the idempotency key."""
     if isinstance(cause, Fallback):
         return not cause.can_share_key
     # Where the call is itself sent again, that is reported as a switch of the provider.
@@ -155,7 +156,7 @@ def _skips_only_arrivals(call: Call) -> Shortfall | None:
 
 
 def _partial_dedupe(call: Call) -> Shortfall | None:
-    """Return the shortfall of a write to a broker of whose consumers only some skip the duplicate."""
+    """Return a shortfall if the call writes to a broker and only some of its consumers deduplicate, or None."""
     has_dedupe = any(consume.spec.dedupe not in (None, NONE) for consume in consumes_of(call.target))
     if has_dedupe and call.spec.idempotency is None and not keys_downstream(call):
         return NOT_ALL_CONSUMERS.shortfall(queue=name_targets(call))

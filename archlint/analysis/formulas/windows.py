@@ -1,6 +1,6 @@
 """Computes the probability that an SLO is met over its window.
 
-An average that equals the SLO breaks the SLO in many windows.
+A flow whose average availability equals its SLO still misses it in many windows.
 Failures come at random (Poisson), and each lasts a random time (exponential). With one mean repair time, the time lost
 in a window is a sum of n exponential times with the probability of n failures, which has a closed form. With several
 kinds of failures the sum has a simple Laplace transform, which is inverted by a series. Source: J. Abate, W. Whitt,

@@ -258,6 +258,7 @@ class Geography:
         p99_by_flow = {
             flow: seconds for flow in scope.flows if (seconds := given(scope.objective(flow)).latency_p99) is not None
         }
+        # Each component is mapped to the first flow that needs it, so the strictest goes first.
         needed = scope.graph.needed_by(sorted(p99_by_flow, key=p99_by_flow.__getitem__), follows=_is_waited_for)
         strictest = {
             component: Objective(p99_by_flow[entry], entry)
@@ -347,10 +348,10 @@ def commit_time(geography: Geography, leader: str, held: Mapping[str, int], quor
         if time is None:
             return None
         times.append((time, count))
-    reached, longest = 0, 0.0
+    acknowledgements, slowest_rtt = 0, 0.0
     if quorum > 0:
         for time, count in sorted(times):
-            if reached < quorum and count:
-                reached = reached + count
-                longest = time
-    return longest
+            if acknowledgements < quorum and count:
+                acknowledgements = acknowledgements + count
+                slowest_rtt = time
+    return slowest_rtt

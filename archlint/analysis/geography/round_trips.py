@@ -64,17 +64,17 @@ def trips_of(service: Service, geography: Geography) -> tuple[list[Trip], list[s
 def _slowest_trip(call: Call, geography: Geography) -> Trip | Unknown | None:
     """Return the call's trip from the region that waits longest, or None if every region can answer locally."""
     origins = geography.regions(call.caller)
-    ends = set[str]()
+    target_regions = set[str]()
     for target in call.targets:
         answering = geography.answering(call, target)
         if not answering:
             return Unknown("zones")
-        ends.update(answering)
+        target_regions.update(answering)
     if not origins:
         return Unknown("zones")
     worst: Trip | None = None
     for origin, share in origins.items():
-        rtt = 0.0 if share <= RARE else geography.nearest(origin, ends)
+        rtt = 0.0 if share <= RARE else geography.nearest(origin, target_regions)
         if rtt is None:
             return _NO_LINK
         if rtt and (worst is None or rtt > worst.rtt):
@@ -102,6 +102,7 @@ def requests_of(service: Service, trips: Iterable[Trip], geography: Geography) -
     by_call = {trip.call: trip for trip in trips}
     for limit, calls in _latency_limits(service, geography):
         for request_calls in kinds.made_together(calls):
+            # A call only affects a quantile if enough requests make it: more than 1% for a p99.
             request_trips = tuple(
                 by_call[call] for call in request_calls if call in by_call and call.spec.share > 1 - limit.q
             )

@@ -345,6 +345,7 @@ class Transfers:
         return self.geography.zones(component) or self.geography.regions(component)
 
     def _call_crossings(self, call: Call, target: Component, scope: Scope) -> Iterator[Crossing]:
+        """Yield (origin, destination, share of calls) for the call's traffic between zones or between regions."""
         home = self.geography.home(call, target)
         if scope == "zone" and (
             isinstance(target, External) or (home is None and self._stays_in_zone(call.caller, target))
@@ -369,6 +370,7 @@ class Transfers:
                 yield origin, end, share
             return
         for origin, share in origins.items():
+            # Traffic stays in its own region if a destination is there.
             same_region = {end: part for end, part in ends.items() if self._is_in_scope(origin, end, "zone")}
             if scope == "zone":
                 total = sum(same_region.values())
@@ -377,6 +379,7 @@ class Transfers:
                 yield from self._cheapest_region_crossing(origin, ends, share)
 
     def _cheapest_region_crossing(self, origin: str, ends: Shares, share: float) -> Iterator[Crossing]:
+        """Yield the crossing from the origin's region to the destination region with the lowest price."""
         home = self.geography.region(origin)
         others = [region for region in map(self.geography.region, ends) if region is not None]
         if home is None or not others:

@@ -27,6 +27,7 @@ class Curve:
         """Return the curve that joins the samples of (multiple, load) with straight lines."""
         unknown = (multiple for multiple, part in samples if not part.complete)
         _, last_load = samples[-1]
+        # The multiple above which the load is fully known: -inf if it always is, and inf if it never is.
         known_above = max(unknown, default=-math.inf) if last_load.complete else math.inf
         return cls(Polyline.through([(multiple, part.value) for multiple, part in samples]), known_above)
 

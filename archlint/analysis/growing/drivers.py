@@ -55,5 +55,6 @@ def replica_steps(component: Component | None, growing: GrowingAnalyses) -> list
         if not multiple < growing.top:
             break
         steps.append(multiple)
+        # Skip ahead geometrically, so that a large fleet has few steps.
         count = max(count + 1, int(count * APART))
     return sorted(multiple for multiple in steps if 0 < multiple < growing.top)

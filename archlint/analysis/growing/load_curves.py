@@ -46,7 +46,7 @@ class LoadCurves:
                 self._solve_component(members[0])
 
     def handled(self, component: Component) -> Curves:
-        """Return the load that the component handles: as it declares, and otherwise what arrives and is admitted.
+        """Return the component's declared load or, without one, the load that arrives and is admitted.
 
         Only a component that declares all of its load is requested before it has been solved.
         """
@@ -59,6 +59,7 @@ class LoadCurves:
         # With no arriving load, the rule only has a source if the component declares its own load.
         if not self._rule(component, NOTHING).sources:
             return replace(arriving, total=arriving.total.capped(admitted(component)))
+        # A declared load grows linearly, so two samples define it.
         stated_load = Curves.through([(multiple, self._stated_load_at(component, multiple)) for multiple in (1.0, 2.0)])
         if stated_load.total.known_above < math.inf:
             return stated_load

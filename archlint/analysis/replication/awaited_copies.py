@@ -40,7 +40,7 @@ class AwaitedCopies:
 
 
 def copies_that_writes_need(store: Component) -> AwaitedCopies | None:
-    """Return the copies without which the store blocks or rejects writes, or None if it isn't known to."""
+    """Return the replicas without which the datastore blocks or rejects writes, or None if none are known."""
     if may_block_on_its_standby(store) and _is_promoted_by_hand(store):
         return AwaitedCopies(2, f"replication: {replication_mode(store)}", is_assumed=True)
     settings = _settings_of(store)
@@ -92,6 +92,7 @@ def awaited_standbys(names: str) -> int:
     """Return the number in a value of `synchronous_standby_names`: 2 for `ANY 2 (a, b)`, 1 for `a, b`."""
     head, bracket, _ = names.partition("(")
     count = "".join(filter(str.isdecimal, head)) if bracket else ""
+    # Limit the digits, so that an absurdly long number can still be parsed.
     return int(count[:9] or 1)
 
 
@@ -137,6 +138,7 @@ def _awaited_by_semi_sync(store: Component, settings: Settings) -> AwaitedCopies
 
 
 def _awaited_by_postgresql(settings: Settings) -> AwaitedCopies | None:
+    """Return the nodes, including the primary, that PostgreSQL or Patroni settings make a commit wait for."""
     if _commits_locally(settings):
         return None
     patroni_mode = word_in(settings, "synchronous_mode")

@@ -122,7 +122,7 @@ def _holds_many_shards(store: Component) -> bool:
 
 
 def nodes_to_keep_replicas(store: Component, shards: int) -> int | None:
-    """Return the `nodes` that give this many shards today's replicas, or None if no replica has a node of its own."""
+    """Return the nodes needed for `shards` at today's replicas per shard, or None without dedicated replica nodes."""
     nodes = stated(store.spec, "nodes")
     shards_today: int = stated(store.spec, "shards") or 1
     if not isinstance(nodes, int) or nodes < 2 * shards_today or _holds_many_shards(store):
@@ -143,6 +143,7 @@ def _implied_voters(replication: Replication) -> Voters | None:
     """
     store = replication.store
     nodes = replication.nodes
+    # The mode only decides the number of replicas when it is `none`.
     if replication.copies_field == "replication.mode" or not isinstance(nodes, Known):
         return None
     if not behaves(store, "lets-each-node-vote") and not pauses_a_minority(store):

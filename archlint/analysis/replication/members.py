@@ -51,7 +51,7 @@ def unlisted_members(store: Component) -> int:
 
 
 def voters_of(component: Component) -> Voters | None:
-    """Return the declared voters of the component, or None if nothing declares who votes.
+    """Return the component's declared voters, or None if the manifest doesn't say which members vote.
 
     A node does not vote merely because it exists.
     """
@@ -133,7 +133,7 @@ def replicas_vote(topic: Topic) -> bool:
 
 
 def is_classic_by_default(topic: Topic) -> bool:
-    """Return whether the topic is a queue of RabbitMQ for which neither it nor its broker declares a type or copies."""
+    """Return whether this is a RabbitMQ queue with no declared type or replication, here or on its broker."""
     # Hosted editions set policies of their own.
     if slug_of(topic) != "rabbitmq" or _queue_type(topic) in ("quorum", "classic", "stream"):
         return False

@@ -48,7 +48,7 @@ def failover_time(component: Component) -> RecoveryTime | None:
 
 
 def node_failover_time(component: Component) -> RecoveryTime | None:
-    """Return the time until another node replaces a lost one: of the only failover, or of the inner of two."""
+    """Return the time until another node replaces a lost one. With two failovers, use the in-region one."""
     if not has_two_failovers(component):
         return failover_time(component)
     time = _stated_seconds(component.spec, WITHIN_REGION)

@@ -66,7 +66,7 @@ class Redundancy:
 
 @once
 def redundancy(component: Component) -> Known[Redundancy] | Unknown:
-    """Return how many copies the component has, and how many of them it needs."""
+    """Return how many replicas the component has, and how many of them it needs."""
     if isinstance(component, Topic):
         return _topic_redundancy(component)
     count = least_instances(component)
@@ -129,6 +129,7 @@ def _known_redundancy(copies: int, needed: int, *, leader: bool = False) -> Know
 
 
 def _store_redundancy(store: Component, nodes: int) -> Known[Redundancy] | Unknown:
+    """Return a multi-node datastore's replicas, how many it needs, and whether it depends on a leader."""
     spec = store.spec
     mode = stated(spec, "replication.mode")
     factor = replication_of(store).most_copies or nodes
@@ -150,6 +151,7 @@ def _store_redundancy(store: Component, nodes: int) -> Known[Redundancy] | Unkno
 
 
 def _redundancy_without_quorum(store: Component, nodes: int, factor: int) -> Known[Redundancy] | Unknown:
+    """Return the redundancy of a datastore that needs only one replica, or the field that would show that."""
     topology = topology_of(store)
     if behaves(store, "hides-its-replicas"):  # only a second zone shows a replica
         return _known_redundancy(factor, 1) if zones(store) else Unknown("zones")
@@ -185,7 +187,7 @@ def _fails_over_its_primary(store: Component) -> bool:
 
 
 def _leaves_leader_to_failover(store: Component) -> bool:
-    """Return whether a store with a quorum has one leader, and its `failover` says that the members elect no other.
+    """Return whether a quorum datastore needs a controller or a person to replace its leader.
 
     PostgreSQL can wait for a quorum of standbys, but none of them becomes the primary without a controller or a person.
     """
@@ -261,6 +263,7 @@ def _quorum_redundancy(store: Component, nodes: int, factor: int, mode: str | No
 
 
 def _topic_redundancy(topic: Topic) -> Known[Redundancy] | Unknown:
+    """Return the topic's replicas, and how many of them must be up for it to accept messages."""
     factor = stated(topic.spec, "replication_factor")
     if not factor and not _has_one_leader(topic.broker):
         broker_factor = stated(topic.broker.spec, "replication.factor")
@@ -276,6 +279,7 @@ def _topic_redundancy(topic: Topic) -> Known[Redundancy] | Unknown:
         return Known(Redundancy(1, 1)) if has_one_node else Unknown("replication_factor")
     if replicas_vote(topic):
         return _known_redundancy(factor, majority(factor))
+    # The minimum number of in-sync replicas only applies to publishers that wait for all acknowledgements.
     waits_for_all = any(publish.spec.acks in (None, "all") for publish in topic.publishers)
     min_in_sync = stated(topic.spec, "min_insync_replicas") or 1
     return _known_redundancy(factor, min(factor, min_in_sync) if waits_for_all else 1)

@@ -89,6 +89,7 @@ def _probe_detection_times(component: Component, *, hangs: bool) -> Iterator[flo
         probes = [] if isinstance(balancer, Service) else probes_of(balancer, "readiness", "balancer", None)
         yield from (_detection_time(probe, defaults_of(balancer)) for probe in probes)
         by_default.append(_default_removal(balancer, hangs=hangs))
+    # Default probes only count if every load balancer has one, and then the slowest decides.
     if by_default and None not in by_default and not probes_of(component, "balancer"):
         times = [removal.seconds for removal in by_default if removal is not None]
         yield None if None in times else max(filter(None, times))
@@ -118,6 +119,7 @@ def _detection_time(probe: Any, defaults: Mapping[str, Any]) -> float | None:
 def _ejection(arrival: Flow | Call, count: int, lost: int, *, hangs: bool) -> Removal | None:
     """Return how fast the caller or the balancer of a flow or call ejects the lost instances, or None."""
     if isinstance(arrival, Call) and works(arrival.spec.outlier_ejection) and (arrival.has_timeout or not hangs):
+        # The caller ejects them, but how soon is unknown.
         return Removal(None)
     balancer = balancer_of(arrival)
     if balancer is None or not balancer.ejects_on("timeout" if hangs else "connect"):

@@ -90,6 +90,7 @@ class StrongWrites:
         writes = [
             self._write_through_leader(call, leader, leader, quorum.value, limit.value) for leader in self._leaders
         ]
+        # The result is only certain if the write is too slow wherever the leader is.
         late = [write for write in writes if write is not None and exceeds(write.time, write.limit)]
         return min(late, key=lambda write: write.time) if len(late) == len(writes) else Unknown("zones")
 
@@ -139,6 +140,7 @@ def _tightest_time_limit(
     if call.has_timeout:
         limits.append((min(given(call.timeout), call.total_timeout), "timeout", "", 1.0))
     if objectives is not None and call.follows_request:
+        # A quantile is only affected if enough requests make the call: more than 1% for a p99.
         limits += [
             (objective.seconds, objective.at.name, objective.name, in_a_row)
             for objective in objectives.latency_limits(call)

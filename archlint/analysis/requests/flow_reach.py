@@ -83,12 +83,14 @@ class FlowReach:
         return not isinstance(step.item, Call) or must_be_done(step.item)
 
     def _has_no_alternative(self, step: Step) -> bool:
+        """Return whether a flow needs this step's work, and no fallback or other target can do it."""
         call = step.item
         if isinstance(call, Call) and (call.has_fallback or len(call.targets) > 1):
             return self._fails_request(step)
         return self._is_required_work(step)
 
     def _fails_request(self, step: Step) -> bool:
+        """Return whether a request fails if this step does."""
         needs = self._needs_of(step.source.component)
         target = step.end.component
         # The way to a needed store may lead through a cache that requests can bypass.
@@ -113,7 +115,7 @@ class WriteReach(FlowReach):
         yield from self._units.walk(starts, lambda step: _may_write(step) and (follows is None or follows(step)))
 
     def _readers_that_write(self, step: Step) -> int:
-        """Return the flows that make the step's write even if they reach its owner by a read."""
+        """Return the bit mask of the flows that make the step's write even if they reach its sender by a read."""
         send = step.item
         if not isinstance(send, Send) or _access_of(step) != "write":
             return 0

@@ -208,6 +208,7 @@ class RequestGraph:
                 """Return whether the edge is cut for some flows, while its source is not stopped for all."""
                 return edge.source not in stopped_for_all and self._is_cut(edge, stopped_for_some)
 
+            # The answer depends on flow-specific calls, so propagate the failure along this flow's edges only.
             used = self.needed_by([flow], with_alternatives=True, follows=may_stop_flow)
             flow_edges = {edge for source in used for edge in self.out_of(source, flow, entered=source is flow.entry)}
             return flow.entry in self.stopped_by(stopped_for_all.intersection(used), flow_edges.__contains__)

@@ -59,7 +59,7 @@ def routes_among(calls: Iterable[Call]) -> list[Call]:
 
 
 def may_ask_for(outer: Call, inner: Send) -> bool:
-    """Return whether the requests of `outer` can be for an operation of its target that makes the call `inner`.
+    """Return whether the call `outer` may invoke an operation of its target that makes the call `inner`.
 
     Flows name their operation. If some operations only read and others write, the `access` of `outer` also decides.
     """
@@ -113,6 +113,7 @@ def flows_brought(call: Call, target: Component) -> int:
     flows = units.origins.of(*causes.flows)
     if call.trigger == "request":
         flows |= causes.origins & ~NO_FLOW
+    # A flow from another system may be part of any flow in this one.
     is_foreign = flows & ~units.flows_of_system[call.system]
     return ANY_ORIGIN if is_foreign else flows_arriving(flows or NO_FLOW, call, target)
 
@@ -191,7 +192,7 @@ def stages(calls: Iterable[Call]) -> list[list[Call]]:
 
 
 def in_sequence(amounts: Mapping[Call, float]) -> float:
-    """Return the total of the calls' times, or of amounts that grow with them: the sum of each stage's largest."""
+    """Return the total time (or a proportional amount) of the calls: the sum of each parallel stage's maximum."""
     largest: dict[object, float] = {}
     for call, amount in amounts.items():
         stage = call if call.spec.stage is None else call.spec.stage

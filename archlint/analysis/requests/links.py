@@ -96,7 +96,7 @@ def stated_links_from(source: Component) -> Sequence[Link]:
 
 
 def link_of(send: Call | Publish) -> Link:
-    """Return the link of a call or publish. That of a write to a broker leads to its topic."""
+    """Return the link for a call or publish. A write to a broker links to the topic that receives it."""
     if isinstance(send, Publish):
         return Link("publish", send.owner, () if send.topic is None else (send.topic,), send)
     targets = tuple(map(send.receiver, send.targets)) if send.publishes else send.targets
@@ -123,6 +123,7 @@ def _is_passed(network: Network) -> bool:
 
 
 def _links_behind_cache(cache: Cache, store: Component) -> Iterator[Link]:
+    """Yield the links from a cache to its datastore: its misses, and any writes that it passes on."""
     hit_ratio = cache.spec.hit_ratio
     yield Link("miss", cache, (store,), share=None if hit_ratio is None else 1.0 - hit_ratio)
     if passes_writes_on(cache):
@@ -255,6 +256,7 @@ class RequestLinks:
 
     @cached_property
     def _cycle_of(self) -> dict[Component, int]:
+        """Map each component in a cycle of calls and messages to that cycle's number."""
         links = chain.from_iterable(map(stated_links_from, self._components()))
         edges = [(link.source, target) for link in links if link.item is not None for target in link.targets]
         cycles = cyclic_components(Graph((), edges))

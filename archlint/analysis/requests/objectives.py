@@ -84,7 +84,7 @@ class Objectives:
     def latency_at(self, component: Component) -> tuple[LatencyLimit, ...]:
         """Return the component's own latency SLOs, or else the strictest of the flows that enter it.
 
-        Of the flows' SLOs, there is one for each quantile.
+        The strictest flow is chosen separately for each quantile.
         """
         limits = self._strictest.get(component)
         if limits is None:
@@ -99,7 +99,7 @@ class Objectives:
 
     @cached_property
     def _inherited_limits(self) -> dict[Component, dict[float, LatencyLimit]]:
-        """Return for each component and quantile the strictest latency limit of those that always wait for it."""
+        """Return, by component and quantile, the strictest latency SLO among the callers that always wait for it."""
         services = (service for system in self.promises.systems.values() for service in system.services.values())
         starts: list[tuple[LatencyLimit, Component]] = []
         for service in services:
@@ -189,7 +189,7 @@ def _always_awaited(component: Component) -> Iterator[Component]:
 
 
 def _is_always_made(call: Call) -> bool:
-    """Return whether each request of the call's operation waits for the answer to the first attempt."""
+    """Return whether each request of the call's operation waits for the response to the first attempt."""
     spec = call.spec
     return spec.share == 1 and spec.per_request >= 1 and call.follows_request and spec.hedge in (None, NONE)
 

@@ -113,7 +113,7 @@ def only_provider(edge: Dependency, *, with_timers: bool = False) -> Component |
 
 
 def store_for_misses(cache: Component) -> Component | None:
-    """Return the store that a cache can't work without, or None if it is no cache or serves stale entries."""
+    """Return the datastore that a cache needs, or None if this isn't a cache or it serves stale entries."""
     if isinstance(cache, Cache) and cache.spec.on_error != "serve-stale":
         return cache.backed_by
     return None

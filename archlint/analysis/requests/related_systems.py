@@ -10,7 +10,7 @@ from archlint.system.mentions import mentions
 
 
 def related_systems(systems: Mapping[str, System]) -> Iterator[dict[str, System]]:
-    """Yield each group of systems that references join, by name and in the order of the run."""
+    """Yield each group of systems that refer to each other, directly or indirectly, keyed by name."""
     pairs = [
         (name, referenced)
         for name, system in systems.items()

@@ -79,7 +79,7 @@ class Step(NamedTuple):
 def makes(
     send: Send, flow: Flow | None, consume: Consume | None = None, *, is_back: bool = False, entered: bool | None = None
 ) -> bool | None:
-    """Return whether a request of the flow, or its message from this consume, makes the send. None means maybe.
+    """Return whether a flow's request, or its message from `consume`, makes this call or publish. None is maybe.
 
     `is_back`: the owner has itself caused the message. `entered`: the request comes straight from the flow's users.
     """
@@ -250,12 +250,12 @@ class Units:
         while waiting:
             unit, origins = waiting.popitem(last=False)
             for step in self.steps_from(unit):
-                taking = origins & step.origins
-                if taking and (follows is None or follows(step)):
-                    yield step, taking
-                    if new := taking & ~reached[step.end]:
-                        reached[step.end] |= new
-                        waiting[step.end] = waiting.get(step.end, 0) | new
+                origins_taking = origins & step.origins
+                if origins_taking and (follows is None or follows(step)):
+                    yield step, origins_taking
+                    if new_origins := origins_taking & ~reached[step.end]:
+                        reached[step.end] |= new_origins
+                        waiting[step.end] = waiting.get(step.end, 0) | new_origins
 
     def flows_in(self, origins: int) -> list[Flow]:
         """Return the flows in a bit mask of origins."""
@@ -314,7 +314,7 @@ class Units:
         return ANY_ORIGIN if has_matching_access else 0
 
     def _makers(self, send: Send, consume: Consume | None) -> SendOrigins:
-        """Return bit masks of the origins whose requests, or messages from this consume, may and do make the send."""
+        """Return two bit masks: the flows that may make the call or publish, and those that certainly do."""
         named = [send.system.flows[name] for name in send.made_for if name in send.system.flows]
         returning = self._returning_flows(consume, named) if consume is not None and named else 0
         flows_by_operation = self._flows_by_operation(send.owner) if send.in_operations else {}
@@ -337,11 +337,12 @@ class Units:
         return SendOrigins(possible | ~self._all_flows if possible else 0, sure)
 
     def _group_by_operation(self, entry: Component) -> dict[str, int]:
-        asking: dict[str, int] = defaultdict(int)
+        """Return, for each operation, the bit mask of the flows that enter the component with it."""
+        flows_by_operation: dict[str, int] = defaultdict(int)
         for flow in entry.entered_by:
             if flow.spec.operation is not None:
-                asking[flow.spec.operation] |= self.origins.of(flow)
-        return asking
+                flows_by_operation[flow.spec.operation] |= self.origins.of(flow)
+        return flows_by_operation
 
     def _returning_flows(self, consume: Consume, flows: list[Flow]) -> int:
         """Return the bit mask of the flows whose messages only reach the consumer after looping back from it."""
@@ -349,6 +350,7 @@ class Units:
         if not self._finds_returns or not consume.topic or not self.links.are_in_one_cycle(consume.topic, consumer):
             return 0
         returning = self.origins.of(*flows)
+        # Walk without leaving the consumer. Any flow that still arrives didn't loop back.
         around = self._without_returns.walk(starts_of(flows), lambda step: step.source.component is not consumer)
         for step, origins in around:
             if step.item is consume:
@@ -402,6 +404,7 @@ class Units:
 
 
 def _end_of(link: Link, target: Component) -> Unit:
+    """Return the unit of work that a link reaches: a consumer, a datastore's reads or writes, or a component."""
     if isinstance(link.item, Consume):
         return Unit(target, link.item)
     return Unit(target, link.access if isinstance(target, Datastore | Cache) else None)
@@ -478,6 +481,7 @@ def accompanies(other: Send, send: Send) -> bool:
         return True
     sure = causes_of(other).sure
     possible = causes_of(send).possible
+    # Compare the bit masks of flows, separately for requests and for each consumed topic.
     return bool(possible) and not any(origins & ~sure.get(via, 0) for via, origins in possible.items())
 
 

@@ -84,13 +84,15 @@ class Balancer:
         if lost >= instances:
             return 1.0
         failure: Failure = "timeout" if hangs else "connect"
-        notices = not hangs or self.timeout < deadline
-        if notices and self.ejection is not None and self.ejects_on(failure):
+        detects_failure = not hangs or self.timeout < deadline
+        if detects_failure and self.ejection is not None and self.ejects_on(failure):
             ejected = min(lost, math.floor(self.ejection.max_share * instances + 1e-9))
             instances = instances - ejected
             lost = lost - ejected
         attempts = (
-            self.tries(instances) if notices and self.changes_instance and self.retries_on(failure, writes) else 1
+            self.tries(instances)
+            if detects_failure and self.changes_instance and self.retries_on(failure, writes)
+            else 1
         )
         if hangs and attempts > 1 and deadline < math.inf:
             attempts = min(attempts, math.ceil(deadline / self.timeout))
@@ -207,7 +209,7 @@ def _is_one_node(proxy: Component) -> bool:
 def as_balancer(network: Component, route: Call | None = None) -> Balancer | None:
     """Return how the network or proxy balances, or None if it is not known to choose among instances.
 
-    What the `route` of a proxy service declares wins over the proxy's own fields.
+    `route` is one of a proxy service's calls. Its fields override the proxy's own.
     """
     if not isinstance(network, Network) and not (isinstance(network, Service) and is_proxy(network)):
         return None
@@ -227,6 +229,7 @@ def as_balancer(network: Component, route: Call | None = None) -> Balancer | Non
     if retries is not None and _first_stated(specs, "retries.attempts") is None:
         retry_counts = counts_for("balancer-retries", network)
         if retry_counts:
+            # The setting counts retries, so add the first attempt.
             retries["attempts"] = retry_counts[0] + 1
     attempts = 1 if retries is None else retries.get("attempts", 2)
     return Balancer(
@@ -265,6 +268,7 @@ def _first_stated(specs: Iterable[object], field: str) -> Any:
 
 
 def _ejection_rule(network: Component, specs: Sequence[object], defaults: Mapping[str, Any]) -> Ejection | None:
+    """Return the load balancer's outlier ejection settings, or None if it ejects no instances."""
     names = ("on", "failures", "interval", "ejection_time", "max_ejected")
     parts = _control_parts(specs, "outlier_ejection", names, defaults)
     if parts is None or parts.get("failures") == 0:
@@ -281,7 +285,7 @@ def _ejection_rule(network: Component, specs: Sequence[object], defaults: Mappin
 def _control_parts(
     specs: Sequence[object], field: str, names: Iterable[str], defaults: Mapping[str, Any]
 ) -> dict[str, Any] | None:
-    """Return the parts of a control such as `retries`, each as declared or else by default.
+    """Return the subfields of a control such as `retries`, using the defaults for those that aren't set.
 
     Return None if the control is absent, or nothing is known of it.
     """

@@ -90,7 +90,7 @@ class Path:
 
     @property
     def _largest_fan_out(self) -> int:
-        """Return the largest number of answers that one call on the path waits for."""
+        """Return the largest number of responses that one call on the path waits for."""
 
         def step_fan_out(step: Step, inner: int | None) -> int:
             return max(step.part.count, inner or 1)
@@ -136,7 +136,7 @@ class Path:
 
     @property
     def leaves(self) -> int:
-        """Return the number of answers that a request waits for."""
+        """Return the number of responses that a request waits for."""
 
         def step_answers(step: Step, inner: int | None) -> int:
             return step.part.count if inner is None else inner
@@ -337,6 +337,7 @@ class Paths:
         return [[list(stage) for stage in stages(request_calls)] for request_calls in kinds]
 
     def _build_ways(self, key: _Key, calls: _Calls) -> tuple[Way, ...]:
+        """Return the steps for these calls, nested by kind of request (way) and then by parallel stage."""
         return tuple(
             tuple(tuple(self._build_step(key, call) for call in stage) for stage in way) for way in calls if way
         )
@@ -375,7 +376,7 @@ class Paths:
         return not self._seen(call).points
 
     def _can_follow(self, caller: Component, call: Call) -> bool:
-        """Return whether the path continues into the call's targets: not in a cycle, nor with too many answers."""
+        """Return whether to follow the path into the call's targets: not into a cycle, or too large a fan-out."""
         if not self._leads_on(call):
             return False
         rank, _ = self._ranks_and_answers.get(caller, (0, 0))
@@ -384,7 +385,7 @@ class Paths:
 
     @cached_property
     def _ranks_and_answers(self) -> dict[Component, tuple[int, int]]:
-        """Return for each component its rank, and the number of answers that it waits for.
+        """Return each component's topological rank, and the number of responses that it waits for.
 
         A component ranks after the components that it calls, except in a cycle.
         """

@@ -56,7 +56,7 @@ def default_wait(call: Call) -> tuple[float, Component]:
 
 
 def passes_on(call: Call) -> bool:
-    """Return whether the call is a route of a proxy that is written as a service."""
+    """Return whether the caller is a proxy, declared as a service, that forwards requests through this call."""
     if not isinstance(call.caller, Service) or call.caller.spec.technology is None or not call.follows_request:
         return False
     return is_proxy(call.caller) and all(isinstance(target, Service | External) for target in call.targets)
@@ -66,6 +66,7 @@ def longest_wait(network: Component) -> float:
     """Return the seconds after which a network ends a request, as declared or by default; infinite if never."""
     timeout = stated(network.spec, "timeout")
     if isinstance(timeout, int | float):
+        # A timeout of 0 means no limit.
         return float(timeout) or math.inf
     if isinstance(network, Network) or is_proxy(network):
         return _technology_timeout(network)

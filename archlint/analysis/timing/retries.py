@@ -95,7 +95,7 @@ class Retries:
         return combine(lambda deadline: min(limit, deadline), self.deadline_of(call))
 
     def deadline_of(self, call: Call) -> Derived[float]:
-        """Return the longest time that callers wait for those requests to the call's caller that can make the call."""
+        """Return the longest upstream deadline, in seconds, among the requests that can lead to this call."""
         caller = call.caller
         if caller.consumes:  # nobody waits for a message
             return Known(request_limit_on(call), "derived")
@@ -117,7 +117,7 @@ class Retries:
         return combine(min, timeout, inherited) if isinstance(timeout, Known) else inherited
 
     def caller_deadline(self, component: Component) -> Derived[float]:
-        """Return the longest time that a caller waits for a response of the component.
+        """Return the longest time that a caller waits for the component's response.
 
         This is the largest time limit of an attempt among its callers, each capped by the deadline that its own caller
         propagates. It is infinite if nobody waits: for clients, jobs, messages and asynchronous calls.
@@ -168,6 +168,8 @@ class Retries:
                 key = key_of(call)
                 if key is None:
                     continue
+                # Edges point upstream. The self-loop only adds a flow-specific call, which is linked to its own callers
+                # below.
                 graph.add_edge(call, call if restriction_of(call) else (call.caller, key))
                 if restriction_of(call):
                     for outer in self._calls_passing_key(call):
@@ -241,17 +243,21 @@ def redelivery(consume: Consume) -> Derived[float]:
 
 def _time_until_dead_letter(consume: Consume) -> Derived[float]:
     """Return the seconds that all deliveries of one failing message take."""
-    count = consume.spec.max_deliveries
+    max_deliveries = consume.spec.max_deliveries
     lease = consume.spec.lease
     if lease is None and consume.spec.retry_delay is not None:
         lease = 0.0  # the consumer reports a failure, and waits for no lease
-    if count == 1:
+    if max_deliveries == 1:
         return Known(0.0)
-    if count == "unlimited":
+    if max_deliveries == "unlimited":
         return _retention(consume.topic)
-    names = {"consumes.*.max_deliveries": count, "consumes.*.lease": lease}
-    missing = [name for name, value in names.items() if value is None]
-    return Unknown(*missing) if missing else Known(time_of_deliveries(consume, given(count), given(lease)), "derived")
+    values_by_field = {"consumes.*.max_deliveries": max_deliveries, "consumes.*.lease": lease}
+    missing = [name for name, value in values_by_field.items() if value is None]
+    return (
+        Unknown(*missing)
+        if missing
+        else Known(time_of_deliveries(consume, given(max_deliveries), given(lease)), "derived")
+    )
 
 
 def time_of_deliveries(consume: Consume, count: int, lease: float) -> float:

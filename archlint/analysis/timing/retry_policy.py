@@ -113,6 +113,7 @@ def retried_on(call: Call) -> Sequence[str]:
     below = layers_below(call)
     if policy is None:
         return ()
+    # A policy with one attempt retries nothing itself, so only its lower layers count.
     layers: Sequence[RetriesSpec | RetryLayerSpec] = below if below and policy.attempts == 1 else (policy, *below)
     return list(dict.fromkeys(kind for layer in layers for kind in (("any",) if layer.on is None else layer.on)))
 

@@ -49,18 +49,18 @@ def time_held(call: Call, retries: Retries) -> Derived[float]:
     """
     attempt_count = tries_of_slow(call)
     if attempt_count is ONE_TRY:
-        full = longest_try(call)
+        uncapped = longest_try(call)
     else:
-        full = combine(
+        uncapped = combine(
             lambda count, per_attempt, pauses: count * per_attempt + pauses,
             attempt_count,
             longest_try(call),
             waits(call),
         )
     cap = retries.cap(call)
-    if isinstance(full, Unknown) or isinstance(cap, Unknown):
-        return full
-    return Known(min(full.value, cap.value), "derived")
+    if isinstance(uncapped, Unknown) or isinstance(cap, Unknown):
+        return uncapped
+    return Known(min(uncapped.value, cap.value), "derived")
 
 
 def _least_time_held(call: Call, retries: Retries) -> Derived[float]:
@@ -109,6 +109,7 @@ def if_slow(waited: Sequence[tuple[Call, float]]) -> Iterator[SlowTargets]:
     `waited` has the calls that one request makes, with the seconds that it waits for each.
     """
     ranked = _waits_by_target(waited)
+    # Try each single target and each pair, among the slowest few.
     for count in range(1, min(3, len(ranked) + 1)):
         cases = [
             [pair for target in targets for pair in target] for targets in combinations(ranked[:CANDIDATES], count)
