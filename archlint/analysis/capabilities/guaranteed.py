@@ -208,6 +208,7 @@ class _Settings:
                 {publish.publisher for publish in topic.publishers},
                 {consume.consumer for consume in topic.consumers},
             ]
+            # The role is publisher or consumer, whichever includes all the clients that set it.
             declaring_roles = [role for role in roles if declaring <= role]
             peers = tuple(
                 caller

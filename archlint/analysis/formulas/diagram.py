@@ -53,6 +53,7 @@ class Diagram:
 
     def at_least(self, needed: int, functions: Sequence[int]) -> int:
         """Return the function that holds if `needed` or more of the functions hold."""
+        # Entry k holds if at least k of the functions so far do.
         reached = [TRUE] + [FALSE] * needed
         for function in functions:
             for count in range(needed, 0, -1):
@@ -81,6 +82,7 @@ class Diagram:
             return right if left else FALSE
         if left == right:
             return left
+        # Pack both node numbers into one cache key.
         key = left << 32 | right
         node = self._conjunctions.get(key)
         if node is None:
@@ -110,6 +112,7 @@ class Diagram:
             return TRUE if left else right
         if left == right:
             return left
+        # Pack both node numbers into one cache key.
         key = left << 32 | right
         node = self._disjunctions.get(key)
         if node is None:
@@ -165,6 +168,7 @@ class Compiled:
     def derivatives(self, works: Sequence[float]) -> dict[int, float]:
         """Return the derivative of the probability by each variable's probability (Birnbaum importance)."""
         values = self._row_probabilities(works)
+        # A node's weight is the probability of reaching it from the top.
         weights = [0.0] * len(values)
         weights[self.top] = 1.0
         slopes: dict[int, float] = {}
@@ -177,6 +181,7 @@ class Compiled:
         return slopes
 
     def _row_probabilities(self, works: Sequence[float]) -> list[float]:
+        """Return the probability that each node holds: FALSE and TRUE first, then one for each row."""
         values = [0.0, 1.0]
         for level, low, high in self.rows:
             if_low = values[low]

@@ -42,13 +42,14 @@ def greatest_speedup(serial_fraction: float) -> float | None:
 
 def instances_for_speedup(serial_fraction: float, wanted: float) -> int | None:
     """Return the fewest instances that are `wanted` times as fast as one, or None if no number is enough."""
-    share = _checked_share(serial_fraction)
-    left = 1 / wanted - share if wanted > 1 else 1.0
+    serial = _checked_share(serial_fraction)
+    # Amdahl's law, solved for N: 1 / speedup = serial + (1 - serial) / N.
+    time_for_parallel_part = 1 / wanted - serial if wanted > 1 else 1.0
     if wanted <= 1:
         return 1
-    if left <= 0:
+    if time_for_parallel_part <= 0:
         return None
-    needed = (1 - share) / left
+    needed = (1 - serial) / time_for_parallel_part
     return math.ceil(needed * (1 - 1e-12)) if needed <= MOST else None
 
 

@@ -81,6 +81,7 @@ class StructureFunction(Generic[N]):
         solutions = list[Exact | Bounded]()
         budget = self._budget
         for number, block in enumerate(self._choices):
+            # Each block gets an equal share of the remaining budget.
             solved, used = block.solve(budget // (len(self._choices) - number))
             budget -= used
             solutions.append(solved)
@@ -272,6 +273,7 @@ class _Block(Generic[N]):
         if count > min(LEVELS, budget // NODES_OF_ONE):
             return None, 0
         graph = self._dependency_graph(nodes)
+        # Try the discovery order on a small budget before searching for a better variable order.
         exact, used = self._try_diagram_in_order(choices, graph, nodes, count * NODES_AS_FOUND)
         if exact is not None:
             return exact, used

@@ -131,6 +131,7 @@ def fewest(enough: Callable[[int], bool], start: int, most: int = 10**6) -> int 
     if enough(low):
         return low
     high = low + step
+    # Double the step until a count is enough, then bisect.
     while not enough(high):
         low = high
         step = step * 2

@@ -48,18 +48,19 @@ def chance_kept(kinds: Sequence[Failing], window: float, budget: float) -> float
     for kind in kinds:
         rates[kind.cost] = rates.get(kind.cost, 0.0) + kind.rate
     kinds = [Failing(rate, cost) for cost, rate in rates.items() if rate > 0 and cost > 0]
-    count = window * math.fsum(kind.rate for kind in kinds)
+    expected_failures = window * math.fsum(kind.rate for kind in kinds)
     if not kinds:
         return 1.0
     if budget <= 0:
-        return math.exp(-count)
-    if count > MANY and (len(kinds) == 1 or max(kind.cost for kind in kinds) < budget / STEPS):
+        # With no budget, this is the Poisson probability of no failure at all.
+        return math.exp(-expected_failures)
+    if expected_failures > MANY and (len(kinds) == 1 or max(kind.cost for kind in kinds) < budget / STEPS):
         # With this many failures, their total time is about normally distributed.
         mean = window * math.fsum(kind.rate * kind.cost for kind in kinds)
         spread = math.sqrt(2 * window * math.fsum(kind.rate * kind.cost**2 for kind in kinds))
         return math.erfc((mean - budget) / spread / math.sqrt(2)) / 2
     if len(kinds) == 1:
-        return _chance_with_one_kind(count, budget / kinds[0].cost)
+        return _chance_with_one_kind(expected_failures, budget / kinds[0].cost)
     return _chance_with_many_kinds(tuple(kinds), window, budget)
 
 
@@ -75,6 +76,7 @@ def _chance_with_one_kind(count: float, room: float) -> float:
     term = math.exp(-room)
     fits = 1.0
     n = 0
+    # Terms more than 12 standard deviations above the mean are negligible.
     while n < count + 12 * math.sqrt(count) + 60:
         n += 1
         failures *= count / n

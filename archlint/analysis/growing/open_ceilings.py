@@ -140,6 +140,7 @@ class OpenCeilings:
             return
         size = stated(store.spec, "size") or 0.0
         threshold = most * key_of(store).split.value
+        # No key can reach the threshold if the whole datastore is known to be smaller.
         if not 0 < size <= threshold:
             yield OpenCeiling(
                 store,
@@ -162,6 +163,7 @@ class OpenCeilings:
         max_rate = min(self._message_rate_limits(topic, rate), default=math.inf)
         publishes = self._load.assumed_for([topic])
         if publishes and stated_rate < max_rate < math.inf:
+            # Scale the assumed share until the assumed messages use up the remaining capacity.
             share = self._load.shares[publishes[0]] * (max_rate - stated_rate) / (rate - stated_rate)
             is_of_consumers = max_rate in self._consumer_rates(topic)
             yield OpenCeiling(
@@ -261,7 +263,7 @@ class OpenCeilings:
             )
 
     def _item_size_ceiling(self, store: Datastore) -> Iterator[OpenCeiling]:
-        """Yield the smallest unset item size that would use up the store's read or write units."""
+        """Yield the smallest item size that would use up the datastore's read or write units, if no size is set."""
         comparison = self._measures.compare(store)
         if comparison is None:
             return
@@ -270,7 +272,7 @@ class OpenCeilings:
         for compared in comparison.compared:
             if compared.bound.limit.measure not in _UNIT_MEASURES:
                 continue
-            access, field, unit = _UNIT_MEASURES[compared.bound.limit.measure]
+            access, field, bytes_per_unit = _UNIT_MEASURES[compared.bound.limit.measure]
             calls = [call for call in calls_to(store) if call.access == access]
             is_size_missing = f"services.*.calls.{field}" in compared.measured.missing
             sizes = [stated(call.spec, field) for call in calls]
@@ -281,20 +283,20 @@ class OpenCeilings:
             rate = self._load.access_at_least(store, f"{access}s")
             limit = compared.bound.usable
             # If the key declares no share, all items are assumed to be on one key.
-            is_any_key = "partition_key.hottest" in compared.measured.missing
-            units = rate if is_any_key else compared.measured.value
-            if is_item_open and not is_any_key:
-                units /= math.ceil(min(sizes) / unit)
+            assumes_one_key = "partition_key.hottest" in compared.measured.missing
+            units = rate if assumes_one_key else compared.measured.value
+            if is_item_open and not assumes_one_key:
+                units /= math.ceil(min(sizes) / bytes_per_unit)
             if 0 < units <= limit < math.inf:
-                label = f"{access}s, all on one key" if is_any_key else f"{access}s"
-                at, missing = (store, "entry_size") if is_item_open else (calls[0], field)
+                label = f"{access}s, all on one key" if assumes_one_key else f"{access}s"
+                at, unset_field = (store, "entry_size") if is_item_open else (calls[0], field)
                 ceilings.append(
                     OpenCeiling(
                         store,
                         at,
-                        missing,
+                        unset_field,
                         missing="size",
-                        threshold=limit // units * unit,
+                        threshold=limit // units * bytes_per_unit,
                         load=rate,
                         limit=limit,
                         what=label,
@@ -324,7 +326,7 @@ class OpenCeilings:
 
 
 def _ceilings_of_key(component: Component, key: str, ceilings: list[KeyCeiling]) -> Iterator[OpenCeiling]:
-    """Yield the ceiling that the smallest share of the hottest key fills, or else one that has no load to compare."""
+    """Yield the limit that a hot key reaches first or, if no load is known, the limit on a single key."""
 
     def as_open(ceiling: KeyCeiling, missing: Missing, threshold: float) -> OpenCeiling:
         field = f"{key}.hottest"
@@ -343,13 +345,17 @@ def _ceilings_of_key(component: Component, key: str, ceilings: list[KeyCeiling])
 
     stated_key = key_of(component, key)
     # If an even share of the data is too much already, that is a finding and no threshold.
-    least = 1 / stated_key.count if stated_key.count else 0.0
-    loaded = [ceiling for ceiling in ceilings if ceiling.load and (ceiling.unit != "B" or ceiling.share > least)]
+    even_share = 1 / stated_key.count if stated_key.count else 0.0
+    loaded = [ceiling for ceiling in ceilings if ceiling.load and (ceiling.unit != "B" or ceiling.share > even_share)]
     idle = [ceiling for ceiling in ceilings if not ceiling.load]
     if loaded:
         tightest = min(loaded, key=lambda ceiling: ceiling.share)
         if tightest.share > 0:  # otherwise even a uniform spread overloads it, which a check reports
-            reached = 1.0 if stated_key.share_of_writes is None else stated_key.share_of_writes
-            yield as_open(tightest, "key", tightest.share * stated_key.split.value / reached if reached else math.inf)
+            share_of_writes = 1.0 if stated_key.share_of_writes is None else stated_key.share_of_writes
+            yield as_open(
+                tightest,
+                "key",
+                tightest.share * stated_key.split.value / share_of_writes if share_of_writes else math.inf,
+            )
     elif idle:
         yield as_open(idle[0], "key alone", idle[0].limit)

@@ -28,7 +28,7 @@ class OpenWrites(NamedTuple):
 
 
 def open_writes(store: Component, measures: Measures) -> OpenWrites | None:
-    """Return the limit on writes among the store's requests without an access; None without such a load or limit."""
+    """Return how many of the requests with no `access` can be writes, or None without such a load or limit."""
     load = measures.load
     rate = load.without_access(store)
     most = min(_write_limits(store, rate, measures), default=math.inf) if rate else math.inf
@@ -51,6 +51,7 @@ def _write_limits(store: Component, rate: float, measures: Measures) -> Iterator
     if_all_write = usages_of_mix(store, reads, writes + rate)
     for reading, writing in zip(if_all_read, if_all_write, strict=True):
         if exceeds(writing.used, reading.used):
+            # Interpolate between all reads and all writes to where utilisation reaches 1.
             yield rate * (1 - reading.used) / (writing.used - reading.used)
     for measure in ("write_rate", "write_units"):
         bounds = measures.limits_on(store, measure)

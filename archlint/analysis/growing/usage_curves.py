@@ -72,6 +72,7 @@ def usage_curves(
 
 def _is_reduced_by_zone_loss(usage: Usage, growing: GrowingAnalyses) -> bool:
     """Return whether, at full scale, the loss of a zone takes some of the resource's instances but not all."""
+    # A huge multiple takes autoscaling to its maximum.
     at_full_scale = at_multiple(usage, 1e9)
     after = after_loss(at_full_scale, growing.today.load, LARGEST_ZONE)
     return 0 < after.serving < at_full_scale.serving or (after.limit > 0 and exceeds(at_full_scale.limit, after.limit))

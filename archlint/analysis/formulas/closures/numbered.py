@@ -33,6 +33,7 @@ class Numbered(Generic[N]):
         first = len(numbers)
         numbers.update(zip(new_nodes, count(first)))
         self.following += [[numbers[successor] for successor in successors[node]] for node in new_nodes]
+        # In postorder, an edge to a higher number closes a cycle.
         added = enumerate(self.following[first:], first)
         self._has_cycle = self._has_cycle or any(
             successor > number for number, targets in added for successor in targets

@@ -49,6 +49,7 @@ class Closures(Generic[N]):
 
         `own` returns the edges of the nodes for which `edges` returns None.
         """
+        # A best-first search over bit masks. A fork is a node whose edges may lower the path's value.
         waiting = {self._free: self._free_reach(starts)}
         negated_values = [-self._free]
         seen_marks = expanded_forks = 0
