@@ -39,7 +39,7 @@ class MMcK:
         return self.arrival_rate * self.service_time / self.servers
 
     @property
-    def rejected(self) -> float:
+    def refused(self) -> float:
         """Return P(K), the share of arrivals that find no place. Poisson arrivals see time averages."""
         return self._rejected_and_queue_length[0]
 
@@ -51,7 +51,7 @@ class MMcK:
     @property
     def throughput(self) -> float:
         """Return the requests per second that are served."""
-        return self.arrival_rate * (1 - self.rejected)
+        return self.arrival_rate * (1 - self.refused)
 
     @property
     def mean_wait(self) -> float:
