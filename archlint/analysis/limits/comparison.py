@@ -93,17 +93,17 @@ class Breach(NamedTuple):
 
     @property
     def share(self) -> float:
-        """Return the share of the limit from which this breach counts: NEAR for a near one, otherwise 1."""
+        """Return the utilisation at which this breach starts: `NEAR` for a near-limit warning, otherwise 1."""
         return NEAR if self.level == "near" else 1.0
 
     @property
     def aim(self) -> float:
-        """Return the share of the limit up to which nothing is reported. Advice aims at this share."""
+        """Return the highest utilisation of the limit that causes no finding."""
         return NEAR if self.warns_near else self.share
 
     @property
     def target(self) -> float:
-        """Return the share of the limit that a changed field aims at. Rates always get headroom."""
+        """Return the utilisation that a suggested field value should reach. Rates always get headroom."""
         measure = self.bound.limit.bounds
         return NEAR if measure is not None and measure.dimension in _RATES else self.aim
 
@@ -125,7 +125,7 @@ class Breach(NamedTuple):
 
     @property
     def larger_plan(self) -> Limit | None:
-        """Return the same limit of the next larger plan in which the value gets no finding, or None."""
+        """Return this limit in the smallest larger plan that would clear the finding, or None."""
         technology = self.subject.technology
         limit = self.bound.limit
         if self.bound.said:
@@ -230,7 +230,10 @@ class Measures:
         return self._compared[component]
 
     def compare_rates(self, component: Component) -> Comparison | None:
-        """Return a comparison that has at least the rates. Sizes cost most of the work, as they need the mean loads."""
+        """Compare only the rate limits, unless a full comparison is already cached.
+
+        Size limits are much slower to check, because they need the mean loads.
+        """
         if component in self._compared:
             return self._compared[component]
         return self._compare(component, _rules_of_rates)
@@ -303,7 +306,7 @@ class Measures:
         return tuple(dict.fromkeys(limit.name for limit in limits if limit.measure == measure))
 
     def setting(self, owner: Element, *keys: str, of: Component | None = None) -> Setting | None:
-        """Return the first of the keys that the owner's settings state, under any name of the technology.
+        """Return the owner's setting for the first key that is set, under any of the technology's aliases.
 
         The technology is that of the component `of`, or of the owner itself.
         """
@@ -504,6 +507,7 @@ def _compare(subject: Subject, measurement: Figure, rules: Rules, comparison: Co
         comparison.compared.append(breach)
         if level is not None:
             breaches.append(breach)
+        # Missing fields can only raise the value, so they don't matter once a maximum is exceeded.
         if measurement.missing and (rule.limit.direction == "min" or not exceeds(exposure, 1)):
             comparison.needs(rule, () if _is_far_below_limit(measurement, bounds) else measurement.missing)
     for group in rules.undecided:
@@ -575,6 +579,7 @@ def _is_far_below_limit(measured: Figure, limit: Bound) -> bool:
 
 def _breach_level(rule: Rule, exposure: float, measured: Figure) -> Level | None:
     """Return the level of the breach at this exposure, or None if there is no breach."""
+    # With missing fields the value is only a lower bound, which can't prove that it is below a minimum.
     if exposure <= NEAR or (rule.limit.direction == "min" and measured.missing):
         return None
     if exceeds(exposure, 1):

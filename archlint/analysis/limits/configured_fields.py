@@ -145,7 +145,7 @@ def _apply_setting(owner: Component, key: Key, value: Value) -> None:
     assert key.field is not None
     value = _for_whole_component(owner, key, value)
     if key.field == "timeout" and isinstance(owner, Service) and is_proxy(owner):
-        for call in owner.calls:  # a proxy waits so long for each of its routes
+        for call in owner.calls:  # a proxy's timeout applies to each upstream call
             _fill_if_missing(call, key.field, value)
         return
     for component in (owner, *(owner.topics.values() if isinstance(owner, Broker) else ())):
@@ -159,7 +159,7 @@ def _for_whole_component(owner: Component, key: Key, value: Value) -> Value:
     """Convert a per-index or per-process setting to the total that its field represents."""
     if key.field == "shards" and key.key.startswith("index."):  # the field counts the shards of all indexes
         return int(value) * (stated(owner.spec, "indexes.count") or 1)
-    if key.field == "capacity.concurrency" and "thread" in key.key.lower():  # each process has so many
+    if key.field == "capacity.concurrency" and "thread" in key.key.lower():  # the thread count is per process
         return int(value) * (stated(owner.spec, "processes") or 1)
     return value
 
@@ -232,9 +232,10 @@ def _field_value(key: Key, configured: Value) -> Value | None:
 
     Zero and negative values also give None, because configuration files use them for a default or no limit.
     """
+    # A conditional mapping sets the field to `key.value` if the setting matches the pattern `key.when`.
     if key.when is not None:
-        word = flag(configured)
-        spellings = (configured,) if word is None else (configured, word)
+        as_boolean = flag(configured)
+        spellings = (configured,) if as_boolean is None else (configured, as_boolean)
         if not any(fnmatchcase(str(spelling).lower(), key.when.lower()) for spelling in spellings):
             return None
         return int(key.value) if isinstance(key.value, float) else key.value
@@ -242,7 +243,9 @@ def _field_value(key: Key, configured: Value) -> Value | None:
         return str(configured).count("@")  # a list of id@address
     if key.field in _TEXT_FIELDS:
         # A dual-stack setting lists an IPv4 and an IPv6 range. Skip the IPv6 one.
-        return next((word.strip() for word in str(configured).lower().split(",") if ":" not in word), None)
+        return next(
+            (as_boolean.strip() for as_boolean in str(configured).lower().split(",") if ":" not in as_boolean), None
+        )
     if key.unit == "%":
         return f"{str(configured).removesuffix('%')}%"
     unit = UNITS[key.unit] if key.unit else None
@@ -260,6 +263,7 @@ def _fill_if_missing(component: Component | Call, field: str, value: Any) -> Non
     if stated(component.spec, field) is not None:
         return
     steps = field.split(".")
+    # A service has no load balancer fields, so they go on a synthetic network, `routing`.
     if isinstance(component, Service) and steps[0] in BALANCER_FIELDS:
         if component.routing is None:
             blank = section_reader("NetworkSpec")({})
@@ -291,7 +295,7 @@ def _with_field_added(spec: Any, addition: Any, steps: list[str]) -> Any:
     if isinstance(spec, dict):
         return {**addition, **spec}
     if not steps or not hasattr(spec, steps[0]):
-        return spec  # a short form
+        return spec  # already set, or written in a short form that has no subfields
     merged = copy.copy(spec)
     vars(merged)[steps[0]] = _with_field_added(getattr(spec, steps[0]), getattr(addition, steps[0]), steps[1:])
     return merged

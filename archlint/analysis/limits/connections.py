@@ -162,7 +162,7 @@ def calls_connecting_to(store: Component) -> list[Call]:
 
 @once
 def fullest_nodes(store: Component) -> Nodes:
-    """Return the primaries of a store, or its replicas if each of them gets more connections."""
+    """Return the datastore's primaries or its replicas, whichever get more connections per node."""
     primaries = _primaries(store)
     replicas = _replicas(store, primaries)
     if replicas is None:
@@ -177,7 +177,7 @@ def _primaries(store: Component) -> Nodes:
 
 
 def _replicas(store: Component, primaries: Nodes) -> Nodes | None:
-    """Return the nodes that answer the reads which ask for replicas, or None if the store gets no such reads."""
+    """Return the replica nodes with the reads that are routed to them, or None if there are no such reads."""
     nodes = stated(store.spec, "nodes")
     sources = [edge.targets[0] for edge in store.outgoing if edge.kind == "replica_of"]
     if sources and store in sources[0].read_replicas:
@@ -207,6 +207,7 @@ def pools_at(server: Component) -> list[Pool]:
         return list(pools_in(calls_connecting_to(server)))
     if not is_pooler(server):
         return list(pools_in(calls_at(server)))
+    # Iterate in reverse, so that each pool's first call overwrites its later ones.
     first_call_by_pool = {pool_of(call): call for call in reversed(calls_at(server))}
     return [pool_of_caller(call) for call in reversed(first_call_by_pool.values())]
 
@@ -244,12 +245,13 @@ def peak_beyond_pools(server: Component) -> int | None:
     if not peak:
         return None
     pooled = sum(pool.deploying for pool in pools_at(server))
-    # Pools that explain the peak are the better bound, because they say more.
+    # Prefer the pools if they explain the peak, because they also show who holds the connections.
     return None if peak * parts_of(server) <= pooled * _OTHER_CLIENTS_FACTOR else int(peak)
 
 
 def lasting_pools(pooler: Component) -> list[Pool]:
     """Return each pool of a pooler's clients once, without clients that connect again for each request."""
+    # Iterate in reverse, so that each pool's first call overwrites its later ones.
     first_call_by_pool = {pool_of(call): call for call in reversed(calls_at(pooler)) if not connects_each_time(call)}
     return [pool_of_caller(call) for call in reversed(first_call_by_pool.values())]
 

@@ -71,6 +71,7 @@ def range_of(store: Component, counter: Any, now_if_unknown: float | None = None
     now = now_if_unknown if counter.now is None else counter.now
     if width is None or now is None:
         return Unknown(*(f"counters.{name}" for name in ("bits", "now") if getattr(counter, name) is None))
+    # A whole-byte width loses one bit to the sign, even if `signed` isn't set.
     if counts_only_signed(store) and not counter.signed and width % 8 == 0:
         width -= 1
     rate = None if counter.rate is None else float(counter.rate)
@@ -124,7 +125,7 @@ def freeze_setting(counter: Any) -> str:
 
 
 def forced_at(store: Component, counter: Any, analyses: HasMeasures) -> float | Unknown:
-    """Return the age of the counter at which autovacuum freezes a table in any case: as set, else the default."""
+    """Return the ID age at which autovacuum is forced to freeze a table, from the settings or the default."""
     key = freeze_setting(counter)
     stated = analyses.measures.setting(store, key)
     if stated is None:

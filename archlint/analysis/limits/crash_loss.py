@@ -100,6 +100,7 @@ def _loss_with_provider_snapshots(component: Component, analyses: HasMeasures) -
         return None
     switch = setting_of(component, *_SNAPSHOT_SWITCHES)
     period = setting_of(component, "rdb_snapshot_period", "rdb_backup_frequency")
+    # Without an explicit switch, snapshots are only enabled if a period is set.
     is_off = period is None if switch is None else flag(switch.value) is False
     if is_off:
         return CrashLoss(math.inf, math.inf, "appendonly", said=switch is not None, managed=True)
@@ -124,7 +125,7 @@ def _loss_with_save_snapshots(component: Component, analyses: HasMeasures, *, of
 
 
 def scopes_without_copy(component: Component) -> tuple[str, ...] | Unknown:
-    """Return the kinds of failure, smallest first, after which the only copy of the data is on disk."""
+    """Return the failure scopes that take down every replica, leaving only the data on disk. Smallest first."""
     replicas = [edge.source for edge in component.incoming if edge.kind == "replica_of"]
     if replicas:
         places = {zone for store in (component, *replicas) for zone in zones_of(store) or (store.name,)}

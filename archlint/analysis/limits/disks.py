@@ -47,6 +47,7 @@ def disk_use(store: Datastore, size_if_unknown: float | None = None) -> Known[Di
         return Unknown(*missing)
     node_share = share_of_a_node(store)
     rate = float(growth) * node_share
+    # The disk never fills up if retention caps the data below its size.
     monthly = 0.0 if _bytes_at_retention_limit(store, rate) < disk else rate * MONTH
     return Known(DiskUse(disk, float(data) * node_share, monthly), "derived")
 

@@ -158,7 +158,7 @@ class Figure(NamedTuple):
     `missing` are the fields without which the value is only a lower bound, and `most` is its upper bound. `certain` is
     False for an upper bound that may never be reached.
     `owners` are the elements whose settings may set the limit. `reserved` is the part of the limit that cannot be used.
-    `assumes` says in words what the value rests on, if that isn't set. `sure` is the share of the value
+    `assumes` describes any assumption behind the value. `sure` is the share of the value
     that holds without it. `is_chosen`: the value is set and does not grow, so being near a limit is no risk.
     The value of a partition has the `busiest` unit that gets it, or the `data` of its key.
     For an even share of a total, `key_share` is the part of that total which more partitions don't divide.
@@ -218,7 +218,7 @@ def missing_if(condition: bool, field: str) -> tuple[str, ...]:
 
 
 def of_field(field: str, means: str, unit: str = "", *, needed: bool = False) -> MeasureFunction:
-    """Return a measure function that yields the number which one field of the component declares.
+    """Return a measure function that yields the numeric value of one of the component's fields.
 
     If the field isn't set, it yields nothing, because the technology's default breaks none of its limits. With
     `needed`, it yields Unknown then.
@@ -245,11 +245,11 @@ def ratio(function: MeasureFunction, over: str, noun: str, means: str, *, unit: 
 
     def measure(subject: Subject) -> Found:
         """Yield each value of `function` divided by the count, or Unknown if either is unknown."""
-        count, field, unknown = divisor(subject, over)
+        count, field, missing_for_count = divisor(subject, over)
         for total in function(subject):
-            if isinstance(total, Unknown) or unknown:
+            if isinstance(total, Unknown) or missing_for_count:
                 missing = total.fields if isinstance(total, Unknown) else ()
-                yield Unknown(*missing, *unknown)
+                yield Unknown(*missing, *missing_for_count)
                 continue
             value = total.value / count
             yield total._replace(
@@ -267,7 +267,7 @@ def ratio(function: MeasureFunction, over: str, noun: str, means: str, *, unit: 
 
 
 def divisor(subject: Subject, over: str) -> tuple[float, str, tuple[str, ...]]:
-    """Return the number in the field `over` (or of nodes, for ""), the name of its field, and the missing fields.
+    """Return (count, field name, missing fields) for the field `over`, or for the instance count if `over` is "".
 
     A field other than `nodes` counts as 1 unless it is set.
     """

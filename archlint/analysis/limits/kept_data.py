@@ -48,31 +48,31 @@ def kept_by(subject: Subject) -> Kept | Unknown | None:
     if not isinstance(topic, Topic) or is_compacted(topic, subject.others):
         return None
     retention = _retention(subject, topic)
-    bound = _size_limit(topic, subject.others)
+    max_bytes = _size_limit(topic, subject.others)
     copy_count = copies(topic, subject.others)
     inflow = Inflow(subject, topic)
-    if not inflow.bytes or (retention is None and bound == math.inf):
+    if not inflow.bytes or (retention is None and max_bytes == math.inf):
         missing = inflow.lacks_bytes if retention is not None else ("topics.*.retention",)
         return Unknown(*missing) if missing and topic.publishers else None
     mean = subject.load.mean_of_topic(topic)
     rate = inflow.bytes / inflow.messages * mean.value if isinstance(mean, Known) else inflow.bytes
-    by_time = math.inf if retention is None else rate * retention.value
-    factor = copy_count.value if copy_count is not None else least_default_copies(topic.broker)
+    bytes_in_retention = math.inf if retention is None else rate * retention.value
+    replication_factor = copy_count.value if copy_count is not None else least_default_copies(topic.broker)
     missing = (
         *_missing_for_byte_rate(inflow, mean),
         *(() if copy_count is not None else ("topics.*.replication_factor",)),
     )
-    bytes_per_copy = min(by_time, bound)
-    sized = inflow.certain and not _is_compressed(topic, subject.others)
-    by_default = copy_count is None and factor > 1
+    bytes_per_copy = min(bytes_in_retention, max_bytes)
+    is_size_exact = inflow.certain and not _is_compressed(topic, subject.others)
+    by_default = copy_count is None and replication_factor > 1
     return Kept(
         topic,
-        bytes=bytes_per_copy * factor,
+        bytes=bytes_per_copy * replication_factor,
         rate=rate,
         retention=retention,
-        copies=factor,
+        copies=replication_factor,
         mean=isinstance(mean, Known),
-        sized=sized,
+        sized=is_size_exact,
         missing=missing,
         by_default=by_default,
     )
@@ -111,7 +111,7 @@ def _missing_for_byte_rate(inflow: Inflow, mean: Known[float] | Unknown) -> tupl
 
 def _retention(subject: Subject, topic: Topic) -> SettingValue | None:
     """Return the seconds for which the broker's disks keep a topic's messages; None if forever or unknown."""
-    local = configured_retention(topic, LOCAL, subject.others)  # a negative one means: as long as the topic itself
+    local = configured_retention(topic, LOCAL, subject.others)  # if negative, the topic's retention applies
     retention = local if local is not None and local.value != "unlimited" else retention_of(topic, subject.others)
     if retention is not None:
         return retention if isinstance(retention.value, int | float) else None

@@ -124,7 +124,7 @@ def unit_uses(component: Component, measures: Measures, surge: float) -> list[fl
 
 
 def _lanes_without_count(component: Component, measures: Measures) -> list[Lane]:
-    """Return the declared capacities of a store that splits its ranges itself."""
+    """Return the declared capacity limits of a range-partitioned datastore that has no fixed shard count."""
     is_uncounted = splits_by_range(component) and not partitions_of(component)
     return lanes_of(component, measures.load)[0] if is_uncounted else []
 
@@ -138,6 +138,7 @@ def _uses_of_advice(component: Component, measures: Measures) -> list[float]:
 
 
 def _limits_one_record(component: Component, lane: Lane) -> bool:
+    """Return whether the limit applies to a single row or item, as opposed to a whole partition."""
     if isinstance(lane, DocumentedLane):
         return lane.measure in _OF_A_ROW and lane.bound.limit.scope != "partition"
     return lane.is_of_key and not isinstance(component, Topic)

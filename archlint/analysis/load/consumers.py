@@ -50,7 +50,7 @@ class Group:
 
 
 def sharing(consume: Consume) -> list[Consume]:
-    """Return the consumers that divide the messages with this one: its group, or all readers of an SQS queue."""
+    """Return the entries that compete with this one for messages: its consumer group, or all of an SQS queue's."""
     topic = consume.topic
     group = consume.spec.group
     if topic is None or consume.spec.broadcast or (group is None and not behaves(topic, "has-no-consumer-groups")):
@@ -94,7 +94,7 @@ def consumers(consume: Consume) -> Derived[int]:
 
 
 def _concurrent_function_runs(consume: Consume) -> Derived[int]:
-    """Return how many runs of a function consume at once: the lowest limit of its trigger and its own."""
+    """Return a function's concurrent invocations: the lower of its trigger's limit and its own."""
     function = consume.consumer
     stated_limits = (*counts_for("concurrent-runs", function), consume.spec.instances, most_runs(function))
     limits = [limit for limit in stated_limits if limit is not None]
@@ -196,7 +196,10 @@ class Pace:
 
     @property
     def readings(self) -> list[Pace]:
-        """Return the paces to compare with a load, fastest first. The first one that is too slow gives the finding."""
+        """Return the finite parallel and sequential throughputs, fastest first.
+
+        A check reports the first one that is too slow for the load.
+        """
         return [pace for pace in (self.parallel, self) if pace is not None and pace.rate < math.inf]
 
     @property
@@ -263,7 +266,7 @@ def pace_as_member(consume: Consume) -> Pace | None:
 
 
 def _throttled(pace: Pace | None, service: Component, count: int) -> Pace | None:
-    """Return the pace of each of `count` consumers under the rate limit of their service."""
+    """Return each consumer's throughput when `count` of them share their service's rate limit."""
     believed = believe(ConsumerGroup(service.label, math.inf if pace is None else pace.rate * count, admitted(service)))
     if believed.shortfall is not None:
         is_exact = pace is not None and pace.proves_room
@@ -359,6 +362,7 @@ def _stated_pace(consume: Consume) -> Pace | None:
     if _is_worker(service):
         pace = _pace_from_time(consume, mean)
         has_measured_rate = stated(service.spec, "capacity.per_replica") is not None
+        # A measured rate per replica is more reliable than an assumption about how batches are processed.
         if pace is None or (pace.parallel is not None and has_measured_rate):
             pace = _pace_from_capacity(consume) or pace or _pace_from_time(consume, median)
         if pace is not None:
@@ -483,7 +487,7 @@ def _serial_batch_assumption(consume: Consume) -> str:
 
 
 def _pace_from_capacity(consume: Consume) -> Pace | None:
-    """Return the pace of a consumer from the declared capacity of a replica of its service, or None."""
+    """Return a consumer's throughput as its share of a replica's declared capacity, or None."""
     service = consume.consumer
     if is_function(service) and stated(service.spec, "capacity.per_replica") is None:
         return None  # its service time is that of a run, which may take a batch
@@ -493,7 +497,7 @@ def _pace_from_capacity(consume: Consume) -> Pace | None:
 
 
 def _pace_from_service_time(consume: Consume) -> Pace | None:
-    """Return the pace of a consumer from the time that its service declares, else from the time of its calls."""
+    """Return a consumer's throughput from the declared service time, or otherwise from its calls' latency."""
     service = consume.consumer
     if not is_function(service):
         return _pace_from_time(consume, stated(service.spec, "capacity.service_time") or _time_of_calls(consume))
@@ -553,7 +557,7 @@ class CatchUp:
         return self.backlog / (self.rate - self.arriving)
 
     def later_than(self, limit: float) -> float:
-        """Return for how many seconds messages arrive that then wait longer than `limit` seconds."""
+        """Return the length in seconds of the period whose messages wait longer than `limit` seconds."""
         return max(0.0, self.outage - limit) / (1 - self.arriving / self.rate)
 
     def rate_for(self, time: float) -> float:

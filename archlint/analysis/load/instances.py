@@ -53,6 +53,7 @@ class Scale:
         if self.is_fixed:
             return self.least
         at_full_use = self._instances_for(load, rate_of_one)
+        # If even fully utilised instances reach the maximum, so does any lower target.
         if self.target is None:
             return at_full_use if at_full_use == self.most else None
         return self._instances_for(load, rate_of_one * self.target)
@@ -273,7 +274,7 @@ def longest_in_queue(service: Component) -> float:
 
 
 def copies_read(consume: Consume) -> int:
-    """Return how often the service gets each message, at least: once per instance in a broadcast, else once."""
+    """Return the minimum deliveries of each message to the service: one per instance in a broadcast, otherwise 1."""
     if not consume.spec.broadcast:
         return 1
     replicas = greatest(consume.consumer)
@@ -335,6 +336,7 @@ def scheduler_locks(component: Component) -> list[Lock]:
 
 
 def _guards_data(lock: Lock) -> bool:
+    """Return whether the lock protects data, as opposed to electing the instance that runs periodic tasks."""
     if lock.spec.scope == "leader":
         return False
     is_taken_by_requests = (lock.spec.rate or 0.0) > 1  # no scheduler starts a task more than once a second

@@ -88,7 +88,7 @@ class Key:
 
     @property
     def count(self) -> float | None:
-        """Return the number of different keys: the values times their split. None if unset."""
+        """Return the number of distinct keys (cardinality x split), or None if the cardinality isn't set."""
         return self.values * self.split.value if self.values else None
 
     @property
@@ -107,7 +107,7 @@ class Key:
 
     @property
     def begins_with_rising_part(self) -> bool:
-        """Return whether the first part is the one that rises: a time, or else an ID that no time follows."""
+        """Return whether the first part is the one that would increase: a time, or an ID in a key with no time."""
         if not self.parts or self.parts[0].is_time:
             return True
         return self.parts[0].kind == "id" and not any(part.is_time for part in self.parts)
@@ -130,7 +130,10 @@ class Key:
         return None
 
     def after_split(self, share: EffectiveValue, stated_by: str) -> HotKey:
-        """Return the hot key whose value has this share before the split."""
+        """Return the hot key for a value's `share` of the load, divided by the key's `split`.
+
+        `stated_by` is the field that the share comes from.
+        """
         shortfalls = tuple(believed.shortfall for believed in (share, self.split) if believed.shortfall is not None)
         of_part = share.value / self.split.value
         return HotKey(of_part, self.field, stated_by, self.split.value, shortfalls, stated_share=of_part)
@@ -195,6 +198,7 @@ def _build_key(component: Component, field: str, written: PartitionKeySpec | str
 
 
 def _is_in_order(component: Component, is_hashed: bool | None) -> bool:
+    """Return whether a datastore keeps its keys sorted. If `hashed` isn't set, its technology decides."""
     if is_hashed is None:
         return isinstance(component, Datastore) and _keeps_keys_in_order(component)
     return not is_hashed and isinstance(component, Datastore)

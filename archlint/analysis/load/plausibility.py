@@ -51,7 +51,7 @@ class GrowingKey(NamedTuple):
 class KeyOfMessages(NamedTuple):
     """The declared `share` of a key's hottest value, to compare with its share `in_topic` upstream.
 
-    The messages of the topic cause the part `of_writes` of them.
+    `of_writes` is the share of this component's writes that the topic's messages cause.
     """
 
     share: float
@@ -226,6 +226,7 @@ def states_order(spec: object) -> bool:
 def _possible_share(key: HottestShare) -> EffectiveValue:
     """Return the hottest value's share, raised if it is implausibly low for the key's cardinality or Zipf exponent."""
     written = format_quantity(key.share, "fraction")
+    # An even distribution has share x values = 1, and the hottest value can't have less.
     if key.by_zipf is not None and key.share < ZIPF_FIT * key.by_zipf and key.share * (key.values or 0) >= ROUNDING:
         least = format_quantity(key.by_zipf, "fraction")
         return EffectiveValue(key.by_zipf, gaps.BELOW_ZIPF.shortfall(stated=written, least=least))
@@ -269,6 +270,7 @@ def _parts_of_key(split: Split) -> EffectiveValue:
 
 
 def _parts_at_work(topic: Partitions) -> EffectiveValue:
+    """Return how many partitions are processed in parallel, which the consumer count caps."""
     if not topic.consumers or topic.consumers >= topic.partitions:
         return EffectiveValue(topic.partitions)
     shortfall = gaps.FEWER_CONSUMERS.shortfall(consumers=f"{topic.consumers:,}", partitions=f"{topic.partitions:,}")
@@ -276,11 +278,12 @@ def _parts_at_work(topic: Partitions) -> EffectiveValue:
 
 
 def _share_of_busiest(group: Assignment) -> EffectiveValue:
-    most = math.ceil(group.partitions / group.consumers)
-    if most == 1 or not group.partitions % group.consumers:
-        return EffectiveValue(most / group.partitions)
-    counts = {"consumers": f"{group.consumers:,}", "partitions": f"{group.partitions:,}", "most": f"{most:,}"}
-    return EffectiveValue(most / group.partitions, gaps.UNEVEN_CONSUMERS.shortfall(**counts))
+    """Return the busiest consumer's share of messages, with a shortfall if partitions don't divide evenly."""
+    max_assigned = math.ceil(group.partitions / group.consumers)
+    if max_assigned == 1 or not group.partitions % group.consumers:
+        return EffectiveValue(max_assigned / group.partitions)
+    counts = {"consumers": f"{group.consumers:,}", "partitions": f"{group.partitions:,}", "most": f"{max_assigned:,}"}
+    return EffectiveValue(max_assigned / group.partitions, gaps.UNEVEN_CONSUMERS.shortfall(**counts))
 
 
 def _consumers_at_work(group: MoreConsumers) -> EffectiveValue:

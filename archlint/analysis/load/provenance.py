@@ -24,9 +24,9 @@ def was_measured(element: Element, field: str) -> bool:
 
 
 def is_typed(element: Element, field: str) -> bool:
-    """Return whether the manifest declares the field without an origin, so that a person has typed it."""
+    """Return whether the field was written by hand: it is in the manifest, with no recorded origin."""
     path = (*element.path, *field.split("."))
-    # The spec cannot tell, because it also has the defaults of the language.
+    # Read the raw document, because the spec has default values filled in.
     return value_at(element.system.document.data, path) is not ABSENT and path not in _origins(element.system)
 
 

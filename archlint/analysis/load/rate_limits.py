@@ -44,7 +44,7 @@ def is_per_instance(component: Component) -> bool:
 
 
 def limiters(component: Component) -> int | None:
-    """Return how many separate limiters each admit the declared rate, or None if per client, or unknown."""
+    """Return how many limiters each admit the declared rate. Return None for a per-client limit or unknown count."""
     per = counted_by(component)
     if per in _PER_WHOLE or (isinstance(component, External) and per in OF_US):
         return 1

@@ -69,18 +69,21 @@ def best_case_of(service: Service) -> Model:
         return Model(law, Fit(law, rate / law.capacity(size), size, 0.0))
     if len(rates) != 2 or not all(rates.values()) or stated(service.spec, "capacity.usl") is not None:
         return model_of(service)
-    few, many = sorted(rates)
+    fewer_replicas, more_replicas = sorted(rates)
     # By Amdahl's law N / rate(N) is a straight line: (1 + alpha (N - 1)) / rate of one.
-    slope = (many / rates[many] - few / rates[few]) / (many - few)
-    time_of_one = few / rates[few] - slope * (few - 1)
+    slope = (more_replicas / rates[more_replicas] - fewer_replicas / rates[fewer_replicas]) / (
+        more_replicas - fewer_replicas
+    )
+    time_of_one = fewer_replicas / rates[fewer_replicas] - slope * (fewer_replicas - 1)
+    # The contention coefficient, slope / time_of_one, must be between 0 and 1.
     if not 0 <= slope <= time_of_one:
         return model_of(service)
     law = Usl(slope / time_of_one, 0.0)
-    return Model(law, Fit(law, 1 / time_of_one, many, 0.0))
+    return Model(law, Fit(law, 1 / time_of_one, more_replicas, 0.0))
 
 
 def measured_fall(service: Service, instances: int) -> tuple[tuple[int, float], tuple[int, float]] | None:
-    """Return the best load test and the largest one up to `instances`, if that served clearly less, or None.
+    """Return the best and the largest load test up to `instances` replicas if throughput clearly fell, else None.
 
     Each test is a pair of replicas and rate.
     """

@@ -41,7 +41,7 @@ def background_time(subject: Subject) -> Found:
 
 
 def shutdown_time(subject: Subject) -> Found:
-    """Yield the seconds that the service needs after the stop signal, unless it declares how long it gets."""
+    """Yield the seconds that the service needs after the stop signal, unless it sets `deploy.drain`."""
     service = subject.component
     if not isinstance(service, Service) or stated(service.spec, "deploy.drain") is not None:
         return  # OPS096 compares the two

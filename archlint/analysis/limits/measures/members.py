@@ -52,7 +52,11 @@ from archlint.system.elements import (
 
 
 def voters(subject: Subject) -> Found:
-    """Yield the number of members that vote in one group of a store or broker."""
+    """Yield the number of voting members in one consensus group of a datastore or broker.
+
+    If it isn't declared, a datastore's count comes from its member list, its nodes per shard, etcd's `initial-cluster`
+    or its replication factor, in that order.
+    """
     component = subject.component
     count = stated(component.spec, "replication.voters")
     field = "replication.voters"
@@ -100,14 +104,14 @@ def replicas_per_shard(subject: Subject) -> Found:
     if isinstance(store, Cache) and mode_of(store) == "cluster" and stated(store.spec, "shards") is None:
         yield Unknown("shards")  # the nodes of a cluster are seldom one shard
         return
-    copies = sum(1 for edge in store.incoming if edge.kind == "replica_of")
+    read_replicas = sum(1 for edge in store.incoming if edge.kind == "replica_of")
     standbys = max(0, math.ceil(nodes.value / shards_of(subject)) - 1) if isinstance(nodes, Known) else 0
-    if isinstance(nodes, Unknown) and not copies:
+    if isinstance(nodes, Unknown) and not read_replicas:
         yield nodes
         return
     yield Figure(
-        standbys + copies, store, "nodes", "replicas_per_shard",
-        terms=(Term("standbys", standbys), Term("copies", copies)), formula="nodes / shards - 1 + read replicas",
+        standbys + read_replicas, store, "nodes", "replicas_per_shard",
+        terms=(Term("standbys", standbys), Term("copies", read_replicas)), formula="nodes / shards - 1 + read replicas",
         missing=nodes.fields if isinstance(nodes, Unknown) else (),
     )  # fmt: skip
 
@@ -207,14 +211,18 @@ def member_round_trip(subject: Subject) -> Found:
     zones = stated(store.spec, "zones")
     if topology is None or not topology.regions or zones is None or zones == NONE:
         return
-    regions = {zone: region for region, spec in topology.regions.items() for zone in (spec.zones or (region,))}
-    links = {frozenset(link.between): link.rtt for link in topology.links or ()}
+    region_of_zone = {zone: region for region, spec in topology.regions.items() for zone in (spec.zones or (region,))}
+    round_trips = {frozenset(link.between): link.rtt for link in topology.links or ()}
     pairs = [
         (first, second)
         for first, second in combinations(zones, 2)
-        if first in regions and second in regions and regions[first] != regions[second]
+        if first in region_of_zone and second in region_of_zone and region_of_zone[first] != region_of_zone[second]
     ]
-    times = [links.get(frozenset(pair)) or links.get(frozenset(regions[zone] for zone in pair)) for pair in pairs]
+    # A link between the two zones takes precedence over one between their regions.
+    times = [
+        round_trips.get(frozenset(pair)) or round_trips.get(frozenset(region_of_zone[zone] for zone in pair))
+        for pair in pairs
+    ]
     known = [time for time in times if time is not None]
     if known:
         yield Figure(
@@ -230,15 +238,15 @@ def replication_clients(subject: Subject) -> Found:
     store = subject.component
     nodes = greatest(subject.component)
     readers = change_readers(subject)
-    copies = sum(1 for edge in store.incoming if edge.kind == "replica_of")
+    read_replicas = sum(1 for edge in store.incoming if edge.kind == "replica_of")
     standbys = max(0, math.ceil(nodes.value / shards_of(subject)) - 1) if isinstance(nodes, Known) else 0
-    total = standbys + copies + len(readers)
+    total = standbys + read_replicas + len(readers)
     if isinstance(nodes, Unknown) and not total:
         yield nodes
         return
     yield Figure(
         total, store, None, "replication_clients",
-        terms=(Term("standbys", standbys + copies), Term("change-data readers", len(readers))),
+        terms=(Term("standbys", standbys + read_replicas), Term("change-data readers", len(readers))),
         formula="nodes per shard - 1 + read replicas + CDC readers",
         missing=nodes.fields if isinstance(nodes, Unknown) else (),
     )  # fmt: skip

@@ -18,7 +18,7 @@ _DAYS_OF_A_MONTH = 30
 
 
 def _per_day(subject: Subject, things: str, mean: Known[float] | Unknown, at_peak: Found) -> Found:
-    """Yield the count of an average day; where no mean is known, that of a day at peak."""
+    """Yield the daily count of `things` at the mean rate, or at the peak rate if the mean is unknown."""
     if isinstance(mean, Known):
         yield Figure(mean.value * DAY, subject.component, None, "per_day", formula=f"mean {things} x 24h")
         return

@@ -151,7 +151,7 @@ def _relation_of_total(largest: Figure, total: float) -> Relation | None:
 
 
 def _executions_on(subject: Subject) -> Found:
-    """Yield the executions at once of a function, and of each service that runs on it and names another technology."""
+    """Yield a function platform's concurrent executions, and those of hosted services with another technology."""
     guests = [guest for guest in _workloads_on(subject.component) if not runs(guest, subject.technology.slug)]
     for service in (subject.component, *guests):
         if isinstance(service, Service):

@@ -135,9 +135,9 @@ def execution_time(subject: Subject) -> Found:
     consumes = component.consumes if isinstance(component, Caller) else []
     for consume in consumes:
         yield batch_time(consume)
-    if answers := slow_answers(component):
-        missing = missing_if(not covers_p99(answers[0][1]), "latency.p99")
-        for time, field in answers:
+    if latencies := slow_answers(component):
+        missing = missing_if(not covers_p99(latencies[0][1]), "latency.p99")
+        for time, field in latencies:
             yield Figure(time, component, field, "latency", missing=missing, relation=Relation(unit="s"))
     elif not consumes:
         # LIM180 compares the calls that have a timeout.
@@ -205,6 +205,7 @@ def used_memory(component: Component) -> Figure | None:
     per_request = stated(component.spec, "memory.per_request") or 0.0
     if not base and not per_request:
         return None
+    # Point the fix at the larger of the two fields.
     field, rest = ("memory.per_request", base) if per_request > base else ("memory.working_set", per_request)
     return Figure(base + per_request, component, field, "memory_use", relation=Relation(rest=rest, unit="B"))
 
@@ -224,13 +225,13 @@ def memory_share(subject: Subject) -> Found:
     if working_set is None or not limit:
         yield Unknown(*missing_if(working_set is None, "memory.working_set"), *missing_if(not limit, "memory.limit"))
         return
-    requests = per_request * concurrency if per_request is not None and concurrency is not None else 0.0
+    request_bytes = per_request * concurrency if per_request is not None and concurrency is not None else 0.0
     yield Figure(
-        (working_set + requests) / limit, component, "memory.limit",
+        (working_set + request_bytes) / limit, component, "memory.limit",
         "memory_share",
-        terms=(Term("working set", working_set, "B"), Term("requests", requests, "B"), Term("memory", limit, "B")),
+        terms=(Term("working set", working_set, "B"), Term("requests", request_bytes, "B"), Term("memory", limit, "B")),
         formula="(working set + per request x concurrency) / limit",
-        relation=Relation(factor=working_set + requests, inverse=True, unit="B"),
+        relation=Relation(factor=working_set + request_bytes, inverse=True, unit="B"),
     )  # fmt: skip
 
 

@@ -201,7 +201,7 @@ def store_request_rate(subject: Subject) -> Found:
 
 
 def hottest_key_rate(subject: Subject) -> Found:
-    """Yield the requests per second of one record or entry: as a cache declares them, or by the share of its key."""
+    """Yield the hottest record's requests per second, from a cache's `hottest_key` or `zipf`, or the key's share."""
     store = subject.component
     is_stated = stated(store.spec, "hottest_key") is not None
     # A near cache or key splitting changes the distribution, so the readers' one no longer applies.
@@ -234,7 +234,7 @@ def key_read_rate(subject: Subject) -> Found:
 
 
 def sequential_write_rate(subject: Subject) -> Found:
-    """Yield the writes per second that go to the end of one range, because a key of the store or of an index rises."""
+    """Yield the writes per second that hit the last range because a table or index key keeps increasing."""
     for key in rising_keys(subject.component):
         for rate in _rates_of_key(write_rate(subject), BusiestUnit("range", key), "writes"):
             yield rate if isinstance(rate, Unknown) else rate._replace(field="load.writes", means="writes_to_range")
@@ -276,6 +276,7 @@ def _rate_of_busiest_shard(subject: Subject, access: Access) -> Found:
 
 
 def _with_key_share(even_shares: Found, busiest: BusiestUnit) -> Found:
+    """Yield the per-shard values annotated with the hot key's share, which more shards wouldn't reduce."""
     for measured in even_shares:
         yield measured if isinstance(measured, Unknown) else measured._replace(key_share=busiest.of_key)
 

@@ -24,7 +24,7 @@ class HeldConnection(NamedTuple):
 
 
 def held_across_calls(store: Datastore, calls: Iterable[Call]) -> tuple[HeldConnection | None, set[str]]:
-    """Return the connection that is held longest across another call, or None, and the fields missing for others."""
+    """Return the longest-held connection that spans a remote call, or None, and the fields needed to check the rest."""
     held_connections: list[HeldConnection] = []
     missing: set[str] = set()
     for call in calls:
@@ -43,6 +43,7 @@ def held_across_calls(store: Datastore, calls: Iterable[Call]) -> tuple[HeldConn
             elsewhere = _lowest_target_latency(remote_call)
             if isinstance(elsewhere, Unknown):
                 missing.update(elsewhere.fields)
+            # The hold time is long enough to cover both the queries and this remote call.
             elif not exceeds(store_time + elsewhere.value, hold):
                 held_connections.append(HeldConnection(call, remote_call, hold, store_time, elsewhere.value))
     return max(held_connections, key=lambda connection: connection.hold, default=None), missing
@@ -71,7 +72,7 @@ def _time_of_one_access(store: Datastore) -> float | None:
 
 
 def _lowest_target_latency(call: Call) -> Known[float] | Unknown:
-    """Return the latency of the call's quickest target in seconds; Unknown unless all targets state one."""
+    """Return the latency of the call's fastest target in seconds, or Unknown unless all targets declare one."""
     times = [_stated_latency(target) for target in call.targets]
     known = [time for time in times if time is not None]
     return Known(min(known)) if known and len(known) == len(times) else Unknown("services.*.latency.mean")

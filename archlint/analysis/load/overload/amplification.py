@@ -209,7 +209,7 @@ class Amplification:
         self._attempts_by_call[call, failures] = total
         return total
 
-    @once  # each layer of the storm asks
+    @once  # called again for each layer of the storm
     def factors(self, storm: Storm) -> Sequence[float]:
         """Return the attempts of each layer in a storm, outermost first. Unlimited attempts are infinity."""
         factors: list[float] = []
@@ -260,6 +260,7 @@ class Amplification:
         deadline = cap.value if isinstance(cap, Known) else math.inf
         one_try = limit.value if isinstance(limit, Known) else 0.0
         policy = call.spec.retries
+        # Get an upper bound first, assuming that every backoff is as short as the one before the second attempt.
         attempt_count = tries_within(attempt_count, one_try, total_wait(policy, 2), deadline)
         if attempt_count in (1, math.inf):
             return attempt_count
@@ -272,7 +273,7 @@ class Amplification:
         return min(attempt_count, max(1.0, float(begun)))
 
     def storm(self, call: Call) -> Storm:
-        """Return the retries that reach the call's targets while they are too slow, by the worst chain of callers."""
+        """Return the retry storm that hits the call's targets while they are slow, using the worst caller chain."""
         storm = self._storms.get(call)
         if storm is None:
             storm = self._storms[call] = self._compute_storm(call)
@@ -326,7 +327,7 @@ class Amplification:
                         queue.append(next_call)
 
     def _chains_into(self, component: Component, chains_by_component: Mapping[Component, list[_Chain]]) -> list[_Chain]:
-        """Return the chains that end at the component and multiply most for some flow; the worst first."""
+        """Return the most amplifying caller chain into the component for each flow, worst first."""
         chains: list[_Chain] = []
         for call in self._calls_to(component):
             call_attempts = self.relayed(call)
@@ -523,7 +524,7 @@ def ends_given_up_work(call: Call) -> bool:
 
 
 def longest_wait(component: Component, rate_of_one: float) -> float | None:
-    """Return the longest that a request waits in the queue of one instance, in seconds, or None if unset.
+    """Return the maximum seconds in one instance's queue, or None unless both its depth and timeout are set.
 
     This is the shorter of the queue's timeout and the time to serve a full queue.
     """

@@ -23,6 +23,7 @@ def holds_few_slots(call: Call) -> bool:
     """Return whether the call's pool or bulkhead leaves most of the caller's workers free when the target is slow."""
     workers = stated(call.caller.spec, "capacity.concurrency")
     pool = present(call.spec.pool)
+    # This bound is exclusive, hence the + 1.
     harmless_limit = math.inf if workers is None else math.floor(FEW * workers) + 1
     if (
         pool is not None

@@ -46,15 +46,15 @@ def refuses_excess(component: Component) -> bool:
         return True
     limit = rate_limit(component)
     replica_rate = rate_of_one(component)
-    count = greatest(component)
-    rate = replica_rate.value if isinstance(replica_rate, Known) else math.inf
-    if limit is not None and (not isinstance(count, Known) or not limit > rate * count.value):
+    max_replicas = greatest(component)
+    rate_per_replica = replica_rate.value if isinstance(replica_rate, Known) else math.inf
+    if limit is not None and (not isinstance(max_replicas, Known) or not limit > rate_per_replica * max_replicas.value):
         return True
     on_full = stated(component.spec, "queue.on_full")
     depth = stated(component.spec, "queue.depth")
     if depth is None:
         return bool(on_full == "reject")
-    is_short = depth <= LONGEST_WAIT * rate or stated(component.spec, "queue.timeout") is not None
+    is_short = depth <= LONGEST_WAIT * rate_per_replica or stated(component.spec, "queue.timeout") is not None
     return bool(depth < math.inf and is_short and on_full != "block")
 
 
@@ -175,6 +175,7 @@ def repaired_share(call: Call, failing: float, callers: int = 3) -> float:
         attempt_count = attempts(call)
         budget = present(given(call.spec.retries).budget)
         repaired = 1 - math.pow(failing, attempt_count.value - 1 if isinstance(attempt_count, Known) else 1)
+        # The budget allows `budget / failing` retries per failed request, and the share `1 - failing` of them succeed.
         return repaired if budget is None else min(repaired, budget * (1 - failing) / failing)
     if not callers or call.caller.entered_by:
         return 0.0

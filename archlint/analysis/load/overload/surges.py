@@ -108,7 +108,7 @@ class Surges:
         return _Bursts(self.load, self._paths)
 
     def _ceiling(self, component: Component) -> float:
-        """Return the highest surge factor that the limits before a component let through.
+        """Return the highest surge factor that upstream rate limits and load shedding let through.
 
         No limit counts inside a cycle, or for a component outside the run.
         """
@@ -121,6 +121,7 @@ class Surges:
         return self._ceilings[component]
 
     def _senders_without_ceiling(self, target: Component) -> list[Component]:
+        """Return the senders whose maximum surge factor isn't cached yet, skipping edges that close a cycle."""
         senders = (edge.source for edge in request_edges(target) if edge.source not in self._ceilings)
         return [sender for sender in senders if self._paths.is_before(sender, target)]
 
@@ -131,7 +132,7 @@ class Surges:
         return min(before, *map(self._max_factor_passed_on, (edge.source, *networks)))
 
     def _max_factor_passed_on(self, caller: Component) -> float:
-        """Return the highest factor on its peak that a caller passes on, by its rate limit or load shedding."""
+        """Return the highest multiple of its peak load that gets past a caller's rate limit or load shedding."""
         limit = self._admitted(caller)
         peak = self.load.requests(caller)
         if sheds_load(caller) and (capacity := _capacity_now_and_at_most(caller, 0.0)):
@@ -208,7 +209,7 @@ class Surges:
 
 
 class _Bursts(Surges):
-    """The factors of the busiest second, which flows state as `burst`, and services as `load.burst`."""
+    """The ratios of the busiest second to the peak load, from a flow's `burst` or a service's `load.burst`."""
 
     def _stated(self, system: System, flow: Flow | None) -> float:
         """Return the flow's `burst` divided by its peak, or 1 if one of them isn't set."""
@@ -219,7 +220,7 @@ class _Bursts(Surges):
         return min(map(admitted_in_a_second, components))
 
     def _incoming_factor(self, component: Component) -> float:
-        """Return the burst factor of a store or topic: from the flows, or as the services before it state."""
+        """Return the component's burst factor from its flows or its upstream services, whichever is higher."""
         return max(
             self._mean_factor_of_senders(component, self._bursts_of_services), super()._incoming_factor(component)
         )
@@ -348,6 +349,7 @@ def _seconds_or_zero(value: object) -> float:
 
 def reached_by(herds: Mapping[Call, Herd], load: Load) -> Iterator[Reached]:
     """Yield each component with a known capacity that the herds reach, directly or through further calls."""
+    # Track each component's requests per second twice: without upstream rate limits, and with them.
     arriving = defaultdict[Component, float](float)
     admitted = defaultdict[Component, float](float)
     for call, herd in herds.items():

@@ -76,8 +76,10 @@ class BusiestUnit:
             return Relief(max(2, parts_needed(self.of_key, room) or 2), room, self.count)
         count = self.count
         parts = parts_needed(self.of_key, key_share_at(room, count))
+        # Splitting the key over the existing units isn't enough, so add units too.
         if parts is None or parts > count:
             count = max(count, math.ceil(2 / room))  # the other keys then take at most half of each unit
+            # Only apply the cap if that many units could carry an evenly distributed load.
             if count > most_units > 1 / room:
                 count = int(most_units)
             parts = parts_needed(self.of_key, key_share_at(room, count))

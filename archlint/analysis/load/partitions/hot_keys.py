@@ -55,6 +55,7 @@ def hot_key(component: Component, *, of_writes: bool = True) -> HotKey | None:
     hottest = max(keys, key=lambda hot: hot.share, default=None)
     if hottest is None or not hottest.assumes:
         return hottest
+    # Without the assumption, a different key may be the hottest.
     return hottest._replace(stated_share=max(hot.stated_share for hot in keys))
 
 
@@ -127,12 +128,14 @@ def _hot_keys(component: Component, of_writes: bool) -> dict[str, HotKey | None]
 def _hot_key_of_writes(key: Key, component: Component) -> HotKey | None:
     """Return the key's hottest value with its share of all writes. A sparse index gets only some of them."""
     hot = _with_skew_of_topics(place_with_most_writes(key), key, component)
-    reached = key.share_of_writes
-    if hot is None or reached is None:
+    indexed_share = key.share_of_writes
+    if hot is None or indexed_share is None:
         return hot
     # The only value of a sparse index has a known share, not a lower bound.
     stated_by = "share" if hot.stated_by == "cardinality" and not hot.is_least else hot.stated_by
-    return hot._replace(share=hot.share * reached, stated_share=hot.stated_share * reached, stated_by=stated_by)
+    return hot._replace(
+        share=hot.share * indexed_share, stated_share=hot.stated_share * indexed_share, stated_by=stated_by
+    )
 
 
 def _with_skew_of_topics(hot: HotKey | None, key: Key, component: Component) -> HotKey | None:
@@ -148,7 +151,7 @@ def _with_skew_of_topics(hot: HotKey | None, key: Key, component: Component) -> 
         in_topic = place_with_most_writes(key_of(topic))
         if in_topic is None or in_topic.is_least:
             continue
-        # A suffix in the topic does not split the key here.
+        # Compare unsplit shares, because salting the topic's key doesn't split this component's key.
         carried = KeyOfMessages(
             share=0.0 if hot is None else hot.share * hot.parts,
             name=name,
@@ -202,11 +205,11 @@ def shortfall_of_cache(store: Component, load: Load, *, of_reads: bool) -> Short
     if not caches:
         return None
     cache = max(caches, key=lambda cache: load.access_at_least(cache, access))
-    cached = sum(load.access_at_least(cache, access) for cache in caches)
+    through_caches = sum(load.access_at_least(cache, access) for cache in caches)
     direct_rates = (load.of_call_at_least(call) for call in calls_to(store) if call.reads)
     direct = sum(rate.value for rate in direct_rates if isinstance(rate, Known))
-    passing = cached / (cached + direct) if direct else 1.0
-    return believe(CacheInFront(cache.label, of_reads, passing, cache.spec.hit_ratio or 0.0)).shortfall
+    share_through_caches = through_caches / (through_caches + direct) if direct else 1.0
+    return believe(CacheInFront(cache.label, of_reads, share_through_caches, cache.spec.hit_ratio or 0.0)).shortfall
 
 
 def partitions_of(component: Component) -> int | None:
@@ -218,12 +221,12 @@ def partitions_of(component: Component) -> int | None:
     if count is None and isinstance(component, Topic) and behaves(component, "calls-partitions-shards"):
         count = stated(component.broker.spec, "shards")
     if count is None and does(component, "writes-on-every-node") and (nodes := stated(component.spec, "nodes")):
-        count = nodes // (replication_factor(component) or 1)  # a key is on that many nodes of the ring
+        count = nodes // (replication_factor(component) or 1)  # each key is stored on one node per replica
     return count if isinstance(count, int) else _shards_of_cluster(component)
 
 
 def _shards_of_cluster(cache: Component) -> int | None:
-    """Return the shards that the nodes of a cache form, if it declares a key and spreads its keys, or None."""
+    """Infer a partitioned cache's shard count from its nodes. Return None without a `partition_key` or a cluster."""
     nodes = stated(cache.spec, "nodes")
     if not isinstance(nodes, int) or stated(cache.spec, "partition_key") is None:
         return None
@@ -232,11 +235,12 @@ def _shards_of_cluster(cache: Component) -> int | None:
     if mode_of(cache) != "cluster" or not (isinstance(cache, Cache) or behaves(cache, "commits-by-partition")):
         return None
     copies = replication_factor(cache)
+    # Without a replication factor, assume one replica per primary, but keep the primaries that a cluster needs.
     return max(1, nodes // copies) if copies else max(nodes // 2, min(nodes, _FEWEST_SHARDS))
 
 
 def assumed_shards(component: Component) -> str:
-    """Return in words how many shards a cluster is assumed to have, or "" if their number is no assumption."""
+    """Return the "Assumes" text for an inferred shard count, or "" if none was assumed."""
     is_stated = stated(component.spec, "shards") or stated(component.spec, "replication.factor")
     shards = None if is_stated else _shards_of_cluster(component)
     return f"the nodes form {shards:,} shards. If not, set `shards`" if shards else ""

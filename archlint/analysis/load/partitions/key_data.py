@@ -174,6 +174,7 @@ def inflow_of_hottest(store: Component, load: Load) -> Inflow | None:
     """Return the datastore's growth rate with its hottest key value's share, or None if either is unknown."""
     key = key_of(store)
     hot = hot_value_of_writes(store)
+    # In a read-heavy datastore, `hottest` describes the reads, so assume that writes are evenly distributed.
     if hot is not None and hot.stated_by == "hottest" and _is_mostly_read(store, load):
         hot = HotKey(1 / key.count) if key.count else None
     inflow = _inflow(store, load)
@@ -201,7 +202,7 @@ def _inflow(store: Component, load: Load) -> Inflow | None:
 
 
 def retention_of(store: Component) -> float:
-    """Return the seconds after which the store deletes data, at most a year. 0 and -1 switch that off."""
+    """Return the datastore's retention in seconds, capped at a year. A setting of 0 or -1 means unlimited."""
     seconds = seconds_in(setting_for("data-retention", store)) or 0.0
     return seconds if 0 < seconds < LONGEST_GROWTH else LONGEST_GROWTH
 
@@ -231,6 +232,7 @@ def _by_share_of_load(store: Component, key: Key, load: Load) -> KeyData | None:
     share = key.hottest.value
     if (most := _most_records_of_value(store)) is not None:
         share = min(share, most / stated(store.spec, "records"))
+    # The estimate from the mean already covers an even share.
     if share <= (1 / key.values if key.values else 0.0):
         return None
     return _share_of_all(store, "load", share / key.split.value, _with_period_assumption(key, _AS_THE_LOAD))
@@ -244,6 +246,7 @@ def _mean_data_per_value(store: Component, key: Key) -> KeyData | None:
 
 
 def _share_of_all(store: Component, origin: Literal["load", "mean"], share: float, assumes: str) -> KeyData:
+    """Return this share of the datastore's bytes and records. A total that isn't set stays None."""
     size = stated(store.spec, "size")
     records = stated(store.spec, "records")
     return KeyData(origin, size and size * share, records and records * share, share, assumes)

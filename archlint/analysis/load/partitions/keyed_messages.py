@@ -32,7 +32,7 @@ class _Work(NamedTuple):
 
 
 def topics_with_key(component: Component, name: str) -> list[Topic]:
-    """Return the other topics of the run that state how a key of this name is skewed."""
+    """Return the workspace's other topics that declare a skewed or increasing key with this name."""
     topics = _skewed_topics(first_system_of(component.system)).get(without_spelling(name), [])
     return [topic for topic in topics if topic is not component]
 
@@ -47,7 +47,7 @@ def share_from_topic(component: Component, topic: Topic) -> float:
 
 @once
 def _skewed_topics(first_system: System) -> dict[str, list[Topic]]:
-    """Return the topics of the run with a share or a growth of their key, by the name of the key."""
+    """Return the workspace's topics whose key sets `hottest`, `zipf` or `grows`, by normalised key name."""
     by_key: dict[str, list[Topic]] = {}
     for topic in (topic for system in first_system.workspace.values() for topic in system.topics.values()):
         key = topic.spec.partition_key

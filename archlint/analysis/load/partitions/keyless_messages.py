@@ -50,8 +50,11 @@ def sticky_publishes(topic: Component) -> list[Publish]:
 
 
 def sticky_runs(topic: Topic, load: Load) -> list[StickyRun]:
-    """Return the run of each sticky publish for each consumer, where rate, size and pace are known."""
-    found = []
+    """Return the bursts that sticky partitioners send to one partition, per publish and consumer.
+
+    Those with an unknown rate, message size or consumer throughput are skipped.
+    """
+    bursts = []
     for publish in sticky_publishes(topic):
         rate = load.of_publish(publish)
         message_size = publish.spec.size or topic.spec.message_size
@@ -61,8 +64,8 @@ def sticky_runs(topic: Topic, load: Load) -> list[StickyRun]:
         for consume in topic.consumers:
             pace = pace_of(consume)
             if pace is not None and pace.rate:
-                found.append(StickyRun(publish, consume, messages, rate.value, pace.readings[0].rate))
-    return found
+                bursts.append(StickyRun(publish, consume, messages, rate.value, pace.readings[0].rate))
+    return bursts
 
 
 def _may_use_sticky_partitioner(producer: Component) -> bool:

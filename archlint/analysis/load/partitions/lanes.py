@@ -164,8 +164,8 @@ def _consumer_lanes(consume: Consume, topic: Topic, load: Load) -> Iterator[Lane
     """Yield a consumer's throughput limits: per ordered key if that is lower, and per partition."""
     count = active_consumers(consume)
     # The key comes first: if both limits are equal, its order is the better explanation.
-    for slowest, is_of_key in ((pace_of_key(consume), True), (pace_of(consume), False)):
-        for pace in slowest.readings if slowest is not None else ():
+    for throughput, is_of_key in ((pace_of_key(consume), True), (pace_of(consume), False)):
+        for pace in throughput.readings if throughput is not None else ():
             yield Lane(
                 what="messages",
                 access="messages",

@@ -46,7 +46,10 @@ def may_be_hashed(key: Key) -> bool:
 
 
 def _newest_value(key: Key) -> HotKey | None:
-    """Return the share of the newest value of a key that rises; None if another part spreads its writes."""
+    """Return an increasing key's newest value with its share of writes.
+
+    Return None if another part spreads the writes, or `hottest` already declares about 100%.
+    """
     all_writes = key.after_split(EffectiveValue(1.0), "grows")
     if may_be_hashed(key):
         return all_writes.resting_on(f"'{key.name}' is stored in sorted order. If not, set `hashed`", 0.0)
@@ -82,6 +85,7 @@ def _last_range(key: Key) -> HotKey:
     """Return the share of the last range, for a key of several parts whose first part rises."""
     first = key.parts[0].name
     assumes = f"the key starts with '{first}', which keeps increasing. If not, list the key's fields in order"
+    # A salt after the increasing part doesn't help, because all new keys still sort to the end.
     if key.has_salt_after_rising_part and key.split.value > 1:
         shortfall = SPLIT_AFTER_RISING_PART.shortfall(first=first)
         return HotKey(1.0, key.field, "grows", shortfalls=(shortfall,)).resting_on(assumes, 0.0)

@@ -36,7 +36,7 @@ class CoincidingPeaks:
         return self._terms or self._map.collect()
 
     def certain(self, component: Component, part: str = "total") -> float:
-        """Return the load that surely arrives at the component: the highest single peak, or the sum of the means."""
+        """Return the load that arrives even if no peaks coincide: the highest peak, or all means if that is more."""
         highest, means = 0.0, 0.0
         for node, factor in self._requests_per_upstream_request((component, part)).items():
             for peak, mean in self._origins(node, is_target=node == (component, part)):
@@ -56,6 +56,7 @@ class CoincidingPeaks:
             node = stack.pop()
             if node in sources:
                 continue
+            # A declared peak overrides everything upstream of it, so the search stops there.
             sources[node] = [] if node != target and _stated_peak(node) is not None else list(self._inflows(node))
             for source, _ in sources[node]:
                 graph.add_edge(node, source)

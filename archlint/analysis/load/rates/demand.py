@@ -51,7 +51,7 @@ class DemandedLoad(KnownLoad):
         self._states_means = assumed._states_means
 
     def behind_hidden(self) -> Iterable[Component]:
-        """Return the components that a hidden load reaches."""
+        """Return the components whose rate limit or declared load hides load, and everything downstream."""
         hiding = (component for component, loads in self._hidden.items() if loads)
         return postorder(hiding, lambda source: self._assumed.downstream.get(source, ()))
 
@@ -71,7 +71,7 @@ class DemandedLoad(KnownLoad):
         return self._assumed.mean_equations.solve(self._handle_on_average)
 
     def _hidden_rate(self, component: Component, field: str) -> float | None:
-        """Return the rate that counts in place of the one that a field declares, or None."""
+        """Return the higher rate that overrides a declared field, or None if it is unset or plausible."""
         if stated(component.spec, field) is None:
             return None
         return next((load.rate for load in self._hidden.get(component, ()) if load.field == field), None)
@@ -87,6 +87,7 @@ class DemandedLoad(KnownLoad):
         return max(peak, sum(self._stated(component, field) or 0.0 for field in load_fields(component)))
 
     def _handle(self, component: Component, arriving: Amount) -> Amount:
+        """Return the peak load that the component handles, ignoring its rate limit unless it only consumes."""
         if isinstance(component, STORES):
             return self._handled_by_store(component, arriving)
         if (peak := self._stated_peak(component)) is not None:
@@ -145,7 +146,7 @@ class LoadProtections:
 
     @cached_property
     def _before_partitions(self) -> dict[Component, None]:
-        """Return the protected components that have partitions, or whose load reaches some."""
+        """Return the components with a `load` or `rate_limit` that are partitioned or upstream of one that is."""
         upstream = self._assumed.peak_equations.upstream_of(filter(has_partitions, self._components))
         return dict.fromkeys(filter(_may_lower_load, upstream))
 
@@ -181,7 +182,7 @@ def _hidden_loads(component: Component, load: Load, peaks: CoincidingPeaks) -> I
 def _protections(
     component: Component, load: Load, peaks: CoincidingPeaks
 ) -> Iterator[tuple[str, RateLimit | StatedLoad]]:
-    """Yield the fields by which the component lowers its load, each with what is definitely sent to it."""
+    """Yield the component's rate limit and declared loads by field, each with the load known to be sent to it."""
     if _lets_messages_wait(component, load):
         return
     arriving = load.solution.arriving[component]

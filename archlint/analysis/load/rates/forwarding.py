@@ -46,7 +46,7 @@ class Forward(NamedTuple):
 
 
 def find_forwards(systems: Mapping[str, System]) -> Iterator[Forward]:
-    """Yield each assumed link into a component that does not state that load."""
+    """Yield each assumed link whose target doesn't declare its own peak load or writes."""
     for system in systems.values():
         for source in system.components.values():
             for link in assumed_links_from(source):

@@ -119,6 +119,7 @@ class AssumedTraffic(TrafficMap):
         return traffic
 
     def _add(self, item: Call | Publish, traffic: Traffic, split: float, access: str | None) -> None:
+        """Add the item's load. A periodic call that is also assumed to run per request gets a second term."""
         super()._add(item, traffic, split, access)
         if isinstance(item, Call) and item in self._for_each_message and item.is_periodic:
             traffic.inflows.append(Inflow(item.owner, calls_per_request(item.spec) / split, access))
@@ -245,7 +246,7 @@ class KnownLoad(AssumedLoad, LowerBoundLoad):
         return [forward for forward in reaching if forward.paced_transactions or self.at_least(forward.source)]
 
     def frequent_before(self, components: Iterable[Component]) -> list[Call]:
-        """Return the calls that count with the higher of two rates, and whose load reaches any of the components."""
+        """Return the upstream calls assumed to run per message or request, instead of only per batch or timer."""
         upstream = set(self._upstream(components))
         calls = (call for call in self.for_each_message if isinstance(self.of_call(call), Known))
         return [call for call in calls if not upstream.isdisjoint(_receivers(call))]

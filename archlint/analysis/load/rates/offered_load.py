@@ -141,7 +141,7 @@ class Load:
         return self.without_access(store) / float(max(reads, stated(store.spec, "capacity.writes") or 0.0))
 
     def without_access(self, store: Component) -> float:
-        """Return the known requests per second to a store that may read or write; 0 if the store declares its load."""
+        """Return the known requests per second with no `access`, or 0 if the datastore declares its own `load`."""
         if stated(store.spec, "load") is not None:
             return 0.0
         with_access = sum(self.access_at_least(store, part) for part in ("reads", "writes"))
@@ -292,11 +292,12 @@ class Load:
     @property
     def open_links(self) -> Mapping[Call | Publish, Iterable[Link]]:
         """Return, for each flow-specific call or publish, the upstream links where the flow's share is assumed."""
+        # Accessing `terms` collects the traffic, which fills `open_links` as a side effect.
         return self._map.open_links if self.terms else {}
 
     @property
     def stated_terms(self) -> Mapping[Component, Traffic] | None:
-        """Return the terms if they rest on no default, or else None."""
+        """Return the peak load terms, or None if this load includes assumed defaults."""
         # Subclasses of `TrafficMap` add assumptions, so compare the exact type.
         return self.terms if type(self._map) is TrafficMap else None
 
@@ -352,7 +353,7 @@ class Load:
 
 
 def load_of(systems: Mapping[str, System]) -> Load:
-    """Return the load of the systems. Checks that run together share that of a whole workspace."""
+    """Return the systems' load. For a whole workspace, it is cached and shared between checks."""
     first_system = next(iter(systems.values()), None)
     if first_system is None or first_system.workspace is not systems:
         return Load(systems)

@@ -54,7 +54,7 @@ def is_started_by_requests(owner: Component) -> bool:
 
 
 def is_for_requests_alone(call: Call) -> bool:
-    """Return whether any request of a service may make the call, and nothing else does: no timer and no message."""
+    """Return whether only a service's requests trigger the call, with no `in`, timer, fixed rate or messages."""
     caller = call.caller
     spec = call.spec
     if restriction_of(call) or caller.consumes or spec.phase != "runtime":
@@ -87,7 +87,10 @@ def stated_or_default_per_request(item: Call | Publish) -> float | None:
 
 
 def count_of_named_work(item: Call | Publish) -> float | None:
-    """Return share x per_request. If neither is set, return 1 if the item names the work it is for, or None."""
+    """Return share x per_request. If neither is set, return 1 for an item tied to specific work, otherwise None.
+
+    Specific work is an operation, flow or topic.
+    """
     count = stated_per_request(item.spec)
     return 1.0 if count is None and item.made_for else count
 

@@ -149,9 +149,9 @@ def solve_sums(terms: Terms[N]) -> dict[N, RunningSum]:
     """Solve node = constants + sum(factor x source) for nodes of any type, and return each node's value."""
     # The solver only compares its components, so it takes any node in their place.
     traffic = {cast(Component, node): Traffic([(0.0, None)]) for node in terms}
-    for arriving, of_node in zip(traffic.values(), terms.values(), strict=True):
-        arriving.constant += ((factor, None) for source, factor in of_node if source is None)
-        arriving.inflows += (Inflow(cast(Component, source), factor, None) for source, factor in of_node if source)
+    for arriving, node_terms in zip(traffic.values(), terms.values(), strict=True):
+        arriving.constant += ((factor, None) for source, factor in node_terms if source is None)
+        arriving.inflows += (Inflow(cast(Component, source), factor, None) for source, factor in node_terms if source)
     solved = solve(traffic, lambda _, arriving: arriving, lambda _: False).arriving
     return {node: solved[cast(Component, node)].total for node in terms}
 
@@ -281,7 +281,7 @@ class Propagation:
         """Return the part of the source's handled load that the inflow takes a share of."""
         source = inflow.source
         handled = self.amounts.get(source) or self._stated.get(source)
-        # A source that is not solved yet states its load, so what arrives at it does not matter.
+        # A source can only be unsolved here if it declares its load, so its incoming load doesn't matter.
         if handled is None:
             handled = self._stated[source] = self.handled(source, NOTHING)
         return handled.part(inflow.part)

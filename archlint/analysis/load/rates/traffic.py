@@ -89,7 +89,7 @@ class TrafficMap:
         return dict(traffic)
 
     def reread(self, traffic: Traffic) -> Traffic:
-        """Return collected terms with the rates that their senders have now, at another multiple or in a surge."""
+        """Return a copy of the terms with each constant rate recomputed, for a scaled load or a surge."""
         rates = (None if sender is None else self._rate_of(sender) for sender in traffic.senders)
         constant = [(rate, access) for rate, (_, access) in zip(rates, traffic.constant, strict=True)]
         return Traffic(constant, traffic.inflows, traffic.senders)
@@ -203,7 +203,7 @@ class TrafficMap:
         return sum(rates) * (self.per_request(item) or 0.0)
 
     def _entering_rate(self, entry: Component) -> float:
-        """Return the requests per second that an entry works on: as it declares, or else those of its flows."""
+        """Return the requests per second that an entry serves, from its declared load or otherwise its flows."""
         rate = stated(entry.spec, "load.mean" if self.on_average else "load.peak")
         if rate is None:
             rate = sum(self._of_flow(flow) or 0.0 for flow in entry.entered_by)
@@ -216,8 +216,9 @@ class TrafficMap:
             return []
         if restriction_of(item) and causes_of(item).consumes:
             return self._for_named_topics(item, service)
-        # A load that the service states includes its messages.
+        # A service's declared load already includes its messages.
         states_load = stated(service.spec, "load.peak") is not None or (self.on_average and service.spec.load)
+        # A pure consumer's load is already its messages, so only calls that may be batched need extra terms.
         if not gets_requests(service):
             if not self.may_be_for_batch(item):
                 return []
@@ -249,7 +250,7 @@ class TrafficMap:
                 yield Inflow(topic, None, None)
 
     def may_be_for_batch(self, item: Call | Publish) -> bool:
-        """Return whether it is not known if the item is made for each message, or once for a batch of them."""
+        """Return whether the manifest leaves open if the item runs per message or once per batch."""
         return isinstance(item, Call) and bool(item.caller.consumes) and may_be_for_batch(item)
 
     def per_request(self, item: Call | Publish) -> float | None:
@@ -275,7 +276,7 @@ class TrafficMap:
                         traffic[network].add_constant(self._of_flow(flow), None, Sender(flow))
 
     def _callers_represent_flows(self, entry: Component) -> bool:
-        """Return whether the calls to an entry are the requests of its flows, which state no rate."""
+        """Return whether the calls to an entry already account for its flows, when those have no rate."""
         calls = entry.incoming_calls
         if not calls or any(map(is_rate_of_clients, calls)):
             return True
@@ -328,15 +329,15 @@ class TrafficMap:
         flows = self._flows_of(item)
         if flows is None:
             return None
-        pairs = [(self._of_flow(flow), self.visits(flow, item)) for flow in flows]
-        rates = [rate * visits.value for rate, visits in pairs if rate is not None and visits.complete]
+        rates_and_visits = [(self._of_flow(flow), self.visits(flow, item)) for flow in flows]
+        rates = [rate * visits.value for rate, visits in rates_and_visits if rate is not None and visits.complete]
         factor = self.per_request(item)
-        if factor is None or len(rates) < len(flows) or not any(visits.value for _, visits in pairs):
+        if factor is None or len(rates) < len(flows) or not any(visits.value for _, visits in rates_and_visits):
             return Unknown("rate" if isinstance(item, Publish) else "share")
         return Known(sum(rates) * factor, "derived")
 
     def own_rate(self, item: Call | Publish) -> Known[float] | Unknown | None:
-        """Return the rate that a call or publish declares, or that its timer or job gives it; None if requests do."""
+        """Return the rate from the item's own fields, timer or job schedule, or None if requests drive it."""
         periodic = periodic_rate(item)
         if self.on_average and isinstance(item, Publish) and item.spec.mean is not None:
             return Known(float(item.spec.mean))
@@ -409,6 +410,7 @@ class TrafficMap:
         return total
 
     def _visits_of_unit(self, flow: Flow, unit: Unit) -> tuple[RunningSum, list[Link]]:
+        """Return how often one request of the flow reaches the unit, and the links that need a default."""
         if unit == Unit(given(flow.entry)):
             return RunningSum(self.serving(unit.component)), []
         if (flow, unit) not in self._visits:
@@ -462,7 +464,7 @@ def _add_logical_store(store: Component, of_store: Traffic, of_server: Traffic) 
 def _accesses_passed_by_pooler(call: Call) -> tuple[str, ...]:
     """Return (READ, WRITE) if the caller is a pooler that passes on its callers' reads and writes; else ().
 
-    This is for a pooler that is declared as a service, if all its callers state their access.
+    This is for a pooler that is declared as a service, and whose callers all set `access`.
     """
     pooler = call.caller
     if len(pooler.calls) > 1 or not isinstance(pooler, Service) or pooler.spec.technology is None:

@@ -60,10 +60,10 @@ def peak_for_consumer(topic: Topic, load: Load, lag: float | None) -> float:
     runs = _runs_into(topic)
     if not runs:
         return peak
-    means = (periodic_rate(publish) for publish in topic.publishers if run_of(publish) is not None)
-    lasting = max(0.0, peak - sum(run.rate for run in runs))
-    lasting += sum(mean.value for mean in means if isinstance(mean, Known))
-    return lasting if lag is None else max(lasting, rate_within_lag(topic, load, lag))
+    job_means = (periodic_rate(publish) for publish in topic.publishers if run_of(publish) is not None)
+    sustained = max(0.0, peak - sum(run.rate for run in runs))
+    sustained += sum(mean.value for mean in job_means if isinstance(mean, Known))
+    return sustained if lag is None else max(sustained, rate_within_lag(topic, load, lag))
 
 
 @once

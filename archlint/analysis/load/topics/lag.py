@@ -48,7 +48,7 @@ def _objectives_of_workspace(first_system: System) -> Objectives:
 
 
 def _own_lag(consume: Consume) -> AllowedLag | None:
-    """Return the consume's `max_lag`, else that of a projection which it fills, else its service's `completion`."""
+    """Return the first that is set: the entry's `max_lag`, its projection's, or its service's `slo.completion`."""
     if consume.spec.max_lag is not None:
         return AllowedLag(float(consume.spec.max_lag), consume, "max_lag")
     written_names = {target.name for call in calls_of_message(consume) for target in call.targets if call.writes}
