@@ -39,7 +39,7 @@ class Setting:
         return re.search(f"(?<![^._])({pattern})(?![^._])", self.path) is not None
 
     def bears_on(self, keys: Sequence[str]) -> bool:
-        """Return whether the setting can decide the manifest field with these keys."""
+        """Return whether the setting may affect the manifest field at the path `keys`."""
         # A probe has a timeout and retries of its own.
         if self.has_word(_related_words((_PROBE_FIELD,))):
             return keys[0] == _PROBE_FIELD
@@ -145,6 +145,7 @@ def _mentions(text: str, names: set[str]) -> bool:
 
 
 def _related_words(keys: Sequence[str]) -> str:
+    """Return a regex for the setting names related to a manifest field, by its longest prefix in the table."""
     patterns = _patterns_by_field()
     fields = (".".join(keys[:length]) for length in range(len(keys), 0, -1))
     return next((patterns[name] for name in fields if name in patterns), re.escape(path_of(keys[:1])))

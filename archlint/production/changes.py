@@ -69,6 +69,7 @@ class Revisions:
             """
             return lambda item: key(workload) if (workload := workloads.get(id(item))) and workload.image else None
 
+        # Go from the strongest evidence to the weakest. Each step only sees the objects that are still unpaired.
         pairing = _Pairing(self.before.in_all_clusters(), self.after.in_all_clusters())
         pairing.pair(lambda item: (item.address, item.target.cluster))
         pairing.pair_in_order(lambda item: item.address)
@@ -246,7 +247,7 @@ class Revisions:
             return False
         files = (old.file.name, *old.target.roots) if isinstance(old, Object) else (old.origin.file.name,)
         is_set_aside = _is_set_aside_only_by(files, self.after, self.before)
-        is_of_terraform = old.address.format == TERRAFORM  # its folders may be read in part, and say which
+        is_of_terraform = old.address.format == TERRAFORM  # `hides` already covers partly read folders
         return self.after.hides(self.moved(old.address)) or (is_set_aside and not is_of_terraform)
 
     def _keeps_stand_in(self, old: Address) -> bool:
@@ -397,7 +398,7 @@ def _paired_only(changes: Sequence[Change[T]]) -> list[tuple[T, T]]:
 
 
 def _is_set_aside_only_by(files: Collection[str], side: Production, other: Production) -> bool:
-    """Return whether `side` sets one of the files aside, and `other` does not."""
+    """Return whether revision `side` excludes one of the files from production, but revision `other` doesn't."""
     paths = side.aside - other.aside if files else ()
     return any(path == "." or f"{file}/".startswith(f"{path}/") for path in paths for file in files)
 

@@ -202,6 +202,7 @@ class Settings(NamedTuple):
                     after = after._replace(changes={**after.changes, constraint.required.key: correction.value})
 
     def _needs_companion(self, constraint: Constraint) -> bool:
+        """Return whether the fix's changes break the constraint, so that another setting must change too."""
         required = constraint.required
         undoes_fix = required.key in self.changes and required.operator != "%"
         if undoes_fix or self.changes.keys().isdisjoint(constraint.keys) or not self.applies(constraint):

@@ -150,6 +150,7 @@ class Move:
             return address
         if self.new.type:
             return replace(self.new, key=new_key)
+        # A whole module moves, so replace its prefix and keep everything inside it.
         *outer, (call, _) = self.new.modules
         return replace(address, modules=(*outer, (call, new_key), *address.modules[depth:]))
 

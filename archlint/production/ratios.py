@@ -66,9 +66,14 @@ def _hours_apart(schedule: str) -> float | None:
     if len(fields) != 5:
         return _PERIODS.get(schedule)
     _, hour, day, month, weekday = fields
-    for field, unit, cycle in ((month, 720, 8760), (day, 24, 720), (weekday, 24, 168), (hour, 1, 24)):
+    for field, hours_per_step, hours_per_cycle in (
+        (month, 720, 8760),
+        (day, 24, 720),
+        (weekday, 24, 168),
+        (hour, 1, 24),
+    ):
         if step := re.fullmatch(r"\*/(\d{1,2})", field):
-            return int(step[1]) * unit
+            return int(step[1]) * hours_per_step
         if field != "*":
-            return cycle if field.isalnum() else None
+            return hours_per_cycle if field.isalnum() else None
     return 1

@@ -146,6 +146,7 @@ def _rows(table: str) -> list[_Row]:
     """Return the rows of a knowledge table, with their patterns expanded and compiled."""
     rows = []
     for name, keys, *levels in rows_of(table):
+        # Match whole words at the end of a path, with an optional suffix such as `_enabled`.
         ending = f"(?<![^._])({keys}){_SWITCH}$".replace(" ", "[._]")
         before, after = (level.replace("several", _SEVERAL).replace("some", _SOME) for level in levels)
         before = re.sub(rf"\b{SET}\b", f"{SET}|1 items", before)  # a block of Terraform is a list of one

@@ -124,14 +124,16 @@ class TrafficChange:
         return {backend.component: old for backend, old in pairs if old and old.component != backend.component}
 
     def _old_traffic(self, old: Backend) -> set[Address]:
+        """Return a backend's active traffic sources in the base revision, each replaced by its successor, if any."""
         sources = (old.callers | old.pools) - self._idle_before
         return {self._successors.get(source, source) for source in sources}
 
     def _new_traffic(self, new: Backend) -> Sources:
+        """Return a backend's active traffic sources in the head revision."""
         return (new.callers if new.is_stopped else new.callers | new.pools) - self._idle_after
 
     def _next_successors(self) -> dict[Address, Address]:
-        """Return the further pairs that match each other better than anything else."""
+        """Return new takeovers as {old address: successor}, where each is the other's unique best match."""
         scores = {
             (address, new.address): _similarity(old, new)
             for address, old in self.before.items()
@@ -245,7 +247,10 @@ def _with_new_sources(backend: Backend, new_address: Callable[[Address], Address
 
 
 def _is_plausible(switch: Switch) -> bool:
-    """Return whether more than a common caller links the two. A gateway may drop a route and add an unrelated one."""
+    """Return whether the two backends have more in common than a caller.
+
+    A shared caller isn't enough, because a gateway may drop one route and add an unrelated one.
+    """
     old = switch.old
     new = switch.new
     are_similar = any(_similarity(old, new))

@@ -35,6 +35,7 @@ def reached(twin: Component, drawn: Component, path: Path) -> Iterator[MatchedFi
 
     Yields nothing if the manifest does not state the field.
     """
+    # The first two steps are the section and the component's name.
     field_path = _path_in_words_of_section(path[2:], twin)
     draft_side = _Side(drawn.spec, value_at(drawn.system.document.data, drawn.path), drawn.path)
     written = value_at(twin.system.document.data, twin.path)
@@ -65,7 +66,7 @@ class _Side:
 
 
 def _follow_in_both(manifest: _Side, draft: _Side, steps: Path) -> Iterator[MatchedField]:
-    """Follow `steps` in the manifest and in the draft, and yield the field at the end if both state it.
+    """Follow `steps` in the manifest and in the draft, and yield the field at the end if both set it.
 
     Items of lists are matched by name, not by index.
     """
@@ -74,6 +75,7 @@ def _follow_in_both(manifest: _Side, draft: _Side, steps: Path) -> Iterator[Matc
             manifest = manifest.step(0) if len(manifest.spec) == 1 else _Side(None, None, manifest.path)
         if manifest.spec is None or draft.spec is None:
             return
+        # `none` and a short form such as `replicas: 3` have no subfields, so compare at this level.
         if manifest.spec == NONE or draft.spec == NONE or isinstance(manifest.spec, int | float):
             break
         if isinstance(step, int):

@@ -21,7 +21,7 @@ def ways_in(entry: Component) -> dict[Flow, Call]:
     for flow in entry.entered_by:
         if flow.through:
             flows_by_networks.setdefault(flow.through, []).append(flow)
-    # A real call through the same networks states more, so it replaces the synthetic call.
+    # A real call through the same networks has more detail, so it replaces the synthetic call.
     for edge in entry.incoming if flows_by_networks else ():
         if isinstance(edge.item, Call):
             flows_by_networks.pop(edge.item.through, None)
@@ -131,7 +131,7 @@ def at_start(caller: Caller) -> Iterator[Call]:
     """
     for dependency in caller.depends_on:
         phase = dependency.spec.phase
-        # A real call of that phase states more, so it wins.
+        # A declared call in that phase has more detail, so it takes precedence.
         has_real_call = any(call.targets == dependency.targets and call.spec.phase == phase for call in caller.calls)
         if phase in ("startup", "recovery") and dependency.targets and not has_real_call:
             call = Call(caller, dependency.path, _call_spec(dependency.targets[0], phase=phase))

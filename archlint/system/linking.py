@@ -384,7 +384,7 @@ class _Linker:
 
 
 def _lead_to_backend(call: Call, network: Network) -> None:
-    """Let a call to a network with one backend go to that backend, through the network."""
+    """Redirect a call to a network with a single backend, so it targets that backend `through` the network."""
     networks, backend = route_to(network)
     # Control calls, and a backend's calls to its own gateway, really target the network itself.
     if networks and backend is not call.caller and call.trigger != "control":

@@ -184,7 +184,7 @@ def fix_for_topic(system: System, reference: str, near: str) -> str | None:
 
 
 def correction_of_topic(system: System, path: Path, name: str) -> Correction | None:
-    """Return the correction that puts its broker before the name of a topic; None unless exactly one has it."""
+    """Return a correction from `topic` to `broker/topic`, or None unless exactly one broker has that topic."""
     holders = [broker.name for broker in system.brokers.values() if name in (broker.spec.topics or ())]
     return Correction(path, "value", f"{holders[0]}/{name}", is_certain=True) if len(holders) == 1 else None
 

@@ -67,7 +67,7 @@ def period(text: str, seconds: bool = False) -> int | None:
 
 @cache
 def read_schedule(text: str) -> Schedule | None:
-    """Return the gaps of a schedule, or None if it is not understood or never starts."""
+    """Parse a cron expression, interval or times of day, or return None if it is invalid or never runs."""
     text = re.sub(r"^(cron_)?tz=\S+ | (utc|gmt)$", "", " ".join(text.lower().split()))
     text = _ALIASES.get(text.removeprefix("@"), text)
     if match := re.fullmatch(r"@every ((?:\d{1,9}[smhd])+)|rate\((\d{1,9} [mhd])[a-z]+\)", text):
@@ -101,7 +101,7 @@ def _read_cron(fields: list[str], sunday: int) -> Schedule | None:
 
 
 def _gaps_of_days(day: str, month: str, weekday: str, sunday: int) -> list[int]:
-    """Return the days from each day with a start to the next; none if a field is not understood."""
+    """Return the number of days between consecutive run days, or an empty list if a cron field is invalid."""
     weekdays = {(value - sunday) % 7 for value in _values(weekday, sunday, 7, _WEEKDAYS)}
     if day in _ANY and month in _ANY:
         return _cyclic_gaps(sorted(weekdays), 7)

@@ -58,7 +58,10 @@ def _may_be_backend(target: Component) -> bool:
 
 
 def route_to(target: Component) -> tuple[tuple[Component, ...], Component]:
-    """Return the networks that pass all requests for `target` on, in order, and the component that gets them."""
+    """Follow single-backend networks from `target`, and return (networks passed, final component).
+
+    If they form a cycle, `target` is returned with no networks.
+    """
     passed: dict[Component, None] = {}
     end = target
     while isinstance(end, Network) and end.only_backend is not None:
@@ -85,7 +88,7 @@ def _topic_written(call: Call, target: Broker | Topic) -> Topic | None:
     if topic is None or call.reads or call.trigger in ("startup", "control"):
         return None
     caller = call.caller
-    # Next to `publishes`, a call to the broker states the pool or the timeout of these same messages.
+    # Next to `publishes`, a call to the broker only sets the pool or the timeout of these same messages.
     if target is not topic and any(publish.topic is topic for publish in caller.publishes):
         return None
     if call.writes:

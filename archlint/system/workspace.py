@@ -80,7 +80,7 @@ def link(files: Sequence[Loaded], technologies: Catalogue | None = None) -> Work
 
 
 def _problems_after_corrections(document: Document, technologies: Catalogue | None) -> Iterator[Problem]:
-    """Yield the wrong names and technologies of an invalid manifest, so that they do not wait for a second run."""
+    """Yield an invalid manifest's reference and technology errors from a corrected copy, to save a second run."""
     corrected = as_corrected(document)
     if corrected is None:
         return

@@ -71,7 +71,7 @@ def runs_version(component: Component, versions: str) -> bool | None:
 def setting(
     component: Component, *keys: str, settings: HasSettings | None = None, of: Component | None = None
 ) -> SettingValue | None:
-    """Return the first of the keys that the settings of a component state, or of its broker, or None.
+    """Return the first key that is set in the component's `settings`, or then in a topic's broker's, or None.
 
     With `settings`, any name that the technology has for a key counts. The technology is that of the component `of`, or
     of the component itself.
@@ -104,23 +104,23 @@ def default(component: Component, key: str, analyses: HasKnowledge) -> Known[Any
 
     running_as = running(component)
     mode, version = (None, None) if running_as is None else (running_as.mode, running_as.version)
-    state = technology.completed(Setting(mode, version, tier_in(component, technology)))
+    declared_setup = technology.completed(Setting(mode, version, tier_in(component, technology)))
     entries = [entry for entry in technology.defaults if entry.key == key]
     for entry in entries:
-        if entry.condition.holds(state):
+        if entry.condition.holds(declared_setup):
             return Known(entry.value, "default", (key,))
     # The mode or version doesn't matter if every possible setup has the same default.
-    setups = technology.ways(state) if technology.usual_modes else ()
+    setups = technology.ways(declared_setup) if technology.usual_modes else ()
     values = {next((entry.value for entry in entries if entry.condition.holds(setup)), None) for setup in setups}
     if len(values) == 1 and None not in values:
         return Known(values.pop(), "default", (key,))
-    missing = {name for entry in entries for name in entry.condition.undecided(state)}
+    missing = {name for entry in entries for name in entry.condition.undecided(declared_setup)}
     fields = {"version": "technology", "mode": "mode", "tier": technology.plans.field}
     return Unknown(*(fields[name] for name in missing)) if missing else Unknown(key)
 
 
 def copies(topic: Topic, settings: HasSettings | None = None) -> SettingValue | None:
-    """Return the topic's replication factor and where it is set, or None. The first copy counts too."""
+    """Return the topic's replication factor, including the leader, and where it is set, or None."""
     if topic.as_written.replication_factor is not None:
         return SettingValue(given(topic.spec.replication_factor), topic, "replication_factor")
     configured = _as_integer(setting(topic, "replication.factor", REPLICATION_KEY, settings=settings))

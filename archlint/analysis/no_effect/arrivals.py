@@ -46,7 +46,7 @@ def _has_no_load(fact: FactWithoutEffect) -> bool:
 
 
 def _targets_have_no_load(fact: FactWithoutEffect) -> bool:
-    """Return whether the component calls something with a declared rate, and no load is known of any target."""
+    """Return whether some call target declares a capacity or rate limit, but no target has a known load."""
     calls = getattr(fact.element.component, "calls", ())
     targets = [target for call in calls if not stays_open(call) for target in call.targets]
     has_rate = any(_least_stated_rate(target) < inf for target in targets)
@@ -54,7 +54,7 @@ def _targets_have_no_load(fact: FactWithoutEffect) -> bool:
 
 
 def _does_not_arrive(fact: FactWithoutEffect, field: str) -> bool:
-    """Return whether a component that `field` names gets less than the fact's rate, and may not handle all of it."""
+    """Return whether the declared rate doesn't reach a component named in `field`, and could overload it."""
     rate = stated(fact.element.spec, fact.field)
     return any(
         fact.analyses.load.at_least(component) < ARRIVES * rate and _may_be_too_much(rate, component)
@@ -120,7 +120,7 @@ def _needs_other_systems(system: System) -> bool:
 
 
 def _has_several_backends(fact: FactWithoutEffect) -> bool:
-    """Return whether the named network passes its requests on, and one of its backends has no load."""
+    """Return whether the fact names a network that has a backend with no known load."""
     network = fact.named
     return isinstance(network, Network) and not all(map(fact.analyses.load.at_least, network.backends))
 

@@ -83,7 +83,7 @@ def _is_own_limit(component: Component, key: str) -> bool:
 
 
 def _field_named(component: Component, key: str, value: str) -> str | None:
-    """Return the field of the component's section that has the name of the key, or that other tools call so."""
+    """Return the manifest field that matches the setting's key, directly or as another tool's synonym, or None."""
     from archlint.knowledge.synonyms import synonyms
 
     if key.isidentifier() and key.islower() and not key.startswith("_") and hasattr(component.spec, key):

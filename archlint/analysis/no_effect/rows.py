@@ -77,6 +77,7 @@ def all_rows() -> tuple[Row, ...]:
 
 @cache
 def _parse_conditions(text: str) -> tuple[Condition, ...]:
+    """Parse space-separated conditions such as `names(cache,job) !no-load`. A "-" means none."""
     conditions = []
     for term in () if text == "-" else text.split():
         name, _, arguments = term.removeprefix("!").removesuffix(")").partition("(")
@@ -97,7 +98,7 @@ def _rows_by_holder(called_kinds: frozenset[str]) -> dict[str, dict[str, list[Ro
 
 
 def facts_with_a_row(system: System, analyses: Analyses) -> Iterator[NoEffect]:
-    """Yield each handwritten fact for which a row holds. Of several rows for one fact, the first counts."""
+    """Yield each handwritten value that matches a row of no_effect.tsv. The first matching row applies."""
     called_kinds = frozenset(target.kind for call in system.calls for target in call.targets)
     for holder, rows_by_key in _rows_by_holder(called_kinds).items():
         for element in _elements_of(system, holder):

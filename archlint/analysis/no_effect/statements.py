@@ -38,7 +38,10 @@ def _names_another_kind(fact: FactWithoutEffect, *kinds: str) -> bool:
 
 
 def _is_among(fact: FactWithoutEffect, *groups: str) -> bool:
-    """Return whether the value is a name in one of these groups, or the group belongs to something unknown."""
+    """Return whether the value names one of the "flows", "operations" or "calls" that `groups` selects.
+
+    For a component outside the run, the names are unknown, so any value matches.
+    """
     element = fact.element
     owner = element.component
     if owner is not None and owner.spec is None:

@@ -139,13 +139,13 @@ def unreachable_threshold(alarm: AlarmSpec) -> Flaw | None:
         return None
     is_time = metric.unit.lower().endswith("seconds")
     is_above = alarm.fires == "above"
-    reached = largest * OVERRUN if is_time else largest
-    if threshold < reached or (threshold == reached and not is_above):
+    highest_sample = largest * OVERRUN if is_time else largest
+    if threshold < highest_sample or (threshold == highest_sample and not is_above):
         return None
     comparison = "more than " if is_above else ""
     unit = f" {metric.unit.lower()}" if is_time else ""
-    awaited = f"{comparison}{threshold:,.12g}{unit}"
-    reason = f"it needs a value of {awaited}, but the `{alarm.statistic}` of `{short_name}` is at most {largest:,.12g}"
+    required_value = f"{comparison}{threshold:,.12g}{unit}"
+    reason = f"it needs a value of {required_value}, but the `{alarm.statistic}` of `{short_name}` is at most {largest:,.12g}"
     if largest == 1 and (metric.unit == "Count" or not (is_time or metric.largest)):  # one sample for each event
         return Flaw("statistic", reason, "Use the `Sum` statistic.")
     return Flaw("threshold", reason, manual_step(f"Set the threshold below {largest:,.12g}."))

@@ -90,7 +90,7 @@ def time_until_full(send: Send, topic: Topic, load: Load) -> float | None:
 
 
 def backlog_of(publish: Publish, load: Load) -> Backlog | None:
-    """Return the limit that an outbox or a captured log of the publish reaches first, or None if none is known.
+    """Return the first datastore limit that the publish's outbox or CDC log reaches when it backs up, or None.
 
     Other writes to the store only make the time shorter.
     """

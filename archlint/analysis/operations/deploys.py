@@ -28,6 +28,7 @@ def time_of_deploy(service: Component, *, scheduled: bool = False) -> Known[floa
 
 
 def _batch_count(service: Component, instances: int, *, scheduled: bool) -> int:
+    """Return how many batches a deploy needs. With `scheduled`, Kubernetes' rolling update defaults apply."""
     if stated(service.spec, "deploy.strategy") in ("blue-green", "recreate"):
         return 1
     default_share = ROLLING if scheduled else 0.0

@@ -139,7 +139,7 @@ def _with_earlier_events(moments: list[Moment], earlier: Moment) -> list[Moment]
 
 
 def outage_after(model: OutageModel, loss: Loss) -> Cascade:
-    """Return the state of the system once all that is automatic has happened: the `lasting` of its timeline."""
+    """Return the system's state after all automatic recovery, which is the timeline's `lasting`."""
     loss = with_guests(model, loss)
     repairs = _repairs(model, loss)
     manual = tuple(event for event in repairs if event.automatic is False)
@@ -157,6 +157,7 @@ def _loss_before_events(loss: Loss, repairs: list[Event], pending: tuple[Event, 
     awaits_removal = any(event.kind == "removal" for event in pending)
     return replace(
         loss,
+        # Hanging instances stop slowing requests down once they are out of rotation.
         slow=loss.slow and (awaits_removal or all(event.kind != "removal" for event in repairs)),
         in_rotation=awaits_removal,
         pending=tuple(event.component for event in pending if event.kind == "failover"),
@@ -205,7 +206,7 @@ def _is_awaited(model: OutageModel, event: Event, now: Cascade) -> bool:
 
 
 def _removals(model: OutageModel, initial: Cascade) -> Iterator[Event]:
-    """Yield an event for taking out lost instances that still get requests.
+    """Yield an event for each component whose failed instances get requests until they are out of rotation.
 
     Such instances hang, or their balancer does not try another instance.
     """

@@ -164,6 +164,7 @@ def slow_probe(component: Component, probe: Any, *, scheduled: bool) -> Known[Sl
     stated_latencies = {name: float(value) for name, value in latencies.items() if isinstance(value, float | int)}
     if timeout is None or not stated_latencies:
         return Unknown("health_check.timeout" if timeout is None else "latency.p99")
+    # The quantiles ascend, so the first match shows the largest share of slow requests.
     slow_quantile = next((name for name, latency in stated_latencies.items() if latency > float(timeout)), None)
     if slow_quantile is None:
         return None

@@ -135,7 +135,7 @@ def promised_times(store: Component) -> Iterator[tuple[str, str, float]]:
 
 
 def promised_elsewhere(store: Component, geography: Geography | None = None) -> Iterator[tuple[str, str, float]]:
-    """Yield the RTOs of `promised_times` that need another region, provider or account.
+    """Yield (failure class, field, seconds) for each RTO that needs another region, provider or account.
 
     An RTO without a class counts if the failover goes there.
     """

@@ -41,7 +41,7 @@ def _components_used_by(*flows: Flow) -> Iterable[Component]:
 
 
 def around_entry(spec: ChangeSpec, flow: Flow) -> list[Component]:
-    """Return the components that receive the change and can stop the flow, although its entry does not need them.
+    """Return the change's targets that can take down the flow, although its entry doesn't depend on them.
 
     These are networks and clients before the entry, and consumers of the flow's messages.
     """
@@ -83,7 +83,7 @@ def _targets_before_entry(spec: ChangeSpec, flow: Flow) -> list[Component]:
 
 
 def stopped_flows(spec: ChangeSpec, system: System, flows: Iterable[Flow]) -> list[Flow]:
-    """Return the flows that fail if the change stops every component that receives it."""
+    """Return the flows that fail if the change takes down every component that receives it."""
     flows = tuple(flows)
     stopped = flows_failing_with(flows, tuple(behind_entries(spec, system, flows)))
     return [flow for flow in flows if flow in stopped or around_entry(spec, flow)]

@@ -29,6 +29,7 @@ def shows(signals: Iterable[str], what: Literal["errors", "latency", "lag", "sat
     Names are matched word by word: `TargetResponseTime` is a time, and `uptime` is not.
     """
     spaced = (re.sub(r"(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]+", " ", name).lower() for name in signals)
+    # Remove machine metrics such as "disk read latency", which say nothing about requests.
     if what in ("errors", "latency"):
         spaced = (re.sub(_MACHINE_WORDS + r"( (read|write|pause|wait))? \w+", "", name) for name in spaced)
     return any(re.search(_SIGNAL_PATTERNS[what], name) for name in spaced)

@@ -115,7 +115,7 @@ def is_release(technology: str, version: str) -> bool:
 
 def support_of_runtime(host: str, runtime: str) -> tuple[str, Support] | None:
     """Return the display name and the support of a runtime such as `nodejs18.x` or `python@3.9`, or None."""
-    # For a host of functions, only the host's dates count.
+    # A function platform such as Lambda has its own deprecation dates, which override the language's.
     if any(row[0] == host and row[3] == "freeze" for row in rows_of("support_terms.tsv")):
         support = support_of(host, runtime.replace("@", "").removesuffix(".x"))
         return (runtime, support) if support else None

@@ -18,9 +18,9 @@ def survived_zones(flow: Flow, failures: SingleFailures, kind: str = "zone") -> 
     The list is empty if the flow uses only one zone, or no known zone.
     """
     points = [point for point in failures.points if any(hit.flow is flow for hit in point.hits)]
-    # If a single instance stops the flow, so does its zone, although only the instance is listed as a point.
+    # If losing one instance takes down the flow, so does losing its zone, although only the instance is listed.
     single_instances = [point.place for point in points if point.scope == "instance"]
-    stopping = {point.element for point in points} | {
+    single_points = {point.element for point in points} | {
         zone for instance in single_instances for zone in failures.losses.shares(instance)
     }
     used = [
@@ -31,7 +31,7 @@ def survived_zones(flow: Flow, failures: SingleFailures, kind: str = "zone") -> 
     zones = sorted(
         {domain.name for component in used for domain in failures.losses.shares(component) if domain.kind == kind}
     )
-    return [zone for zone in zones if Domain(kind, zone) not in stopping] if len(zones) > 1 else []
+    return [zone for zone in zones if Domain(kind, zone) not in single_points] if len(zones) > 1 else []
 
 
 def spreads_over_unnamed_zones(flow: Flow, failures: SingleFailures) -> bool:

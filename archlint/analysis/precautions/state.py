@@ -35,6 +35,7 @@ def edited_component(element: Element) -> Component | None:
 
 @once
 def target_of(component: Component) -> PrecautionTarget:
+    """Describe the component's technologies, plan and hosting, for matching against precautions.tsv."""
     host = component.host
     technologies = _technologies_and_behaviours(component)
     hosting = "managed" if is_managed(component) else "self-hosted"
@@ -95,6 +96,7 @@ def _implied_value(element: Element, component: Component, field: str) -> object
 
 
 def _setting_value(component: Component, key: str) -> object:
+    """Return a setting's value from the component or its host, an equivalent field, or the default, or None."""
     technology = known_technology(component)
     if technology is None:
         return None

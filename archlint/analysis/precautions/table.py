@@ -66,6 +66,7 @@ class Row(NamedTuple):
         return None if now == UNSPECIFIED else bool(re.fullmatch(self.now, now))
 
     def _matches_new(self, now: str, new: str) -> bool | None:
+        """Return whether the new value matches the row's pattern or direction, or None if that is unknown."""
         if new == UNSET:
             return UNSET in self.new.split("|")
         if self.new == ANY:

@@ -22,6 +22,7 @@ def is_limited_by_tenant(component: Component) -> bool:
             continue
         paths = list(_incoming_paths(current))
         unlimited = [source for source, through in paths if not any(map(_counts_by_tenant, through))]
+        # A source of None is a flow, so user requests get this far without a per-tenant limit.
         if not paths or None in unlimited:
             return False
         sources = [source for source in unlimited if source is not None and source not in seen]

@@ -47,7 +47,7 @@ class EntryLoss:
 
 
 def entry_losses(cache: Cache) -> Iterator[EntryLoss]:
-    """Yield the events that remove entries from the cache: a flush, and the loss of a node or zone if sized."""
+    """Yield the events that remove cache entries: a flush and, if the node count is known, losing a node or zone."""
     yield EntryLoss(FLUSH, 1.0, certain=False)
     size = scale(cache)
     if isinstance(size, Unknown) or not size.value.least:
@@ -136,7 +136,7 @@ def _holder_of_read_capacity(store: Component) -> Component:
 
 
 def read_limit(store: Component, capacity: Capacity) -> Known[tuple[str, float]] | Unknown | None:
-    """Return the field that limits the reads per second of what backs a cache, and the limit; None if none can."""
+    """Return (field, maximum reads per second) for a cache's origin, or None for a kind that has no such limit."""
     if isinstance(store, Service):
         count = capacity.most_at_peak(store)
         rate = rate_of_one(store)
@@ -218,7 +218,7 @@ def readers_hold_back(cache: Cache, store: Component) -> bool:
 
 
 def keeps_serving(cache: Cache, store: Component, capacity: float) -> bool:
-    """Return whether the store definitely works on no more than `capacity`, however many reads miss the cache."""
+    """Return whether limits or load shedding keep the origin's load within `capacity`, however many reads miss."""
     if isinstance(store, Service):
         admitted = rate_limit(store)
         if sheds_load(store) or (admitted is not None and admitted <= capacity):

@@ -24,6 +24,7 @@ def commits_with(write: Call) -> Iterator[tuple[Transaction, Call]]:
 
 
 def _is_step(call: Call, transaction: Transaction) -> bool:
+    """Return whether the call is a required datastore or cache write in this `local` or `2pc` transaction."""
     spec = transaction.spec
     if spec.protocol not in _ATOMIC or spec.orchestrator not in (None, NONE, call.caller.name):
         return False
@@ -32,7 +33,7 @@ def _is_step(call: Call, transaction: Transaction) -> bool:
 
 
 def _is_made_with(other: Call, write: Call) -> bool:
-    """Return whether all the work that makes the write makes the other call too."""
+    """Return whether every request or message that causes `write` also causes `other`."""
     if other.trigger != write.trigger or other.spec.share not in (1, write.spec.share):
         return False
     return accompanies(other, write)

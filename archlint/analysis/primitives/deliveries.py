@@ -39,7 +39,7 @@ def _is_stream(topic: Topic) -> bool:
 
 
 def has_a_policy(consume: Consume) -> bool:
-    """Return whether a setting removes a message that fails again and again."""
+    """Return whether a setting, such as a redrive policy, stops a failing message from being redelivered forever."""
     settings = (*_settings(consume, "ends-redelivery"), *_settings(consume, "deliveries"))
     return any(str(setting.value).lower() not in ("", "0", "-1", "none", "false", "unknown") for setting in settings)
 
@@ -75,7 +75,7 @@ def _setting_as_count(setting: Setting | None) -> float | None:
 
 
 def usual(consume: Consume, field: str, measures: Measures) -> float | None:
-    """Return the documented default of the consumer's broker for one of its fields; None unless above 0."""
+    """Return the broker's documented default for a `consumes` field, or None if it has no positive one."""
     subject = None if consume.topic is None else measures.subject(consume.topic)
     default = None if subject is None else subject.defaults.get(field)
     return float(default) if isinstance(default, float | int) and default > 0 else None

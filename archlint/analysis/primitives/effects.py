@@ -23,12 +23,12 @@ def effects_of(caller: Caller) -> list[Call]:
 
 
 def effects_of_messages(caller: Caller) -> list[Call]:
-    """Return the effects without those that only the requests of flows cause."""
+    """Return the caller's possible writes that a consumed message may cause."""
     return [call for call in effects_of(caller) if may_follow_a_message(call)]
 
 
 def effects_of_message(consume: Consume) -> list[Call]:
-    """Return the effects that a message of this consume may cause."""
+    """Return the possible writes that a message from this `consumes` entry may cause."""
     return [call for call in effects_of_messages(consume.consumer) if may_be_for(call, consume)]
 
 
@@ -38,7 +38,7 @@ def publishes_of_message(consume: Consume) -> list[Publish]:
 
 
 def effects_behind(call: Call) -> Iterator[Call]:
-    """Yield the effects of the call's targets that this call is known to cause."""
+    """Yield the possible writes that the call's targets are known to make while handling it."""
     for worker in workers_behind(call):
         yield from (effect for effect in effects_of(worker) if _is_caused_by(effect, call))
 

@@ -35,9 +35,9 @@ def _may_guard(call: Call) -> bool:
 
 
 def verdict_of_guards(write: Call | Publish, guards: list[Call], flow: Flow | None) -> Protection | Shortfall | None:
-    """Return whether a declared guard stops the repeat before the write, or None without guards.
+    """Return `GUARD` if a declared guard stops duplicates before the write, or why not. None means no guards.
 
-    The repeat is a request of the `flow`, or else a message or a run.
+    The duplicate is a request of `flow`. Without a flow, it is a message or a job run.
     """
     stated_first = sorted((guard for guard in guards if guard is not write), key=lambda guard: not guard.spec.guard)
     shortfalls = {guard: _shortfall(guard, write, flow) for guard in stated_first}
@@ -51,7 +51,7 @@ def verdict_of_guards(write: Call | Publish, guards: list[Call], flow: Flow | No
 
 
 def verdict_of_stated_guards(write: Call | Publish) -> Protection | Shortfall | None:
-    """Return whether a declared guard stops any repeated work before the write, or None if none is set."""
+    """Return `GUARD` or a shortfall for the calls with `guard: true`, or None if there are none."""
     return verdict_of_guards(write, [call for call in _guards_of_same_work(write) if call.spec.guard], None)
 
 

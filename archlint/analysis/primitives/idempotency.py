@@ -45,7 +45,7 @@ REPEATABLE = ("natural", "compare-and-set")
 
 
 def idempotency_of(call: Call) -> IdempotencySpec | str | None:
-    """Return the `idempotency` of the call, else that of a transaction's step on its target, unless that is `none`."""
+    """Return the call's `idempotency`. If unset, use that of an idempotent transaction step on its target."""
     if call.spec.idempotency is not None:
         return call.spec.idempotency
     steps = _idempotent_steps(call.system)
@@ -59,7 +59,7 @@ def idempotency_of(call: Call) -> IdempotencySpec | str | None:
 
 @once
 def _idempotent_steps(system: System) -> dict[tuple[str | None, str | None], IdempotencySpec | str]:
-    """Return the idempotency that the steps of transactions state, by their orchestrator and target."""
+    """Return the `idempotency` of each idempotent transaction step, by (orchestrator, target)."""
     return {
         (transaction.spec.orchestrator, step.on): step.idempotency
         for transaction in system.transactions.values()
@@ -122,7 +122,10 @@ def shortfall_of_dedupe(consume: Consume) -> Shortfall | None:
 
 
 def verdict_of_transaction(write: Call) -> Protection | Shortfall | None:
-    """Return whether the write rolls back when another's key is rejected, or None if they share no transaction."""
+    """Return `ONE_TRANSACTION` if the write rolls back when another write's key is rejected, or why it doesn't.
+
+    Return None if it shares no transaction with a keyed or conditional write.
+    """
     for transaction, other in commits_with(write):
         has_key_or_condition = idempotency_of(other) not in (None, NONE, "natural")
         if has_key_or_condition:
@@ -138,7 +141,7 @@ def keyed_write_nearby(write: Call) -> Call | None:
 
 @once
 def _keyed_effects(caller: Caller) -> list[Call]:
-    """Return the effects that state a key or a condition."""
+    """Return the caller's possible writes that use an idempotency key or compare-and-set."""
     return [call for call in effects_of(caller) if call.spec.idempotency not in (None, NONE, "natural")]
 
 
@@ -201,11 +204,15 @@ def _is_stopped(sent: Sent) -> bool:
 
 
 def _lets_repeats_pass(sent: Sent) -> bool:
+    """Return whether a duplicate continues downstream, because no key or condition rejects it here.
+
+    A call with `idempotency: none` gives False too: searches end there.
+    """
     return isinstance(sent, Publish) or idempotency_of(sent) in (None, "natural")
 
 
 def is_unsafe(write: Call) -> bool:
-    """Return whether the write declares that nothing recognises a repeat, and a repeat may do harm."""
+    """Return whether the write has `idempotency: none`, duplicates may be harmful, and no transaction protects it."""
     return idempotency_of(write) == NONE and may_do_harm(write) and verdict_of_transaction(write) is not ONE_TRANSACTION
 
 

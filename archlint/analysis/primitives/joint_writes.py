@@ -108,7 +108,7 @@ def is_caused_by_messages(call: Call) -> bool:
 
 
 def is_reconciled(*items: Publish | Component) -> bool:
-    """Return whether one of the items declares a reconciliation, which finds and repairs what only one place has."""
+    """Return whether any item has a working reconciliation job that repairs inconsistencies."""
     jobs = (present(getattr(item.spec, "reconciliation", None)) for item in items)
     return any(job is not None and job.repairs is not False and works(job) for job in jobs)
 
@@ -226,6 +226,7 @@ def _same_request_makes(call: Call, other: Call | Publish) -> bool | None:
     """Return whether the request that makes `other` also makes the call: True definitely, False maybe, None never."""
     cause = other.spec.cause if isinstance(other, Publish) else None
     operations = other.owner.operations
+    # A publish's `cause` names either an operation, or the target of the write that triggers it.
     if cause is not None and cause not in operations:
         return True if cause in (call.name, reached_by(call)[0].name) else None
     if are_apart(call, other):

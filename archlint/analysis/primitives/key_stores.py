@@ -107,12 +107,13 @@ def _is_evicted(record: Call) -> bool:
 
 
 def _may_evict(store: Datastore | Cache, *, expires: bool) -> bool:
+    """Return whether the key may be evicted. Without a known eviction policy, only a cache is assumed to evict."""
     evicts = _is_known_to_evict(store, expires=expires)
     return isinstance(store, Cache) if evicts is None else evicts
 
 
 def _is_known_to_evict(store: Datastore | Cache, *, expires: bool) -> bool | None:
-    """Return whether the store evicts a key that `expires` or does not; None if nothing says it."""
+    """Return whether the eviction policy can remove a key, or None if unknown. `expires` means it has a TTL."""
     policy = word_in(store.spec.settings or {}, "maxmemory-policy")
     if not policy:
         return True if runs(store, "memcached") else None

@@ -30,12 +30,12 @@ _ID_OF_ONE_TRY = re.compile(r"(?i)receipt.?handle|delivery.?tag|ack.?id|lock.?to
 
 
 def is_given_by_broker(key: str) -> bool:
-    """Return whether a message that is published again gets a new ID of this name."""
+    """Return whether the name suggests a broker-assigned ID, such as an offset, which changes on republishing."""
     return bool(_POSITION.fullmatch(key) or _MESSAGE_ID.fullmatch(key))
 
 
 def shortfall_of_id(key: str, consumes: Iterable[Consume]) -> Shortfall | None:
-    """Return why this ID does not identify a repeat of the work that the `consumes` bring, or None if it does."""
+    """Return why the ID named `key` can't detect duplicate messages from `consumes`, or None if it can."""
     if key == NONE:
         return NO_ID.shortfall()
     if _ID_OF_ONE_TRY.fullmatch(key):
@@ -50,7 +50,7 @@ def shortfall_of_id(key: str, consumes: Iterable[Consume]) -> Shortfall | None:
 
 
 def verdict_of_publish(publish: Publish) -> Protection | Shortfall | None:
-    """Return whether the broker drops a message that is published again, or None if no deduplication ID is set."""
+    """Return `DEDUPLICATION_ID` if the broker drops republished messages, or why not. None means no ID is set."""
     idempotency = present(publish.spec.idempotency)
     if idempotency is None or publish.topic is None:
         return None
@@ -72,7 +72,7 @@ def _has_own_id(publish: Publish) -> bool:
 
 
 def _takes_ids(topic: Topic) -> bool:
-    """Return whether the broker may take a deduplication ID. One that archlint does not know is believed to."""
+    """Return whether the broker may support deduplication IDs. An unknown technology is assumed to."""
     return known_technology(topic.broker) is None or does(topic, "deduplicates-by-id") is not False
 
 
@@ -103,7 +103,7 @@ def can_skip_acknowledgements(topic: Topic) -> bool:
 
 
 def _is_surely_redelivered(consume: Consume) -> bool:
-    """Return whether a message comes again after a crash in its work, whatever the settings of the broker are."""
+    """Return whether a message is redelivered after its consumer crashes, regardless of broker settings."""
     topic = consume.topic
     spec = consume.spec
     if topic is None or spec.max_deliveries == 1 or spec.commit == "before-work":

@@ -17,6 +17,7 @@ def is_disposable(topic: Topic | None, *ends: Component) -> bool:
         return True
     if topic is None:
         return False
+    # A short `max_age` shows that loss is accepted, unless a guarantee or a dead letter queue says otherwise.
     age = topic.spec.max_age
     if not isinstance(age, float) or age > SHORT_LIFE or is_guaranteed(topic):
         return False
@@ -58,6 +59,7 @@ def is_of_best_effort_flows(publish: Publish) -> bool:
         return False
     causes = causes_of(publish)
     flows = (*units_of(publish.system).flows_in(causes.origins), *causes.flows)
+    # `origins` is a bitmask, whose `NO_FLOW` bit marks work that belongs to no flow.
     has_other_work = causes.origins & NO_FLOW and (causes.consumes or not causes.flows)
     return bool(flows) and not has_other_work and not causes.operations and all(map(is_best_effort, flows))
 

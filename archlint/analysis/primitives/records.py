@@ -20,7 +20,7 @@ from archlint.system.naming import name_targets
 def verdict_of_earlier_writes(
     earlier: Sequence[Call], effect: Call, later: Sequence[Call]
 ) -> Protection | Shortfall | None:
-    """Return whether one of the earlier writes shows that the effect has begun; None without such writes.
+    """Return `EARLIER_RECORD` if an earlier write records the external call, or why none does. None if no writes.
 
     `later` are the writes that store its result.
     """

@@ -151,7 +151,7 @@ def is_done_twice(transaction: Transaction, step: Any) -> bool:
 
 
 def messages_for(transaction: Transaction, step: Any) -> list[Consume]:
-    """Return the consumes that start a step which is not called: of messages from the orchestrator or earlier steps."""
+    """Return the `consumes` entries that trigger a message-driven step, from the orchestrator or earlier steps."""
     service = transaction.system.services.get(step.on)
     if service is None or calls_for(transaction, step) or step.on == transaction.spec.orchestrator:
         return []

@@ -64,12 +64,12 @@ from archlint.system.naming import name_targets
 
 @once
 def exposed_effects(caller: Caller) -> list[Call]:
-    """Return the effects of messages that may count twice."""
+    """Return the caller's possible writes that a redelivered message may duplicate."""
     return [call for call in effects_of_messages(caller) if is_exposed(call) and not is_guarded(call)]
 
 
 def exposed_effects_of(consume: Consume) -> list[Call]:
-    """Return the effects of a message of this consume that may count twice."""
+    """Return the possible writes that a redelivery to this `consumes` entry may duplicate."""
     return [call for call in exposed_effects(consume.consumer) if may_be_for(call, consume)]
 
 
@@ -98,13 +98,14 @@ def verdict_of_write(call: Call) -> Protection | Shortfall | None:
 
 
 def is_harmless_target(call: Call) -> bool:
-    """Return whether the target keeps copies or files, repeats only safe writes, or is an idempotent step of a saga."""
+    """Return whether the target tolerates duplicates: a cache, a bucket, or an idempotent service or saga step."""
     if call.spec.idempotency is None:
         return not is_exposed(call)
     return isinstance(_verdict_of_targets(call), Protection)
 
 
 def _verdict_of_targets(call: Call) -> Protection | Shortfall | None:
+    """Return the protection that the targets themselves give against duplicates, why it fails, or None."""
     targets = call.targets
     if targets and all(_keeps_copies(target) or keeps_objects(target) for target in targets):
         return _stated_harm(call) or REPLACING_TARGET
@@ -168,6 +169,7 @@ def writes_unsafely(target: Component | None) -> bool:
 
 
 def _ends_in_unsafe_writes(call: Call) -> bool:
+    """Return whether the call leads to a write with `idempotency: none`, and to none that may be protected."""
     if _may_be_safe(call):
         return False
     if call.spec.idempotency == NONE:
@@ -198,7 +200,7 @@ def _states_no_idempotency(sent: Sent) -> bool:
 
 
 def causes_write_at_vendor(call: Call) -> bool:
-    """Return whether each request to the target writes to an external, and no effect on the way states idempotency."""
+    """Return whether every request to the target leads to an external write, with no idempotency along the way."""
     return _WRITES_AT_VENDORS.first_behind(call) is not None
 
 
@@ -290,7 +292,7 @@ def tolerates_duplicates(consume: Consume, analyses: HasMeasures) -> bool:
 
 
 def verdict_of_deliveries(consume: Consume) -> Protection | Shortfall | None:
-    """Return whether `max_deliveries: 1` keeps a message from coming again, or None if that isn't set."""
+    """Return `ONE_DELIVERY` if `max_deliveries: 1` prevents redelivery, or why not. None if it isn't set to 1."""
     spec = consume.spec
     if spec.max_deliveries != 1:
         return None
@@ -326,7 +328,7 @@ def _is_one_transaction(consume: Consume, analyses: HasMeasures) -> bool:
 
 
 def uses_transaction(consume: Consume, analyses: HasMeasures) -> bool:
-    """Return whether the consumer commits its position and all its messages in one transaction of the broker."""
+    """Return whether the consumer commits its offset and all its publishes in one broker transaction."""
     consumer = consume.consumer
     topic = consume.topic
     publishes = publishes_of_message(consume)

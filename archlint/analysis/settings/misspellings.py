@@ -36,36 +36,38 @@ def _unknown_keys(component: Component) -> Iterator[tuple[str, str | None]]:
     """Yield each key that the catalogue does not have, with the key that was probably meant, if there is one."""
     server = component if technology_of(component) else served_at(component)
     technology = known_technology(server)
-    common = [row[0] for rows in KEYS.values() for row in rows]
-    used = [known_technology(served_at(target)) for target in _connected_to(component)]
-    used += map(known_technology, platforms_of(component))
+    common_keys = [row[0] for rows in KEYS.values() for row in rows]
+    related_technologies = [known_technology(served_at(target)) for target in _connected_to(component)]
+    related_technologies += map(known_technology, platforms_of(component))
     if isinstance(component, Job):  # checks read the keys of a CronJob on any job
-        used.append(catalogue_of(component).technology("kubernetes"))
+        related_technologies.append(catalogue_of(component).technology("kubernetes"))
     keys = (
         key
-        for candidate in (technology, *used)
+        for candidate in (technology, *related_technologies)
         if candidate is not None
         for key in (*candidate.settings, *candidate.keys())
     )
     valid_names = list(dict.fromkeys(name for key in keys for name in (key.key, *key.names)))
     if not technology_of(server):  # the keys of a technology that the catalogue does not have may be anything
-        valid_names += common
+        valid_names += common_keys
     variables = technology.variables if technology else ()
-    known_forms = {plain(name) for name in (*valid_names, *common)}
-    written = {key: list(spellings(key, variables)) for key in getattr(component.as_written, "settings", None) or ()}
-    stated = {form for forms in written.values() for form in forms}
-    for key, forms in written.items():
+    known_forms = {plain(name) for name in (*valid_names, *common_keys)}
+    spellings_by_key = {
+        key: list(spellings(key, variables)) for key in getattr(component.as_written, "settings", None) or ()
+    }
+    declared_spellings = {form for forms in spellings_by_key.values() for form in forms}
+    for key, forms in spellings_by_key.items():
         if known_forms.isdisjoint(forms):
             words = words_of(key)
-            close = (
+            similar_names = (
                 name
                 for name in valid_names
                 if any(_is_typo(form, plain(name)) for form in forms)
                 or (len(name) >= SHORTEST and words_of(name) == words)
             )
-            intended = next(close, None)
+            intended = next(similar_names, None)
             # If the similar key is set too, this one isn't a misspelling of it.
-            yield key, None if intended is None or plain(intended) in stated else intended
+            yield key, None if intended is None or plain(intended) in declared_spellings else intended
 
 
 def _connected_to(component: Component) -> Iterator[Component]:

@@ -73,7 +73,7 @@ def _replica_usage(service: Service, requests: float, loss: Scenario, running: i
 
 
 def _spread(whole: Usage, component: Component, loss: Scenario) -> Usage:
-    """Return the usage of a total capacity, of which each serving node provides an equal part."""
+    """Return `whole` with its total capacity divided evenly among the serving nodes, and the loss applied."""
     nodes = greatest(component)
     if not isinstance(nodes, Known) or not nodes.value:
         return whole

@@ -64,6 +64,7 @@ def worker_usage(service: Component, load: Load) -> Usage | None:
 
 
 def _own_groups(consumes: Iterable[Consume], load: Load) -> list[Usage]:
+    """Return the usage of each consumer group that has no other member, assuming an even load."""
     groups = (consumer_usage(consume, load) for consume in consumes if len(sharing(consume)) == 1)
     return [group.if_even for group in groups if group is not None]
 
@@ -106,6 +107,7 @@ def _cases(consume: Consume, loss: Scenario) -> list[Scenario]:
 
 
 def _group_usage(consume: Consume, group: Group, load: Load, hot: float) -> Usage:
+    """Return the consumer group's usage. `hot` is the hottest key's share of the messages."""
     pace = given(pace_in_group(consume))
     sustained = must_handle(consume, load)
     limit = _saturation_rate(consume, group, hot)
@@ -203,6 +205,7 @@ def busiest_share(consume: Consume, serving: int, hot: float = 0.0, *, at_best: 
     if not hot or not partitions_of(given(consume.topic)):  # a queue gives the other keys to whoever is free
         return max(hot, assigned)
     if at_best and (partitions := _assigned_partitions(consume)):
+        # The busiest is then either a consumer with the most partitions, or the one with the hot key.
         return max((1 - hot) * assigned, hot + (1 - hot) * (partitions // serving) / partitions)
     return with_other_keys(hot, 1 / assigned)
 
@@ -242,7 +245,7 @@ def first_in_group(consume: Consume) -> Consume:
 
 
 def share_of_busiest(consume: Consume, active: int) -> EffectiveValue:
-    """Return the share of the messages that the busiest of so many consumers gets, if all partitions get the same."""
+    """Return the message share of the busiest of `active` consumers, if all partitions have equal load."""
     partitions = _assigned_partitions(consume)
     return believe(Assignment(partitions, active)) if partitions else EffectiveValue(1 / active)
 

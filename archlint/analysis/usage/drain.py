@@ -83,21 +83,23 @@ def drain(consume: Consume, load: Load, latencies: Latencies, ceilings: Ceilings
     best_rate = math.inf if usage is None else usage.basis.best_limit
     limited_by = None
     # The solved load already includes the calls of these messages.
-    counted = sum(min(arriving, most_handled(member)) for member in sharing(consume))
-    work, *of_others = (_work_per_message(member, load) for member in dict.fromkeys((consume, *sharing(consume))))
+    already_counted = sum(min(arriving, most_handled(member)) for member in sharing(consume))
+    work, *work_of_other_members = (
+        _work_per_message(member, load) for member in dict.fromkeys((consume, *sharing(consume)))
+    )
     # The services of a group take over from each other, so only what they all need holds the group back.
-    for component in [part for part in work.amounts if all(part in other.amounts for other in of_others)]:
+    for component in [part for part in work.amounts if all(part in other.amounts for other in work_of_other_members)]:
         at_peak_only = (*_held_resources(component, work, load, latencies), *ceilings(component, work))
         limits = _declared_limits(component, work, amounts, load)
         limits += (limit if at_peak else _at_mean(limit, component, part, load) for part, limit in at_peak_only)
         for limit in limits:
             if not limit.costs:
                 continue
-            spare = _rate_within(limit, counted)
+            allowed_rate = _rate_within(limit, already_counted)
             if limit.is_firm:
-                best_rate = min(best_rate, spare)
-            if exceeds(rate, spare):
-                rate = spare
+                best_rate = min(best_rate, allowed_rate)
+            if exceeds(rate, allowed_rate):
+                rate = allowed_rate
                 limited_by = component
     return Drain(arriving, rate, best_rate, limited_by)
 
@@ -123,6 +125,7 @@ def _at_mean(limit: Limit, component: Component, part: str, load: Load) -> Limit
 
 
 def _declared_limits(component: Component, work: WorkPerMessage, amounts: Amounts, load: Load) -> list[Limit]:
+    """Return each declared capacity with its current utilisation, and what one message per second adds."""
     totals = capacity_usages(component, amounts, load=load)
     per_message = capacity_usages(component, lambda part: work.amounts.get(part, Amount()), load=load)
     return [Limit(total.used, one.used) for total, one in zip(totals, per_message, strict=True)]
@@ -131,7 +134,10 @@ def _declared_limits(component: Component, work: WorkPerMessage, amounts: Amount
 def _held_resources(
     component: Component, work: WorkPerMessage, load: Load, latencies: Latencies
 ) -> Iterator[tuple[str, Limit]]:
-    """Yield the component's pools, bulkheads and workers, at full scale."""
+    """Yield a limit for each of the component's pools, bulkheads and workers, at its maximum replica count.
+
+    Each is paired with "total", the part of the load that it scales with.
+    """
     for usage in held_by_requests(component, load, latencies):
         requests = load.at_least(component)
         per_message = work.amounts[component].total.value

@@ -105,7 +105,7 @@ def lost_shards(store: Component, lost: Set[Domain], topologies: Topologies) -> 
 
 
 def is_asked_whole(store: Component) -> bool:
-    """Return whether a request to the store needs the answers of several shards at once."""
+    """Return whether any call to the datastore fans out to several shards and needs all their responses."""
     gathers = (call.spec.parallel > 1 and not call.spec.partial_results for call in _calls_served_by(store))
     return isinstance(store, Datastore) and any(gathers)
 
@@ -125,7 +125,7 @@ def readers(store: Component, nodes: int) -> int:
 def _source_of_reads(store: Component) -> str | None:
     """Return which nodes answer the store's reads, such as "replicas" or "any", or None if that is unknown.
 
-    The store's `reads_from` counts, or else what all reading calls state, or else the technology.
+    The datastore's `reads_from` takes precedence, then a value that all reading calls share, then the technology.
     """
     if (stated_source := stated(store.spec, "reads_from")) is not None:
         return str(stated_source)

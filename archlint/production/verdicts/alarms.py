@@ -113,6 +113,7 @@ def _find_flaw(alarm: Alarm, has_no_action: bool) -> BrokenAlarm | None:
     ]
     if all(flaws) and flaws[0] is not None:
         return BrokenAlarm(resource, alarm.series[0], flaws[0])
+    # CloudWatch can't publish to a topic that is encrypted with an AWS managed key.
     if all(alarm.managed_keys) and (key := next(iter(alarm.managed_keys), None)):
         facts = {"on": alarm.series[0].spec.on, "action": "refused"}
         place = key

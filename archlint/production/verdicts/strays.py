@@ -45,7 +45,7 @@ class Strays(Generic[W]):
     def budget(
         self, item: Object, selector: Selector | None, has_none: Callable[[W], bool]
     ) -> tuple[W, NoEffect] | None:
-        """Return the workload that a budget without pods is probably meant for, with a verdict, or None.
+        """Return the likely workload of a PodDisruptionBudget that selects no pods, with a verdict, or None.
 
         `has_none` tells whether a workload has no budget.
         """
@@ -108,6 +108,7 @@ def unrequested(workload: Workload, shares: Iterable[tuple[str, str | None]]) ->
 
     `shares` are the resources whose requests the autoscaler needs, each with the only container that counts.
     """
+    # Pod-level resources can replace the containers' requests.
     if workload.pod["resources"]:
         return
     for resource, only_container in shares:

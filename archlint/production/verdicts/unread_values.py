@@ -51,7 +51,7 @@ def _verdicts_of_release(chart: RenderedChart, workloads: Sequence[Workload]) ->
             if because == "not-in-chart" and (
                 is_replaced or (is_default_count and path[-1] in _SAFEGUARDS["replicas"])
             ):
-                continue  # the templates say the same or have replaced a default, or it gets that anyway
+                continue  # the workload gets this value anyway, or the templates override a chart default
             instead = ".".join(read_paths[0]) if len(read_paths) == 1 else None
             yield workload, NoEffect(".".join(path), because, part.origin, instead)
 

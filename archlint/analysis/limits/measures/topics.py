@@ -155,7 +155,7 @@ def dedicated_readers(subject: Subject) -> Found:
 
 
 def polling_consumes(topic: Topic) -> list[Consume]:
-    """Return one consume of each group that shares the reads of a partition with the other groups."""
+    """Return one `consumes` entry per group that polls, excluding groups with dedicated (enhanced fan-out) reads."""
     firsts = [members[0] for members in groups_of(topic).values()]
     if any(switch_for("dedicated-reads", owner) for owner in (topic, topic.broker)):
         return []
@@ -201,12 +201,13 @@ def _inflow_share(subject: Subject, *, of_bytes: bool, scope: str) -> Found:
 
 
 def _unit_of_scope(topic: Topic, scope: str) -> BusiestUnit | None:
-    """Return the busiest unit of a scope; None if only a key can fill it, and nothing describes the key."""
+    """Return the busiest unit for "topic", "partition" or "key", or None if it depends on an unknown hot key."""
     if scope == "topic":
         return BusiestUnit("shard", None, 1)
     busiest = busiest_unit(topic, "key" if scope == "key" else "shard")
     if scope == "key" or mode_of(topic) == "on-demand":
         return None if busiest.key is None else busiest
+    # A broker's only topic has all of its shards.
     if busiest.count is None and len(topic.broker.topics) == 1:
         return BusiestUnit("shard", busiest.key, topic.broker.spec.shards)
     return busiest
@@ -218,7 +219,7 @@ def _formula(of_bytes: bool, scope: str) -> str:
 
 
 def _rate_field(topic: Topic) -> tuple[Element, str]:
-    """Return the element and field that state the topic's rate: the busiest publisher, or else the topic."""
+    """Return the element and field that set the topic's rate: its busiest publisher's, or otherwise its own."""
     with_rate = [publish for publish in topic.publishers if publish.spec.rate is not None]
     if not with_rate:
         return (topic.publishers[0], "rate") if topic.publishers else (topic, "load.peak")

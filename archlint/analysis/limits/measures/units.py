@@ -115,9 +115,8 @@ def _access_load(subject: Subject, access: Access, tariff: _Tariff) -> _AccessLo
         unsized_rate = 0.0 if has_all_sizes else max(0.0, rate - sized_rate)
         total = sum(load * tariff.of_item(size) for load, size in sized) + unsized_rate * min_units
         units = total / (sized_rate + unsized_rate)
-        if item_size is not None and exceeds(
-            tariff.of_mean(item_size), units
-        ):  # a request is charged for its whole item
+        # A request is charged for its whole item.
+        if item_size is not None and exceeds(tariff.of_mean(item_size), units):
             return _AccessLoad(access, rate, tariff.of_mean(item_size), missing, by_calls=units)
         return _AccessLoad(access, rate, units, missing if has_all_sizes else missing_with_size)
     if item_size is not None:
@@ -165,7 +164,7 @@ def write_units(subject: Subject) -> Found:
 
 
 def index_write_units(subject: Subject) -> Found:
-    """Yield the least write units per second of an index: one for each write, as it may hold only the keys."""
+    """Yield a lower bound on an index's write units per second: one per write, because it may only hold keys."""
     writes = _access_load(subject, "writes", _WRITE_UNITS)
     shares = [key.share_of_writes for key in keys_of(subject.component).values() if key.share_of_writes is not None]
     writes = writes._replace(rate=writes.rate * min(shares, default=1.0), units=1.0, by_calls=None)
@@ -261,6 +260,7 @@ def relative_units(subject: Subject, measure: str, call: Call) -> float:
     by_size = 1.0 if size is None or mean.by_calls else tariff.of_item(size) / mean.units
     if unit_name != "request_units":
         return by_size
+    # Request units cover both reads and writes, so compare with the mean over both.
     reads, writes = _request_unit_loads(subject)
     overall_mean = (reads.rate * reads.units + writes.rate * writes.units) / (reads.rate + writes.rate)
     return by_size * (reads if call.reads else writes).units / overall_mean
@@ -271,7 +271,10 @@ def _has_strong_consistency(store: Component) -> bool:
 
 
 def _hottest_key_units(subject: Subject, loads: list[_AccessLoad], means: str) -> Found:
-    """Yield the units per second of each key's hottest value. An unknown share is between an even one and all."""
+    """Yield the capacity units per second of each key's hottest value.
+
+    If its share is unknown, the result is a lower bound, and the table's total is the upper bound.
+    """
     store = subject.component
     missing = {name for load in loads for name in load.missing}
     total = sum(load.rate * load.units for load in loads)
