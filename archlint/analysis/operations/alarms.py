@@ -144,8 +144,8 @@ def unreachable_threshold(alarm: AlarmSpec) -> Flaw | None:
         return None
     comparison = "more than " if is_above else ""
     unit = f" {metric.unit.lower()}" if is_time else ""
-    required_value = f"{comparison}{threshold:,.12g}{unit}"
-    reason = f"it needs a value of {required_value}, but the `{alarm.statistic}` of `{short_name}` is at most {largest:,.12g}"
+    needed = f"{comparison}{threshold:,.12g}{unit}"
+    reason = f"it needs a value of {needed}, but the `{alarm.statistic}` of `{short_name}` is at most {largest:,.12g}"
     if largest == 1 and (metric.unit == "Count" or not (is_time or metric.largest)):  # one sample for each event
         return Flaw("statistic", reason, "Use the `Sum` statistic.")
     return Flaw("threshold", reason, manual_step(f"Set the threshold below {largest:,.12g}."))

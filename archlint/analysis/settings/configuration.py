@@ -48,7 +48,7 @@ class Setting(NamedTuple):
 
 
 def setting(component: Element, *keys: str) -> Setting | None:
-    """Return the first of the keys that the component's `settings` state, ignoring case, or None."""
+    """Return the first of the keys that is set in the component's `settings`, ignoring case, or None."""
     settings = getattr(component.spec, "settings", None) or {}
     lower = {key.lower(): key for key in settings}
     stated_key = next((lower[key.lower()] for key in keys if key.lower() in lower), None)
@@ -56,7 +56,7 @@ def setting(component: Element, *keys: str) -> Setting | None:
 
 
 def named_setting(component: Element, *names: str) -> Setting | None:
-    """Return the first of the names that the component's `settings` state, ignoring case and separators.
+    """Return the first of the names that is set in the component's `settings`, ignoring case and separators.
 
     For example, `MultiAZEnabled` is also `multi_az_enabled`.
     """

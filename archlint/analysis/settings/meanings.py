@@ -57,7 +57,7 @@ def setting_for(meaning: Meaning, owner: Component, of: Component | None = None)
 
 
 def counts_for(meaning: Meaning, owner: Component) -> list[int]:
-    """Return the whole numbers that the owner's settings with this meaning state, each setting once."""
+    """Return the integer value of each of the owner's settings that has this meaning."""
     distinct = dict.fromkeys((setting.key, str(setting.value)) for setting in settings_for(meaning, owner))
     return [int(value) for _, value in distinct if value.isdecimal()]
 
@@ -120,7 +120,7 @@ def _endings(path: str) -> list[str]:
 
 
 def defaults_of(component: Component) -> dict[str, float | str | bool]:
-    """Return the defaults of the component's technology, by the manifest field that would state each.
+    """Return the defaults of the component's technology, by the equivalent manifest field.
 
     A default no longer counts once its key is set, even to a value that is not understood.
     """
