@@ -106,7 +106,7 @@ def _unit_of(ceiling: Any) -> str:
 
 
 def growing_ceilings(component: Component, analyses: Analyses, horizon: float) -> Iterator[Finding | Unknown | None]:
-    """Yield a result for LIM005 for each ceiling that is far away today and whose use grows.
+    """Yield a LIM005 result for each ceiling that has headroom today, but whose usage is growing.
 
     That is a finding if the ceiling is reached within `horizon` months, None if it is not, or `Unknown`.
     """

@@ -97,6 +97,7 @@ def _is_error(cycle: Cycle, analyses: Analyses) -> bool:
 
 
 def _advise_break(cycle: Cycle) -> Remedy:
+    """Return advice to remove the wait on `cycle.closing`, the dependency of the last member on the first."""
     if not isinstance(cycle.closing, Call):
         return f"Break the cycle by making '{cycle.members[-1].label}' work without '{cycle.members[0].label}'"
     if answer_is_needed(cycle.closing):

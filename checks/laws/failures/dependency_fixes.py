@@ -25,12 +25,12 @@ _USUAL_OBJECTIVES = (99.999, 99.995, 99.99, 99.95, 99.9, 99.5, 99, 98, 95, 90)
 def work_without(dependency: Component, flow: str) -> Remedy:
     """Return the advice to let the flow work without the dependency, with no final period.
 
-    Only the team knows whether an old or a late response will do, so the advice starts with that condition.
+    Only the team knows whether a stale or delayed response is acceptable, so the advice starts with that condition.
     """
     name = dependency.short_label
     calls = _calls_for(dependency, flow)
-    if switched := [call for call in calls if stated(call.spec, "fallback.automatic") is False]:
-        return _switch_automatically(switched, name)
+    if manual_fallbacks := [call for call in calls if stated(call.spec, "fallback.automatic") is False]:
+        return _switch_automatically(manual_fallbacks, name)
     writes = [call for call in calls if call.writes]
     if isinstance(dependency, External) and any(harm_of_call(write) is Harm.HARMFUL for write in writes):
         return manual_step(
@@ -87,9 +87,9 @@ def _switch_automatically(calls: Sequence[Call], name: str) -> Remedy:
 def work_without_enough(
     dependencies: Sequence[Component], flow: str, is_enough: Callable[[Sequence[Component]], bool]
 ) -> Remedy:
-    """Return the advice to work without the first dependency, and without as many of the next as it takes.
+    """Return advice to add a fallback for the first dependency, and for as many others as the SLO requires.
 
-    `is_enough` tells whether the flow meets its SLO without some of them.
+    `is_enough` tells whether the flow meets its SLO once the given dependencies have fallbacks.
     """
     first, *others = dependencies
     advice = work_without(first, flow)
@@ -132,7 +132,7 @@ def _is_made_for(call: Call, flow: str) -> bool:
 
 
 def _queue_the_write(call: Call) -> str:
-    """Return the instruction to keep a write in a new queue, on a broker of the system that keeps it on disk."""
+    """Return advice to queue the write on an existing durable broker, or on a new broker if there is none."""
     queue = f"{call.called.replace('/', '-')}-writes"
     sender = f"a consumer that replays the writes when {name_targets(call)} recovers"
     for broker in call.system.brokers.values():

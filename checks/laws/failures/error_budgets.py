@@ -117,6 +117,7 @@ def changes_spend_the_budget(system: System, analyses: Analyses) -> Iterator[Fin
         changes:
           code: {per: 5/day, failure_rate: 5%, restore: 10m, steps: [1%, 10%, 50%], bake: 15m}
     """
+    # Each row is (flow availability, its changes, share of the error budget that they use).
     rows = [row for row in analyses.budget_owners.changes(system) if row[0].budget is not None]
     if not rows or not system.manifest.changes:
         raise NotApplicable
@@ -174,6 +175,7 @@ def _change_cost_finding(
     )
     return Finding(
         at=element,
+        # Point at the rollout stages if a bad change reaches more than 10% of users.
         field="steps" if worst.share.least > 0.1 else "failure_rate",
         severity=severity,
         message=(
@@ -340,7 +342,7 @@ def _window_budget(flow: FlowAvailability) -> float | None:
 
 
 def _manual_recovery_findings(flows_over_budget: list[FlowAvailability], repair: Repair) -> Iterator[Finding]:
-    """Yield a finding for each store or class of changes that people recover, with the flows that need it.
+    """Yield a finding for each manual failover or rollback that is too slow, with the flows it affects.
 
     `flows_over_budget` has the smallest budget first.
     """
@@ -482,6 +484,7 @@ def _clears_of_repair(repair: Repair, window_budget: float, element: Element, se
 
 
 def _automation_remedy(element: Element, field: str, flow: FlowAvailability) -> Remedy:
+    """Return advice to automate the recovery step that `field` names: a rollback, a failover or the mitigation."""
     if field == "rollback":
         return (
             f"Roll back '{element.name}' changes automatically when a rollout stage fails ("

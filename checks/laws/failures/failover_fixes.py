@@ -34,26 +34,33 @@ from archlint.time_units import HOUR
 
 
 def remedy_for_region(point: SinglePoint, severity: Severity, analyses: Analyses) -> Remedy:
-    """Return the advice for all that is lost with the region. Within the error budget, a recovery plan comes first."""
+    """Return advice to run everything that is lost with the region in a second region too.
+
+    If the finding is only info and a datastore is affected, a backup and rebuild plan is offered first.
+    """
     first_to_move = analyses.single_failures.first_to_move(point)
     lost = list(dict.fromkeys((first_to_move, *_lost_with(point, analyses))))
     stores = [component for component in lost if isinstance(component, Datastore)]
-    run_twice = _run_in_second_region(lost)
+    add_region = _run_in_second_region(lost)
     if exceeds_budget(point):
-        return either(run_twice, "Choose an SLO that a single region can meet (`slo`)")
+        return either(add_region, "Choose an SLO that a single region can meet (`slo`)")
     if severity is not INFO:
-        return either(run_twice)
+        return either(add_region)
     if not stores:
-        return either(run_twice, accept_risk("LAW122"))
-    backed_up = [store for store in stores if stated(store.spec, "backup.location") in ("same-zone", "same-region")]
-    moved = " (" + quoted_on_each("backup.location: other-region", backed_up) + ")" if backed_up else ""
+        return either(add_region, accept_risk("LAW122"))
+    with_local_backups = [
+        store for store in stores if stated(store.spec, "backup.location") in ("same-zone", "same-region")
+    ]
+    backup_edits = (
+        " (" + quoted_on_each("backup.location: other-region", with_local_backups) + ")" if with_local_backups else ""
+    )
     plan = (
         "Keep backups in another region"
-        + moved
+        + backup_edits
         + f", and rehearse a rebuild there. Then set the rebuild time on '{stores[0].label}', for example "
         + quoted_edit(f"rto: {{region: {_example_of_rto(stores[0], analyses)}}}", stores[0])
     )
-    return either(plan, run_twice)
+    return either(plan, add_region)
 
 
 def _example_of_rto(store: Datastore, analyses: Analyses) -> str:
@@ -64,7 +71,7 @@ def _example_of_rto(store: Datastore, analyses: Analyses) -> str:
 
 
 def _lost_with(point: SinglePoint, analyses: Analyses) -> list[Component]:
-    """Return the system's own components that flows need, and that the loss of the domain stops."""
+    """Return the system's own components that flows need, and that go down with the lost failure domain."""
     failures = analyses.single_failures
     assert isinstance(point.element, Domain)
     lost = []

@@ -169,7 +169,7 @@ def _unreplicated_commits_finding(store: Store, analyses: Analyses) -> Finding |
     """Return a finding if the RPO is 0, but a setting lets the primary acknowledge writes without its standby."""
     if rpo_of(store, "instance") != 0:
         return None
-    from archlint.analysis.capabilities.guaranteed import missing  # few stores need these
+    from archlint.analysis.capabilities.guaranteed import missing  # imported lazily, as few datastores need these
     from archlint.analysis.capabilities.unreplicated_commits import (
         gap_in_default_write_concern,
         gap_in_synchronous_replication,
@@ -303,18 +303,18 @@ def _lost_writes_finding(
     extent = "recent" if lost_seconds is None else f"{show(lost_seconds, 's')} of"
     missing_rpo_note = "not set" if store.spec.rpo is None else "set only for other kinds of failure"
     failure = f"after losing one {lost_scope}" if lost_scope else "without fencing an isolated leader"
-    is_manual_move = lost_scope == "region" and stated(store.spec, "failover.automatic") is False
-    if rpo is None and (lag is None or is_manual_move):
+    is_manual_region_failover = lost_scope == "region" and stated(store.spec, "failover.automatic") is False
+    if rpo is None and (lag is None or is_manual_region_failover):
         severity = INFO
     elif rpo is None or unfenced:
         severity = WARNING
     else:
         severity = ERROR
     standby = standby_of(store)
-    copy = store if standby is None else standby
-    mode_field = "replication.mode" if stated(copy.spec, "replication.members") is None else "replication.members"
+    replica = store if standby is None else standby
+    mode_field = "replication.mode" if stated(replica.spec, "replication.members") is None else "replication.members"
     return Finding(
-        at=store if unfenced else copy,
+        at=store if unfenced else replica,
         field="failover.fencing" if unfenced else mode_field,
         severity=severity,
         message=(

@@ -114,7 +114,7 @@ def _shortage_finding(component: Component, shortage: Shortage, resources: list[
     healthy, usage = shortage
     # Recompute the usage for the exposure. A hot key is first reported at its peak rate, and the exposure must not
     # drop when the lower, sustained rate becomes the reported one.
-    exposed = after_loss(healthy, analyses.load, ONE_INSTANCE)
+    usage_for_exposure = after_loss(healthy, analyses.load, ONE_INSTANCE)
     name = component.label
     field = instances_field(component)
     needed = at_least(_busy_instances(usage) + 1)
@@ -126,13 +126,13 @@ def _shortage_finding(component: Component, shortage: Shortage, resources: list[
         severity=severity_of_shortage(component, usage, analyses),
         summary=f"'{name}' is at {show(usage.used, 'fraction')} load if one instance fails",
         message=f"If '{name}' loses {loss_text}, {_describe_shortage(usage)}",
-        exposure=exposed.used,
+        exposure=usage_for_exposure.used,
         lost=(instance_label(name),),
         evidence=(
             Evidence("demand", usage.demand, usage.unit),
             Evidence("instances at peak", healthy.serving),
             Evidence("capacity left", usage.limit, usage.unit),
-            *nominal_evidence(exposed.if_even.used, exposed.used),
+            *nominal_evidence(usage_for_exposure.if_even.used, usage_for_exposure.used),
         ),
         formula="capacity left = (instances at peak - 1) x capacity per instance",
         clears=(Clear(field, needed.value, needed.text, INFO),) if is_fixed and usage.resource == "rate" else (),
@@ -143,6 +143,7 @@ def _shortage_finding(component: Component, shortage: Shortage, resources: list[
 
 def _busy_instances(usage: Usage) -> float:
     """Return how many instances the peak keeps at 100%."""
+    # `each` is one instance's capacity, and `taken` is the share of it that other load, such as writes, uses.
     return usage.demand / usage.each / (1 - usage.taken)
 
 

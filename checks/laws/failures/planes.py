@@ -110,6 +110,7 @@ def control_plane_on_the_data_path(component: Component, analyses: Analyses) -> 
         flows:
           buy: {entry: checkout, slo: {availability: 99.9%, window: 30d}}
     """
+    # A crossing is a request-path dependency on this component. Its bridge is what covers an outage, such as a cache.
     crossings = analyses.data_path.into(component)
     if not crossings:
         raise NotApplicable

@@ -110,10 +110,11 @@ def quorum_lost_with_a_domain(component: Component, analyses: Analyses) -> Itera
           buy: {entry: checkout, slo: {availability: 99.9%, window: 30d}}
     """
     failures = analyses.single_failures
-    size = redundancy(component)
-    if not is_own(component) or not failures.is_used(component) or not isinstance(size, Known):
+    replicas = redundancy(component)
+    if not is_own(component) or not failures.is_used(component) or not isinstance(replicas, Known):
         raise NotApplicable
-    quorum = election_of(size.value)
+    quorum = election_of(replicas.value)
+    # Check only real quorums, which need several members but not all of them.
     if quorum.needs_promotion or quorum.needed < 2 or quorum.needed == quorum.copies:
         raise NotApplicable
     missing_fields: list[str] = []

@@ -156,6 +156,7 @@ def _recovery_cycle_finding(cycle: RecoveryCycle, analyses: Analyses) -> Finding
     labels = [member.label for member in cycle.members]
     path = " -> ".join([*labels, labels[0]])
     steps = [_describe_step(need, cycle, index) for index, need in enumerate(cycle.needs)]
+    # Start with the dependency that closes the cycle, because the finding points at it.
     ordered = [steps[-1], *steps[:-1]]
     if len(ordered) > NAMED:
         ordered = [*ordered[: NAMED - 1], f"{len(ordered) - NAMED + 1} more dependencies complete the cycle"]
@@ -209,6 +210,7 @@ def _cycle_severity(cycle: RecoveryCycle, analyses: Analyses) -> Severity:
     It is an error if the cycle is certain and a flow with an SLO needs it, or if no flow has an SLO and
     every step is declared.
     """
+    # "partly" means that only some requests form the cycle, and "together" that its members must fail at once.
     if cycle.certainty == "partly":
         return INFO
     if _is_proxy_controlling_its_store(cycle):
@@ -253,6 +255,7 @@ def _describe_outcome(cycle: RecoveryCycle) -> str:
 
 
 def _name_members(cycle: RecoveryCycle) -> str:
+    """Return the members' quoted names, starting with the one whose dependency closes the cycle."""
     *others, failed = (member.label for member in cycle.members)
     return listed_names([failed, *others], most=NAMED)
 

@@ -83,7 +83,7 @@ def _is_on_path(edge: Dependency, flows: list[Flow], analyses: Analyses) -> bool
 def _flows_from_other_regions(
     component: Component, region: Domain, analyses: Analyses
 ) -> Iterator[tuple[Flow, Domain]]:
-    """Yield each flow that stops with the component, and the other region where it enters and has its data."""
+    """Yield (flow, home region) for each flow that needs the component, but enters and keeps its data elsewhere."""
     failures = analyses.single_failures
     for hit in failures.hits(component):
         entry_regions = regions_of(hit.entry, analyses)

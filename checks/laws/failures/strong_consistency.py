@@ -117,6 +117,7 @@ def cross_region_strong_consistency_budget(store: Datastore, analyses: Analyses)
 
 
 def _slow_write_finding(store: Datastore, late_writes: list[StrongWrite]) -> Finding:
+    # Report the write that exceeds its limit by the largest factor. The caller's name breaks ties.
     worst = min(
         late_writes, key=lambda write: (-write.time / write.limit if write.limit else 0.0, write.call.caller.label)
     )

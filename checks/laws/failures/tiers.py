@@ -88,19 +88,19 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
         raise NotApplicable  # checked with its broker
     tier = stated(component.spec, "tier")
     critical_edges = (edge for edge in _edges_that_need(component) if _is_needed_by_critical(edge, analyses))
-    needs = {edge: "serve requests" for edge in critical_edges if _serves_slo_requests(edge, tier, analyses)}
+    verb_by_edge = {edge: "serve requests" for edge in critical_edges if _serves_slo_requests(edge, tier, analyses)}
     if tier == "best-effort":
         for edge in component.incoming:
             if blocks_start(edge) and analyses.tiers.critical(edge.source):
-                needs.setdefault(edge, "start")
-    if not needs:
+                verb_by_edge.setdefault(edge, "start")
+    if not verb_by_edge:
         raise NotApplicable
     if tier is None:
         raise Unknown("tier")
     if tier == "critical":
         return
-    dependants = {analyses.tiers.critical(edge.source) for edge in needs}
-    for edge, verb in needs.items():
+    dependants = {analyses.tiers.critical(edge.source) for edge in verb_by_edge}
+    for edge, verb in verb_by_edge.items():
         yield _lower_tier_finding(component, edge, verb, len(dependants), analyses)
 
 

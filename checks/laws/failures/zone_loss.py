@@ -174,18 +174,24 @@ def _zone_loss_finding(loss: ZoneLoss, analyses: Analyses, *, known: bool) -> Fi
 
 
 def overloading_losses(component: Component, healthy: Usage, analyses: Analyses) -> tuple[str, ...]:
-    """Return the labels of the losses that overload a resource. A region counts if the component has one zone in it."""
-    zones_in: dict[str, list[str]] = {}
+    """Return the labels of the failures (an instance, zone or wider domain) that overload the resource.
+
+    A wider domain, such as a region, counts only if it holds exactly one of the component's zones.
+    """
+    zones_by_domain: dict[str, list[str]] = {}
     for zone in possible_zones(component):
         for domain in analyses.single_failures.losses.topologies.around(component.system, zone):
-            zones_in.setdefault(domain.label, []).append(zone)
-    losses: dict[str, Scenario] = {label: ZonesDown((*zones,)) for label, zones in zones_in.items() if len(zones) == 1}
+            zones_by_domain.setdefault(domain.label, []).append(zone)
+    losses: dict[str, Scenario] = {
+        label: ZonesDown((*zones,)) for label, zones in zones_by_domain.items() if len(zones) == 1
+    }
     losses[instance_label(component.label)] = ONE_INSTANCE
     return tuple(label for label, loss in losses.items() if shortages([healthy], analyses.load, loss))
 
 
 def _zone_loss_remedy(loss: ZoneLoss) -> Remedy:
     name = loss.service.label
+    # Size for a higher load than the peak, to leave headroom.
     count = replace(loss, offered=loss.offered / NEAR).needed
     if count is None:
         return f"Spread '{name}' evenly across more `zones`, so it can handle peak load with one zone down."

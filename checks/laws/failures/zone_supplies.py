@@ -121,6 +121,7 @@ def resource_short_after_zone_loss(component: Component, analyses: Analyses, opt
           ledger: {}
     """
     healthy = usages(component, analyses.load, analyses.latencies, options.new_connections)
+    # LAW125 checks the request rate.
     healthy = [usage for usage in healthy if usage.resource != "rate"]
     if not healthy:
         raise NotApplicable
@@ -136,7 +137,7 @@ def _shortage_finding(component: Component, shortage: Shortage, analyses: Analys
     healthy, usage = shortage
     # Recompute the usage for the exposure. A hot key is first reported at its peak rate, and the exposure must not
     # drop when the lower, sustained rate becomes the reported one.
-    exposed = after_loss(healthy, analyses.load, LARGEST_ZONE)
+    usage_for_exposure = after_loss(healthy, analyses.load, LARGEST_ZONE)
     writes_note = f". Writes also use {show(usage.taken, 'fraction')} of each node" if usage.taken else ""
     busiest = f", but the busiest has {show(usage.busiest_share, 'fraction')} of the load" if usage.is_uneven else ""
     resource = _RESOURCE_NOUNS.get(usage.resource, usage.resource)
@@ -151,13 +152,13 @@ def _shortage_finding(component: Component, shortage: Shortage, analyses: Analys
             f"({show(usage.serving, 'instances')} x {show(usage.each, usage.unit)}{busiest})"
             f"{writes_note}"
         ),
-        exposure=exposed.used,
+        exposure=usage_for_exposure.used,
         evidence=(
             Evidence("demand", usage.demand, usage.unit),
             Evidence("instances", healthy.serving),
             Evidence("instances left", usage.serving),
             Evidence("capacity left", usage.limit, usage.unit),
-            *nominal_evidence(exposed.if_even.used, exposed.used),
+            *nominal_evidence(usage_for_exposure.if_even.used, usage_for_exposure.used),
         ),
         formula="capacity left = (instances at peak - instances in the largest zone) x capacity per instance",
         remedy=_shortage_remedy(component, usage, analyses),

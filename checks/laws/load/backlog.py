@@ -181,7 +181,7 @@ def _max_lag_finding(consume: Consume) -> Finding | None:
 def _stated_outages(consume: Consume) -> Iterator[tuple[Component, RecoveryTime]]:
     """Yield each component whose outage stops the consumer, with its declared recovery time.
 
-    These are the consumer and what each message needs, unless something takes over automatically.
+    That covers the consumer and the dependencies that every message needs, unless they fail over automatically.
     """
     consumer = consume.consumer
     if (repair := repair_of(consumer)) is not None:
@@ -360,9 +360,9 @@ def _slow_catch_up_finding(outage: _Outage, group: Usage, flow: Flow | None, ana
     needed_rate = catch_up.rate_for(MAX_CATCH_UP_MULTIPLE * catch_up.outage)
     needed_consumers = _consumers_to_catch_up(consume, catch_up.arriving, group)
     rate_per_consumer = at_least(needed_rate * group.busiest_share, "/s")
-    busy = "busiest consumer normally runs" if group.is_uneven else "consumers normally run"
+    consumers_text = "busiest consumer normally runs" if group.is_uneven else "consumers normally run"
     exposure = catch_up.time / catch_up.outage / MAX_CATCH_UP_MULTIPLE
-    evenly = catch_up if outage.bottleneck else replace(catch_up, rate=group.if_even.limit)
+    with_even_load = catch_up if outage.bottleneck else replace(catch_up, rate=group.if_even.limit)
     partitions = stated(outage.topic.spec, "partitions")
     more_instances_help = consume.spec.instances is not None and 0 < needed_consumers <= (partitions or math.inf)
     clears = []
@@ -376,10 +376,10 @@ def _slow_catch_up_finding(outage: _Outage, group: Usage, flow: Flow | None, ana
         summary=f"'{consume.consumer.label}' takes {show(catch_up.time, 's')} to catch up after an outage",
         message=(
             f"{outage.sentence}. That is {show(catch_up.time / catch_up.outage)} times as long as the outage, because "
-            f"the {busy} above 80% utilisation"
+            f"the {consumers_text} above 80% utilisation"
         ),
         exposure=exposure,
-        evidence=(*outage.evidence, *nominal_evidence(exposure * evenly.time / catch_up.time, exposure)),
+        evidence=(*outage.evidence, *nominal_evidence(exposure * with_even_load.time / catch_up.time, exposure)),
         formula=FORMULA,
         clears=tuple(clears),
         remedy=either(
@@ -417,7 +417,7 @@ def _consumers_to_catch_up(consume: Consume, arriving: float, group: Usage) -> i
 
 
 def _with_bottleneck(finding: Finding, outage: _Outage, bottleneck: Component) -> Finding:
-    """Return the finding of a slow catch-up if a component that the consumers call sets their pace."""
+    """Reword a slow catch-up finding for consumers that a dependency, the `bottleneck`, slows down."""
     needed = show(outage.catch_up.rate_for(MAX_CATCH_UP_MULTIPLE * outage.catch_up.outage), "/s")
     name = bottleneck.label
     multiple = outage.catch_up.time / outage.catch_up.outage

@@ -170,15 +170,15 @@ def serves_nothing(component: Component, field: str, load: Evidence) -> Finding:
 
 def bytes_through(network: Component, analyses: Analyses) -> tuple[float, list[str]]:
     """Return a lower bound of the peak bytes per second in the busier direction, and the fields that are missing."""
-    sums = {"payload": 0.0, "response": 0.0}
+    bytes_by_direction = {"payload": 0.0, "response": 0.0}
     missing = list[str]()
     for call in calls_at(network):
         rate = analyses.load.of_call(call)
         missing += rate.fields if isinstance(rate, Unknown) else ()
-        for field in sums:
+        for field in bytes_by_direction:
             size = stated(call.spec, field)
             if size is None:
                 missing.append(f"services.*.calls.{field}")
             elif isinstance(rate, Known):
-                sums[field] += rate.value * size
-    return max(sums.values()), missing
+                bytes_by_direction[field] += rate.value * size
+    return max(bytes_by_direction.values()), missing

@@ -117,7 +117,7 @@ def cache_cannot_reach_hit_ratio(cache: Cache, analyses: Analyses) -> Iterator[F
         if ttl_finding is None:
             raise
         reached, memory_finding = 1.0, None
-    # The tighter bound decides what the store gets.
+    # Report the lower of the two hit ratios, because it determines the load on the backing datastore.
     is_ttl_tighter = ttl_finding is not None and ttl_ratio <= reached
     finding = ttl_finding if is_ttl_tighter else memory_finding
     if finding:
@@ -324,22 +324,22 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     )
     if nodes <= 1 and not exceeds_whole_cache:
         raise NotApplicable
-    limit = capacity / nodes
-    believed = EffectiveValue(hottest) if is_spread else _possible_rate(cache, hottest, analyses)
-    hottest = believed.value
-    surge, rise = analyses.surges.highest(cache)
-    if not exceeds(hottest * surge, limit):
+    node_capacity = capacity / nodes
+    plausible_rate = EffectiveValue(hottest) if is_spread else _possible_rate(cache, hottest, analyses)
+    hottest = plausible_rate.value
+    surge, surge_name = analyses.surges.highest(cache)
+    if not exceeds(hottest * surge, node_capacity):
         return
     if is_spread and cache.spec.hottest_key is None:
         raise Unknown("hottest_key")  # the distribution is that of the readers, before the pattern spreads it
     needed_capacity = at_least(hottest * surge * nodes, "/s")
-    excess = hottest * surge / (NEAR * limit) if limit else 2.0
-    shortfall = NEAR_CACHE_LEAVES_TOO_MUCH.shortfall() if is_spread else believed.shortfall
+    excess = hottest * surge / (NEAR * node_capacity) if node_capacity else 2.0
+    shortfall = NEAR_CACHE_LEAVES_TOO_MUCH.shortfall() if is_spread else plausible_rate.shortfall
     reason = "" if shortfall is None else f". {upper_first(shortfall.reason)}"
     surge_note = ""
-    if not exceeds(hottest, limit):
+    if not exceeds(hottest, node_capacity):
         hottest *= surge
-        surge_note = f" in a {rise}"
+        surge_note = f" in a {surge_name}"
     place = f"it lives on 1 of {show(nodes, 'nodes')}, and that node" if nodes > 1 else "the whole cache"
     yield Finding(
         at=cache,
@@ -347,13 +347,13 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
         summary=f"a hot key overloads one '{cache.label}' node ({show(hottest, '/s')})",
         message=(
             f"The hottest key in '{cache.label}' is read at {show(hottest, '/s')}{surge_note}, but {place} can serve "
-            f"only {show(limit, '/s')}{reason}"
+            f"only {show(node_capacity, '/s')}{reason}"
         ),
-        exposure=hottest / limit if limit else None,
+        exposure=hottest / node_capacity if node_capacity else None,
         evidence=(
             Evidence("reads of the hottest key", hottest, "/s"),
             Evidence("nodes", nodes),
-            Evidence("reads that one node answers", limit, "/s"),
+            Evidence("reads that one node answers", node_capacity, "/s"),
         ),
         formula="hottest key read rate <= capacity.reads / nodes",
         assumes=_EACH_NODE_IS_A_SHARD if _nodes_that_may_be_shards(cache) else "",
@@ -371,8 +371,10 @@ def _possible_rate(cache: Cache, hottest: float, analyses: Analyses) -> Effectiv
         return EffectiveValue(hottest)
     keys = cache.spec.keys and cache.spec.keys * key_of(cache).split.value
     share = hottest / reads.value
-    believed = believe(HottestShare(share, keys, None))
-    return EffectiveValue(hottest) if believed.value == share else believed._replace(value=believed.value * reads.value)
+    plausible = believe(HottestShare(share, keys, None))
+    return (
+        EffectiveValue(hottest) if plausible.value == share else plausible._replace(value=plausible.value * reads.value)
+    )
 
 
 def _states_key_distribution(cache: Cache) -> bool:
@@ -389,7 +391,7 @@ def _hottest_key_rate(cache: Cache, analyses: Analyses) -> Known[float] | Unknow
 
 
 def _primary_node_count(cache: Cache) -> Known[int] | Unknown:
-    """Return how many nodes share one copy of the keys."""
+    """Return how many nodes the keys are sharded across, not counting replicas."""
     nodes = replication_of(cache).most_nodes_per_copy
     if nodes is None:
         return Unknown("nodes")

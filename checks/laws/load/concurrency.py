@@ -63,7 +63,7 @@ if TYPE_CHECKING:
 
 _SHORTEST_POOL_WAIT = 0.01
 _LONGEST_POOL_WAIT = 1.0
-"""The range of the seconds that a fix advises to wait for a connection."""
+"""The bounds, in seconds, of the `acquire_timeout` that a fix advises."""
 
 
 def _holds_a_worker(call_or_publish: Call | Publish) -> bool:
@@ -224,8 +224,8 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
         return
     if _lacks_workers_anyway(call, available, analyses):
         return
-    is_assumed = any(pool.is_assumed for pool in usage.pools)
-    if is_assumed and not exceeds(waiting + usage.other, available):
+    is_pool_wait_assumed = any(pool.is_assumed for pool in usage.pools)
+    if is_pool_wait_assumed and not exceeds(waiting + usage.other, available):
         raise Unknown("pool.acquire_timeout")
     hurts_others = _other_requests_share_workers(call, same_target_calls, analyses)
     is_only_call = len(same_target_calls) == 1
@@ -238,7 +238,7 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
     )
     clears = tuple(_bulkhead_and_timeout_clears(call, rate, count, usage, analyses)) if is_only_call else ()
     shard_note = "" if hurts_others else _slow_shard_note(call, waiting, available - usage.other)
-    if hurts_others and not is_assumed:
+    if hurts_others and not is_pool_wait_assumed:
         severity = ERROR
     elif hurts_others or shard_note:
         severity = WARNING
@@ -257,7 +257,7 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
         message=(
             f"If {name_targets(call)} is slow, {_describe_waiting(call, usage, waiting, calculation)}"
             f"{_autoscaling_note(call.caller, count)}"
-            f"{', unless the connection pool has a short `acquire_timeout`' if is_assumed else ''}{effect}"
+            f"{', unless the connection pool has a short `acquire_timeout`' if is_pool_wait_assumed else ''}{effect}"
         ),
         exposure=(waiting + usage.other if exceeds(waiting + usage.other, available) else usage.needed) / available,
         evidence=(
@@ -449,6 +449,7 @@ def _other_requests_share_workers(call: Call, same_target_calls: list[Call], ana
         return True
     if not isinstance(requests, Known):
         return all(other.share() < 1 or restriction_of(other) for other in same_target_calls)
+    # Estimate the rate of requests that need the target. Calls for the same kind of request count only once.
     rate_by_request_kind: dict[object, float] = {}
     for other in same_target_calls:
         rate = analyses.load.of_call(other)

@@ -148,6 +148,7 @@ def pools_exceed_connections(store: Component, analyses: Analyses) -> Iterator[F
           ledger: {connections: {max: 200}}
     """
     if not isinstance(store, Network):
+        # A load multiple of 1.0 is the declared peak.
         at_peak = crowded(store, analyses.load, 1.0, analyses.measures if stated(store.spec, "technology") else None)
         if at_peak is not None and at_peak.by_load:
             yield _peak_crowding_finding(store, at_peak, analyses)
@@ -212,7 +213,7 @@ def _full_scale_finding(
     server: Component, pools: list[Pool], limit: ConnectionLimit, analyses: Analyses, *, is_complete: bool
 ) -> Finding:
     """Return the finding that all pools together, at full scale or in a deploy, exceed the server's limit."""
-    usual = sum(pool.usual for pool in pools)
+    at_full_scale = sum(pool.usual for pool in pools)
     deploying = sum(pool.deploying for pool in pools)
     accepted = limit.usable
     unpooled = sum(pool.usual for pool in pools if pool.is_unpooled)
@@ -220,28 +221,28 @@ def _full_scale_finding(
     # Jobs may never run at the same time, so only the largest one is certain to count.
     job_connections = sorted(pool.usual for pool in pools if isinstance(pool.holder, Job))
     of_other_jobs = sum(job_connections[:-1])
-    total = usual if usual > stated_limit else deploying
-    is_certain = usual - unpooled - of_other_jobs > stated_limit
+    total = at_full_scale if at_full_scale > stated_limit else deploying
+    is_certain = at_full_scale - unpooled - of_other_jobs > stated_limit
     peak = stated(server.spec, "connections.peak")
     if peak and peak <= NEAR * accepted and all(stated(pool.call.spec, "pool.opens") != "at-once" for pool in pools):
         is_certain = False  # the pools fill only while the store is slow
-    parts = _where_limit_applies(server, limit)
+    scope_text = _where_limit_applies(server, limit)
     reserve = f" ({show(limit.most)} minus {show(limit.reserve)} reserved by default)" * limit.is_default_reserve
-    terms = _format_pool_sum(pools, is_deploying=total != usual)
+    terms = _format_pool_sum(pools, is_deploying=total != at_full_scale)
     return Finding(
         at=server,
         field=limit.field,
         severity=ERROR if is_certain else WARNING,
         summary=f"callers can open {show(total)} connections, '{server.label}' allows {show(accepted)}",
         message=(
-            f"{'At full scale' if total == usual else 'During a deploy'}, "
+            f"{'At full scale' if total == at_full_scale else 'During a deploy'}, "
             f"{'callers' if unpooled else 'connection pools'} can open "
             f"{'' if is_complete else 'at least '}{show(total, 'connections')} to '{server.label}', but it "
-            f"accepts only {show(accepted)}{parts}{reserve}. The total comes from {terms}"
+            f"accepts only {show(accepted)}{scope_text}{reserve}. The total comes from {terms}"
         ),
         exposure=total / max(1, accepted),
         evidence=(
-            Evidence("connections at full scale", usual),
+            Evidence("connections at full scale", at_full_scale),
             Evidence("connections during a deploy", deploying),
             Evidence("connections accepted", accepted),
         ),
@@ -251,7 +252,7 @@ def _full_scale_finding(
         shares=(f"connections of {server.label}",),
         covers=True,
         related=tuple(Related(pool.call, _describe_pool(pool), "pool.size") for pool in pools if pool.deploying),
-        harm=4 if not unpooled and usual >= 2 * accepted else None,  # pools that are half full are too many already
+        harm=4 if not unpooled and at_full_scale >= 2 * accepted else None,  # even half-full pools reach the limit
         when=4 if is_certain else None,
     )
 
@@ -310,10 +311,12 @@ def _spread_connections(server: Component) -> Remedy:
 
 
 def _limit_that_fits(connections: int, limit: ConnectionLimit) -> int:
+    """Return the limit that each shard or node needs for its share of the connections, plus the reserved ones."""
     return math.ceil(connections / max(1, limit.parts)) + limit.reserve
 
 
 def _remedy_at_peak(store: Component, crowding: Crowded, analyses: Analyses) -> Remedy:
+    """Return up to two fixes for too many connections at peak: a smaller pool, a pooler or a higher limit."""
     size = replace(crowding, most=crowding.most - _SPARE).size_that_fits
     pool = next(pool for pool in pools_at(store) if pool.call is crowding.caller.call)
     at_peak = replace(pool, processes=crowding.caller.replicas(1.0) * of_processes(pool.holder))
@@ -335,6 +338,7 @@ def _peak_crowding_finding(store: Component, crowding: Crowded, analyses: Analys
     caller = crowding.caller
     name = caller.call.caller.label
     replicas = show(caller.replicas(1.0), "replicas")
+    # Recount with each caller capped at the most replicas that it can run.
     is_reached = (
         sum(other.size * min(other.replicas(1.0), max(other.least, other.most)) for other in crowding.callers)
         > crowding.most

@@ -70,8 +70,8 @@ def _has_connection_settings(call: Call | Flow) -> bool:
         return True
     if call.spec.phase != "runtime" or (call.spec.connections is None and not call.through):
         return False
-    hops = (call.spec.connections, *(stated(end.spec, "idle_timeout") for end in (*call.through, *call.targets)))
-    return any(hop is not None for hop in hops)
+    settings = (call.spec.connections, *(stated(end.spec, "idle_timeout") for end in (*call.through, *call.targets)))
+    return any(setting is not None for setting in settings)
 
 
 @check(
@@ -294,7 +294,7 @@ def _idle_remedy(call: Call, client: Element, client_timeout: float, server: Ele
     )
     if not isinstance(client, Network):
         return either(shorter, longer)
-    # The balancer of a cloud also ends slow requests after its idle timeout.
+    # A managed load balancer also ends slow requests after its idle timeout, so don't advise shortening it.
     return either(longer, "" if is_managed(client) else shorter)
 
 

@@ -129,21 +129,22 @@ def queue_outlives_deadline(service: Service, analyses: Analyses) -> Iterator[Fi
     callers += ways_in(service).values()
     if isinstance(queue, str) or queue.order == "lifo" or not callers:
         raise NotApplicable
-    limits = [(*give_up, call) for call in callers if (give_up := given_up_after(call)) is not None]
+    # Each entry is (seconds until it times out, component that times out, call).
+    caller_timeouts = [(*give_up, call) for call in callers if (give_up := given_up_after(call)) is not None]
     deadline, first_to_stop, impatient_call = min(
-        limits, key=lambda entry: entry[0], default=(math.inf, service, callers[0])
+        caller_timeouts, key=lambda entry: entry[0], default=(math.inf, service, callers[0])
     )
     service_time = stated(service.spec, "capacity.service_time")
     rate = estimated_rate(service)
     if _queue_stays_short(service, deadline * rate.value if isinstance(rate, Known) else 0.0):
         return
     depth = queue.depth
-    limit = queue.timeout
+    queue_timeout = queue.timeout
     drain_time = depth / rate.value if depth is not None and isinstance(rate, Known) and rate.value else None
-    bounds = [bound for bound in (drain_time, limit) if bound is not None]
+    bounds = [bound for bound in (drain_time, queue_timeout) if bound is not None]
     longest = min(bounds, default=math.inf)
     if not exceeds(longest + (service_time or 0.0), deadline):
-        if len(limits) < len(callers):
+        if len(caller_timeouts) < len(callers):
             raise Unknown("services.*.calls.*.timeout")
         need(service, "capacity.service_time")
         return
@@ -159,7 +160,7 @@ def queue_outlives_deadline(service: Service, analyses: Analyses) -> Iterator[Fi
     on_calls = passed_deadline(tuple(callers))
     yield Finding(
         at=service,
-        field="queue.timeout" if longest == limit else "queue.depth",
+        field="queue.timeout" if longest == queue_timeout else "queue.depth",
         summary=f"requests can time out in the '{service.label}' queue",
         message=(
             f"A request to '{service.label}' can wait up to {show(longest, 's')} in the queue{service_note}, but "
@@ -168,7 +169,7 @@ def queue_outlives_deadline(service: Service, analyses: Analyses) -> Iterator[Fi
         exposure=total / deadline,
         evidence=(
             *((Evidence("time to serve a full queue", drain_time, "s"),) if drain_time is not None else ()),
-            *((Evidence("time limit of the queue", limit, "s"),) if limit is not None else ()),
+            *((Evidence("time limit of the queue", queue_timeout, "s"),) if queue_timeout is not None else ()),
             Evidence("longest wait", longest, "s"),
             *((Evidence("service time", service_time, "s"),) if service_time else ()),
             Evidence("callers' timeout", deadline, "s"),
@@ -327,7 +328,11 @@ def timeout_inversion(waiter: Call | Flow, analyses: Analyses) -> Iterator[Findi
 
 
 def _overruns_of(callee: Caller, works: Iterable[Work], outer_timeout: float) -> list[TooLong]:
-    """Return the overruns, starting with those that need the fewest slow targets, and among them the longest."""
+    """Return the ways in which the callee's own calls can outlast `outer_timeout`.
+
+    Those that need the fewest slow targets come first, and among them the longest. The list is capped, so that a
+    service with many callers doesn't get a quadratic number of findings.
+    """
     most = max(_FEWEST_OVERRUNS, _MOST_PAIRS // max(1, len(callee.incoming_calls)))
     overruns = (overrun for work in works for overrun in islice(work.each_over(outer_timeout), most))
     return sorted(overruns, key=lambda overrun: (len(overrun.slow.calls), -overrun.seconds))[:most]
@@ -368,6 +373,10 @@ def _without_long_retries(call: Call, outer_timeout: float, overrun: TooLong, an
 
 
 def _severity_of_inversion(call: Call, outer_timeout: float, overrun: TooLong, analyses: Analyses) -> Severity:
+    """Return the severity of inner calls that outlast the outer call's timeout.
+
+    It is highest if one slow target is enough, the overrun is long and the outer caller retries.
+    """
     slowest = overrun.slow.calls[0]
     slow_call_count = len(overrun.slow.calls)
     caller_retries = retries_timeouts(call)

@@ -217,7 +217,7 @@ def _advise_default_answer(component: Component, lost: Component) -> Remedy:
         return ""
     degrade = quoted_on_each("fallback: {use: degrade}", calls, replaces=True)
     advice = "Fall back to a default response (" + degrade + f" on the call to '{lost.label}')"
-    # A load of its own shows that it has users which the manifest does not name.
+    # A declared `load` implies users outside the manifest, so don't advise removing the component.
     if stated(component.spec, "load") is not None or not is_only_fallback_of(component, set(calls)):
         return advice
     return advice + ". Then remove " + removal_of(component, set(calls)) + ", which nothing else in the manifest uses"
@@ -340,6 +340,7 @@ def _deploy_capacity_findings(service: Service, analyses: Analyses) -> Iterator[
         return
     mean = analyses.load.mean_of(service)
     exceeds_mean = isinstance(mean, Known) and exceeds(mean.value, replicas_left * rate)
+    # Search from the current replica count up to about ten times as many.
     needed_replicas = fewest(
         lambda replicas: not exceeds(load, (replicas - _unavailable_in_deploy(service, replicas)) * rate),
         count,

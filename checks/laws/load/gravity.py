@@ -296,7 +296,7 @@ def _longest_trip(request: Request) -> Trip:
 
 
 def _late_requests(requests: Iterable[Request]) -> list[Request]:
-    """Return the requests that exceed their time limit, starting with the largest factor."""
+    """Return the requests that exceed their time limit, starting with the worst relative to its limit."""
     late = (request for request in requests if exceeds(request.seconds, request.limit))
     return sorted(late, key=lambda request: -request.exposure)
 
@@ -363,14 +363,14 @@ def _describe_network_time(service: Service, request: Request) -> str:
 def _chatty_finding(service: Service, request: Request) -> Finding:
     """Return the finding that the service's own round trips between regions take longer than its SLO."""
     worst = _longest_trip(request)
-    count = round(worst.time / worst.rtt)
+    round_trips = round(worst.time / worst.rtt)
     spec = worst.call.spec
     time_left = request.limit - (request.seconds - worst.time)
     clears: tuple[Clear, ...] = ()
-    if count > 1 and len(request.trips) == 1 and time_left >= worst.rtt:
-        rounds = int(time_left / worst.rtt + 1e-9)
-        fewer_calls = at_most(rounds * max(1, spec.parallel))
-        more_parallel = at_least(spec.per_request / rounds)
+    if round_trips > 1 and len(request.trips) == 1 and time_left >= worst.rtt:
+        affordable_trips = int(time_left / worst.rtt + 1e-9)
+        fewer_calls = at_most(affordable_trips * max(1, spec.parallel))
+        more_parallel = at_least(spec.per_request / affordable_trips)
         clears = (
             Clear("per_request", fewer_calls.value, fewer_calls.text, ERROR),
             Clear("parallel", more_parallel.value, more_parallel.text, ERROR),
@@ -379,15 +379,15 @@ def _chatty_finding(service: Service, request: Request) -> Finding:
     run_nearby = f"Run {name_targets(worst.call)} in '{worst.origin}' too (`zones`)"
     return Finding(
         at=worst.call,
-        field="per_request" if count > 1 else "locality",
+        field="per_request" if round_trips > 1 else "locality",
         summary=_summarise_network_time(service, request),
         message=(
             f"{_describe_network_time(service, request)}. Calling {name_targets(worst.call)} from '{worst.origin}' "
-            f"takes {show(count, 'round trips')} of {show(worst.rtt, 's')}"
+            f"takes {show(round_trips, 'round trips')} of {show(worst.rtt, 's')}"
         ),
         exposure=request.exposure or None,
         evidence=(
-            Evidence("round trips in sequence", count),
+            Evidence("round trips in sequence", round_trips),
             Evidence("round trip", worst.rtt, "s"),
             Evidence("time between regions", request.seconds, "s"),
             Evidence(f"{request.name} objective", request.limit, "s"),

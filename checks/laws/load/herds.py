@@ -136,7 +136,7 @@ def recovery_herd(caller: Component, analyses: Analyses) -> Iterator[Finding]:
 
 def _longest_wait(reached: Reached, herds: dict[Call, Herd]) -> float:
     """Return how many seconds the last request of the herd waits for the reached component."""
-    # The herd arrives over some time, and serving it takes longer than that.
+    # The herd arrives over `spread` seconds, and the capacity before autoscaling (`now`) may need longer to serve it.
     spread = max(herd.spread for herd in herds.values())
     return spread * max(0.0, reached.rate / reached.now - 1)
 
@@ -187,6 +187,10 @@ def _worst_overload(caller: Component, herds: dict[Call, Herd], reached: Iterabl
 
 
 def _herd_finding(caller: Component, herds: dict[Call, Herd], worst: Reached) -> Finding:
+    """Return the finding that a thundering herd overloads a target.
+
+    `worst.now` is the target's capacity before autoscaling, and `worst.most` its capacity with all replicas.
+    """
     largest_herd = max(herds.values(), key=lambda herd: herd.rate)
     members = largest_herd.members
     rate = sum(herd.rate for herd in herds.values())

@@ -163,8 +163,8 @@ def _advise_longer_timeout(call: Call, seconds: float, analyses: Analyses) -> Re
         seconds = max(seconds, *(analyses.latencies.quantiles(target).least(0.99) for target in call.targets))
     seconds = with_margin(seconds)
     longer = f"Set `{call.timeout_field}` to " + edit(call.timeout_field, at_least(seconds, "s").text, call)
-    of_callers = timeout_advice(analyses).lengthen_callers(call, seconds)
-    return longer + ". " + of_callers + ", so callers wait long enough" if of_callers else longer
+    caller_changes = timeout_advice(analyses).lengthen_callers(call, seconds)
+    return longer + ". " + caller_changes + ", so callers wait long enough" if caller_changes else longer
 
 
 def _short_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
@@ -179,7 +179,7 @@ def _short_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
     if not isinstance(limit, Known):
         raise NotApplicable
     fails_request = fails_on_timeout(call) and not retries_timeouts(call)
-    # A request that can work without the response cuts off the slowest responses on purpose, but not most of them.
+    # If requests survive a timeout, cutting off the tail may be deliberate, so compare with the median instead.
     quantile, slow_latency = ("p99", latency.least(0.99)) if fails_request else ("p50", latency.least(0.5))
     if not latency.points:
         quantile = "mean latency"

@@ -334,6 +334,7 @@ def flow_latency_over_budget(component: Component, analyses: Analyses) -> Iterat
     missing = []
     reported = set[Flow | Component]()
     for owner, limit in _latency_slos(component):
+        # Report one SLO per owner, and skip the component's own SLO if one of its flows was reported.
         if owner in reported or (owner is component and reported):
             continue
         verdict = _check_latency_slo(owner, limit, analyses)
@@ -355,7 +356,7 @@ def _other_slow_call_findings(owner: Flow | Component, limit: LatencyLimit, anal
         return
     for step in bounds.path.longest(("alone", limit.q), lambda step: step.part.least(limit.q), _MOST_SLOW_CALLS):
         seconds = step.part.least(limit.q)
-        # A call that is slower than the slowest is too rare to affect this percentile.
+        # A call that takes longer than `largest_part` is made too rarely to affect this percentile.
         if step.call is not slowest and exceeds(seconds, limit.seconds) and seconds <= bounds.largest_part:
             yield _over_budget_finding(owner, limit, seconds, bounds.most_at_entry, step.call)
 
@@ -504,8 +505,8 @@ def describe_timeout_in_bound(path: Path, q: float) -> str:
     if tail is None:
         return ""
     part = tail.step.part
-    needed = share_quantile(1 - (1 - q) / part.count, part.share)
-    fields = (f"`latency.{name}`" for name, quantile in NAMES.items() if not exceeds(needed, quantile))
+    needed_quantile = share_quantile(1 - (1 - q) / part.count, part.share)
+    fields = (f"`latency.{name}`" for name, quantile in NAMES.items() if not exceeds(needed_quantile, quantile))
     repeats = f"is called {part.count:,} times and " if part.count > 1 else ""
     return (
         f"{name_targets(tail.step.call)} {repeats}declares no {next(fields, 'high enough percentile')}, so the upper "

@@ -115,40 +115,40 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
     known_time = time_by_calls or stated(service.spec, time_field) or 0.0
     if trigger_finding := _trigger_limit_finding(service, rate, known_time):
         yield trigger_finding
-    replica_concurrency = _concurrency_per_replica(service)
-    assumed_default = "".join(replica_concurrency.sources) if isinstance(replica_concurrency, Known) else ""
-    time, concurrency, count = need(service, service_time, replica_concurrency, analyses.capacity.most_at_peak(service))
-    offered = littles_concurrency(rate, time)
+    workers_each = _concurrency_per_replica(service)
+    assumed_default = "".join(workers_each.sources) if isinstance(workers_each, Known) else ""
+    time, concurrency, count = need(service, service_time, workers_each, analyses.capacity.most_at_peak(service))
+    in_flight = littles_concurrency(rate, time)
     available = count * concurrency
     per_replica = stated(service.spec, "capacity.per_replica")
     overloaded = per_replica is not None and rate >= count * per_replica
     # If the rate per replica is exceeded and is the tighter limit, LAW130 reports that instead.
     is_rate_tighter = overloaded and per_replica * time < concurrency
-    if not available or not exceeds(offered, HEADROOM * available) or is_rate_tighter:
+    if not available or not exceeds(in_flight, HEADROOM * available) or is_rate_tighter:
         need(service, load, exact_count, "capacity.service_time" if time_field == "latency.p50" else time_field)
         if assumed_default:
             need(service, "capacity.concurrency")  # a default value can't prove that the load fits
         return
     is_known = isinstance(load, Known) and isinstance(exact_count, Known)
     has_service_time = time_field == "capacity.service_time" and not time_by_calls
-    is_certain = overloaded or (exceeds(offered, available) and has_service_time)
+    is_certain = overloaded or (exceeds(in_flight, available) and has_service_time)
     at_least_text = "" if is_known and not time_by_calls else "at least "
-    risk = "" if exceeds(offered, available) else ". Above 75% utilisation, bursts hit that limit"
+    risk = "" if exceeds(in_flight, available) else ". Above 75% utilisation, bursts hit that limit"
     finding = Finding(
         at=service,
         field="capacity.concurrency",
         severity=ERROR if is_certain else WARNING,
-        summary=f"'{service.label}' needs {show(offered / available, 'fraction')} of its workers at peak",
+        summary=f"'{service.label}' needs {show(in_flight / available, 'fraction')} of its workers at peak",
         message=(
-            f"'{service.label}' has {at_least_text}{show(offered, 'requests')} in flight at peak ({show(rate, '/s')} x "
+            f"'{service.label}' has {at_least_text}{show(in_flight, 'requests')} in flight at peak ({show(rate, '/s')} x "
             f"{show(time, 's')}), against a total concurrency limit of {show(available)} on "
             f"{show(count, 'replicas')}{risk}{_wait_note(service, rate, count, analyses)}"
         ),
-        exposure=offered / available,
+        exposure=in_flight / available,
         evidence=(
             Evidence("peak load", rate, "/s"),
             Evidence("time in service", time, "s"),
-            Evidence("requests in flight", offered),
+            Evidence("requests in flight", in_flight),
             Evidence("replicas", count),
             Evidence("slots", available),
         ),
@@ -156,17 +156,17 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
         clears=tuple(_concurrency_clears(service, rate, time, concurrency, count))
         if is_known and not time_by_calls
         else (),
-        remedy=_advise_more_workers(service, offered, concurrency, count, analyses.surges.at(service)),
-        harm=overload_harm(offered / available) if is_certain else 2,
+        remedy=_advise_more_workers(service, in_flight, concurrency, count, analyses.surges.at(service)),
+        harm=overload_harm(in_flight / available) if is_certain else 2,
         assumes=assumed_default,
         traits=default_trait_if(bool(assumed_default)),
     )
-    is_by_default = is_function(service) and stated(service.spec, "capacity.concurrency") is None
-    yield _adapt_for_function(finding, service, offered) if is_by_default else finding
+    is_single_request_function = is_function(service) and stated(service.spec, "capacity.concurrency") is None
+    yield _adapt_for_function(finding, service, in_flight) if is_single_request_function else finding
 
 
 def _trigger_limit_finding(function: Service, rate: float, time: float) -> Finding | None:
-    """Return the finding that a function's triggers start too few runs, or None."""
+    """Return the finding that a serverless function's triggers allow too few concurrent invocations, or None."""
     concurrency = trigger_concurrency(function)
     in_flight = littles_concurrency(rate, time)
     if not concurrency or not exceeds(in_flight, concurrency):

@@ -55,10 +55,10 @@ NEAR = 0.8
 """Share of a limit above which the typical growth of one quarter reaches it."""
 
 HELD = ("thread", "connection", "socket", "descriptor", "peer", "file", "nproc", "pids", "fds", "ulimit")
-"""Words in the name of a ceiling that connections to peers use up."""
+"""If a ceiling's name has one of these words, connections to peers count towards it."""
 
 SOCKET_WORDS = ("connection", "socket", "descriptor", "peer", "file", "fds")
-"""Words in the name of a ceiling of which each peer takes at least one."""
+"""If a ceiling's name has one of these words, each peer uses at least one unit of it."""
 
 NAMED = 5
 """How many callers a finding lists as related places."""
@@ -332,14 +332,14 @@ def _polling_finding(
     """Return the finding that polls at `rate` are near or above the capacity. `is_partial`: some rates are unknown."""
     known = {call: call_rate.value for call, call_rate in rates.items() if isinstance(call_rate, Known)}
     busiest = min(known, key=lambda call: (-known[call], call.caller.label))
-    agents = _poller_count(busiest)
+    poller_count = _poller_count(busiest)
     clears: tuple[Clear, ...] = ()
     if len(rates) == 1 and capacity:
         longer_interval = at_least(given(busiest.spec.every) * rate / (BUSY * capacity), "s")
         clears = (Clear("every", longer_interval.value, longer_interval.text, WARNING),)
     kind = "clients" if isinstance(busiest.caller, Client) else "instances"
     name = busiest.caller.label
-    pollers = f"Instances of '{name}'" if agents is None else f"{show(agents)} '{name}' {kind}"
+    pollers = f"Instances of '{name}'" if poller_count is None else f"{show(poller_count)} '{name}' {kind}"
     others = " and other callers" if len(rates) > 1 else ""
     interval = " to " + edit("every", round_up(float(clears[0].value), "s").text) if clears and not is_partial else ""
     return Finding(
@@ -359,7 +359,7 @@ def _polling_finding(
         evidence=(
             Evidence("polls", rate, "/s"),
             Evidence("capacity", capacity, "/s"),
-            *((Evidence("instances that poll most", agents),) if agents is not None else ()),
+            *((Evidence("instances that poll most", poller_count),) if poller_count is not None else ()),
         ),
         formula="polls = sum of instances x calls / interval",
         clears=() if is_partial else clears,

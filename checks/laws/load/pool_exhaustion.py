@@ -121,22 +121,24 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
         yield from _pooler_findings(call, pooler, analyses)
         if not is_stated(call.spec.pool):
             return
-    sharing = sharing_pool(call)
-    if sharing[0] is not call:
+    calls_in_pool = sharing_pool(call)
+    if calls_in_pool[0] is not call:
         raise NotApplicable  # a shared pool is checked once, at its first call
     size, count = need(call, "pool.size", analyses.capacity.most_at_peak(call.caller))
     exact_count = analyses.capacity.instances_at_peak(call.caller)
-    in_use, missing = lower_bound_sum(connections_in_use(other, analyses.load) for other in sharing)
+    in_use, missing = lower_bound_sum(connections_in_use(other, analyses.load) for other in calls_in_pool)
     per_instance = connections_of_one(call, size)
     offered = in_use.value
     available = per_instance * count
     is_unlimited = size == 0 and stated(call.spec, "pool.bounded") is False
     if is_unlimited or not count or not exceeds(offered, HEADROOM * available):
         unknown_usage = () if missing is None else (missing,)
-        need(call, *unknown_usage, exact_count, *map(analyses.load.of_call, sharing))
+        need(call, *unknown_usage, exact_count, *map(analyses.load.of_call, calls_in_pool))
         return
-    is_certain = exceeds(offered, available) and all(stated(other.spec, "pool.hold") is not None for other in sharing)
-    targets = " and ".join(dict.fromkeys(map(name_targets, sharing)))
+    is_certain = exceeds(offered, available) and all(
+        stated(other.spec, "pool.hold") is not None for other in calls_in_pool
+    )
+    targets = " and ".join(dict.fromkeys(map(name_targets, calls_in_pool)))
     risk = "" if exceeds(offered, available) else ". Above 75% utilisation, bursts exhaust the pool"
     exposure = offered / available if available else math.inf
     needed = at_least(offered / (HEADROOM * connections_of_one(call, 1) * count))
@@ -158,12 +160,12 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
             Evidence("connections", available),
         ),
         formula="in use = sum of calls per second x hold; connections = instances x processes x pool size x streams",
-        clears=(larger, *_shorter_hold(call, sharing, offered, available)) if missing is None else (),
+        clears=(larger, *_shorter_hold(call, calls_in_pool, offered, available)) if missing is None else (),
         remedy=either(
             "Raise `pool.size` to " + edit("pool.size", needed.text),
             "Release connections sooner (`pool.hold`)" if size else _NO_LIMIT,
         ),
-        related=tuple(Related(other, "uses the same pool", "pool.name") for other in sharing[1:]),
+        related=tuple(Related(other, "uses the same pool", "pool.name") for other in calls_in_pool[1:]),
         harm=overload_harm(exposure) if is_certain else 2,
     )
 
@@ -214,6 +216,7 @@ def _pooler_findings(call: Call, pooler: Network, analyses: Analyses) -> Iterato
 
 
 def _shorter_hold(call: Call, sharing: list[Call], offered: float, available: float) -> Iterator[Clear]:
+    """Yield the `pool.hold` time at which the pool has headroom, if only this call uses the pool."""
     if available and len(sharing) == 1 and stated(call.spec, "pool.hold") is not None:
         hold = at_most(float(stated(call.spec, "pool.hold")) * HEADROOM * available / offered, "s")
         yield Clear("pool.hold", hold.value, hold.text, WARNING)

@@ -155,6 +155,7 @@ def _store_findings(store: Component, analyses: Analyses) -> Iterator[Finding]:
         except Unknown as unknown:
             missing += unknown.fields
     findings.sort(key=lambda finding: -(finding.exposure or math.inf))
+    # The worst finding keeps the default key. The others need their own, to be told apart.
     yield from findings[:1]
     yield from (replace(finding, key=finding.field) for finding in findings[1:])
     if missing:
@@ -416,7 +417,7 @@ def _combined_load_findings(component: Component, analyses: Analyses, parts: lis
 
 
 def _advise_capacity(component: Component, parts: list[_LoadOfKind], target: float) -> Remedy:
-    """Return the advice to scale until utilisation is `target`: the busiest capacity if that is enough, or all."""
+    """Return advice to reach `target` utilisation by raising the busiest capacity, or all if that isn't enough."""
     largest = max(parts, key=lambda part: part.busy)
     busy = sum(part.busy for part in parts)
     other_utilisation = busy - largest.busy

@@ -99,7 +99,7 @@ BOUNDING_SETTINGS = frozenset(
 """Settings of brokers that limit a topic: Kafka's topic configuration, RabbitMQ's policies, SQS' attributes."""
 
 MOST_SPEEDUP = 3.0
-"""A Fix does not ask to make a consumer faster by more than this multiple."""
+"""A fix does not ask to make a consumer faster by more than this multiple."""
 
 USUAL_PEAK = 2.0
 """The multiple of the mean up to which a fix sizes consumers for the peak, if no lag limit is set."""
@@ -463,7 +463,7 @@ def _slow_group_finding(consume: Consume, active: int, pace: Pace, analyses: Ana
         if reading.shortfall is not None and reading.shortfall.gap is CONSUMERS_THROTTLED:
             peak = analyses.load.at_least(given(consume.topic))
             return replace(finding, clears=(), remedy=_throttled_remedy(consume, peak))
-        # A value that is sized for the faster reading would leave a warning. So would too few replicas.
+        # A fix sized for the faster rate leaves a warning, as does a replica shortage. Keep only fixes for errors then.
         leaves_warning = reading is not pace or _slow_service_finding(consume, analyses) is not None
         clears = tuple(clear for clear in finding.clears if not leaves_warning or clear.severity > WARNING)
         return replace(finding, clears=clears, remedy=_slow_consumers_remedy(consume, active, pace.rate, analyses))
@@ -490,7 +490,7 @@ def _backlog_finding(consume: Consume, active: int, per_consumer: float, analyse
 def _finding_at_peak(
     consume: Consume, peak: float, active: int, per_consumer: float, analyses: Analyses
 ) -> Finding | None:
-    """Return the warning for consumers that are slower than the peak, unless its backlog may wait and has room."""
+    """Return a warning if consumers fall behind at peak, unless the backlog fits the lag and length limits."""
     topic = given(consume.topic)
     load = analyses.load
     capacity = active * per_consumer
@@ -501,11 +501,11 @@ def _finding_at_peak(
     if not has_mean and exceeds(peak_for_consumer(topic, load, None), capacity):
         return _peak_backlog_finding(consume, load, peak, active, per_consumer, lag, peak)
     length = length_of(topic)
-    for_lag = 0.0 if lag is None else rate_within_lag(topic, load, lag)
-    for_length = 0.0 if length is None else rate_within_length(topic, load, length)
-    if exceeds(for_lag, capacity):
-        return _peak_backlog_finding(consume, load, peak, active, per_consumer, lag, max(for_lag, for_length))
-    backlog = believe(Backlog(topic.label, length or 0.0, for_length, capacity))
+    rate_for_lag = 0.0 if lag is None else rate_within_lag(topic, load, lag)
+    rate_for_length = 0.0 if length is None else rate_within_length(topic, load, length)
+    if exceeds(rate_for_lag, capacity):
+        return _peak_backlog_finding(consume, load, peak, active, per_consumer, lag, max(rate_for_lag, rate_for_length))
+    backlog = believe(Backlog(topic.label, length or 0.0, rate_for_length, capacity))
     if backlog.shortfall is not None:
         finding = _peak_backlog_finding(consume, load, peak, active, per_consumer, None, backlog.value)
         return with_shortfalls(finding, [backlog.shortfall])
@@ -545,7 +545,7 @@ def _uneven_consumers_finding(consume: Consume, active: int, pace: Pace, analyse
 
 
 def _slow_service_finding(consume: Consume, analyses: Analyses) -> Finding | None:
-    """Return the warning that the consumers keep up, but the replicas of their worker do not; or None."""
+    """Return a warning if the consumers are fast enough, but their service has too few replicas. Otherwise None."""
     service = consume.consumer
     usage = replica_usage(service, analyses.load) if consume is service.consumes[0] else None
     if usage is None:
@@ -648,10 +648,10 @@ def _idle_consumers_note(consume: Consume, needed: float) -> str:
     limit = parallelism(consume)
     if limit is None:
         return ""
-    today = consumers(consume)
-    running = today.value if isinstance(today, Known) else 0
-    words = None if limit.field == "partitions" else limit.words
-    shortfall = believe(MoreConsumers(needed, running, limit.consumers, words)).shortfall
+    consumer_count = consumers(consume)
+    running = consumer_count.value if isinstance(consumer_count, Known) else 0
+    limit_description = None if limit.field == "partitions" else limit.words
+    shortfall = believe(MoreConsumers(needed, running, limit.consumers, limit_description)).shortfall
     return "" if shortfall is None else f". {upper_first(shortfall.reason)}"
 
 
@@ -722,7 +722,7 @@ def _advise_consumers(consume: Consume, busy: float, analyses: Analyses) -> Reme
 
 
 def _with_spare_zone(consume: Consume, busy: float) -> int:
-    """Return how many consumers keep up without their largest zone, or 0 if they are all in one zone."""
+    """Return the consumer count needed to keep up with the largest zone down, or 0 if there is only one zone."""
     too_few = max(busy, math.ceil(consumers_for(consume, busy)) - 1)
     return count_that_leaves(consume.consumer, too_few) or 0
 

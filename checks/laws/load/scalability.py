@@ -128,13 +128,13 @@ def past_scalability_peak(service: Service, analyses: Analyses) -> Iterator[Find
 def _throughput_drop_in_load_test(service: Service, analyses: Analyses) -> Finding | None:
     """Return the finding that more replicas served less in a load test, or None."""
     max_replicas = greatest(service)
-    usual = first_known(analyses.capacity.instances_at_peak(service), fewest(service))
+    running = first_known(analyses.capacity.instances_at_peak(service), fewest(service))
     if not isinstance(max_replicas, Known) or stated(service.spec, "capacity.usl") is not None:
         return None
     if (fall := measured_fall(service, in_cell(service, max_replicas.value))) is None:
         return None
     (best_size, best_rate), (size, rate) = fall
-    count = usual.value if isinstance(usual, Known) else 0
+    count = running.value if isinstance(running, Known) else 0
     is_past_peak = measured_fall(service, in_cell(service, count)) is not None
     instances = in_cell(service, count if is_past_peak else max_replicas.value)
     return Finding(
@@ -169,42 +169,42 @@ def _best_count(service: Service, best_tested: int) -> int:
 def _past_peak_findings(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if the service runs, or can scale to, more replicas than give the highest throughput."""
     model = model_of(service)
-    peak = model.law.peak_instances
-    if peak is None:
+    best_count = model.law.peak_instances
+    if best_count is None:
         return
     max_replicas = need(service, greatest(service))
     at_peak = analyses.capacity.instances_at_peak(service)
-    if in_cell(service, max_replicas) <= peak:
+    if in_cell(service, max_replicas) <= best_count:
         return
     running = at_peak if isinstance(at_peak, Known) else fewest(service)
     count = running.value if isinstance(running, Known) else None
-    is_past_peak = isinstance(count, int) and in_cell(service, count) > peak
+    is_past_peak = isinstance(count, int) and in_cell(service, count) > best_count
     instances = in_cell(service, count if is_past_peak and count is not None else max_replicas)
     field = _max_replicas_field(service)
-    share_of_best = model.law.capacity(instances) / model.law.capacity(peak)
+    share_of_best = model.law.capacity(instances) / model.law.capacity(best_count)
     yield Finding(
         at=service,
         field=field,
         severity=ERROR if is_past_peak and model.bends_in_sight else WARNING,
-        summary=f"'{service.label}' slows down beyond {show(peak, 'replicas')}",
+        summary=f"'{service.label}' slows down beyond {show(best_count, 'replicas')}",
         message=(
             f"'{service.label}' {'runs' if is_past_peak else 'can scale to'} "
             f"{show(instances, 'replicas')}{' per cell' if has_cells(service) else ''}, but its throughput peaks at "
-            f"{show(peak, 'replicas')}. With {show(instances)}, it drops to {show(share_of_best, 'fraction')} of that "
+            f"{show(best_count, 'replicas')}. With {show(instances)}, it drops to {show(share_of_best, 'fraction')} of that "
             "maximum"
         ),
-        exposure=instances / peak,
+        exposure=instances / best_count,
         evidence=(
             Evidence("replicas", instances),
-            Evidence("replicas at the peak of capacity", peak),
+            Evidence("replicas at the peak of capacity", best_count),
             Evidence("capacity of the replicas", model.law.capacity(instances), "x"),
-            Evidence("greatest capacity", model.law.capacity(peak), "x"),
+            Evidence("greatest capacity", model.law.capacity(best_count), "x"),
             *_coefficient_evidence(model),
         ),
         formula=FORMULA,
-        clears=() if has_cells(service) else (Clear(field, peak, str(peak), WARNING),),
+        clears=() if has_cells(service) else (Clear(field, best_count, str(best_count), WARNING),),
         remedy="Run at most "
-        + edit_count(field, peak, "replicas")
+        + edit_count(field, best_count, "replicas")
         + " that share state. To scale further, add `cells`.",
     )
 

@@ -123,19 +123,19 @@ def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Ite
             yield _over_ceiling_finding(service, offered, when, ceiling)
             return
     serial, rate, max_replicas = need(service, "capacity.serial_fraction", rate_of_one(service), greatest(service))
-    bound = greatest_speedup(serial)
-    if not rate or bound is None:
+    max_speedup = greatest_speedup(serial)
+    if not rate or max_speedup is None:
         raise NotApplicable  # nothing is served yet, or no work is serial
     count = in_cell(service, max_replicas)
-    share = share_of_cell(service)
-    capacity = rate * speedup(serial, count) / share
-    ceiling = rate * bound / share
+    cell_share = share_of_cell(service)
+    capacity = rate * speedup(serial, count) / cell_share
+    ceiling = rate * max_speedup / cell_share
     is_near = exceeds(offered, NEAR * ceiling)
     is_over = exceeds(offered, capacity)
     if not is_over and not is_near:
         need(service, load)
         return
-    if not is_near and exceeds(offered, rate * count / share):
+    if not is_near and exceeds(offered, rate * count / cell_share):
         raise NotApplicable  # more replicas would be enough, which LAW130 reports
     yield Finding(
         at=service,
@@ -166,7 +166,7 @@ def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Ite
         ),
         formula="capacity per cell = rate per replica / (F + (1 - F) / N), always below rate per replica / F",
         clears=tuple(_serial_work_clears(service, serial, rate, count, offered))
-        if isinstance(load, Known) and share == 1
+        if isinstance(load, Known) and cell_share == 1
         else (),
         remedy=either("Reduce the serial work (`capacity.serial_fraction`)", "Split the service into `cells`"),
         harm=overload_harm(offered / capacity) if is_over else 2,
@@ -199,6 +199,7 @@ def _serial_work_clears(service: Service, serial: float, rate: float, count: int
 
     bound = greatest_speedup(serial)
     if count > 1:
+        # This is Amdahl's law, solved for the serial fraction.
         fraction_that_fits = (count * rate / offered - 1) / (count - 1)
         max_fraction = min(fraction_that_fits, NEAR * rate / offered)
         if max_fraction > 0:
@@ -359,41 +360,41 @@ def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Find
     assumed = _lock_rate_from_holders(lock, analyses) if isinstance(lock_rate, Unknown) else None
     rate, hold = need(lock, assumed or lock_rate, "hold")
     subject = "If every write by its holders takes the lock, the" if assumed else "The"
-    busy = rate * hold
-    if not exceeds(busy, BUSY):
+    utilisation = rate * hold
+    if not exceeds(utilisation, BUSY):
         return
-    shorter = at_most(BUSY / rate, "s")
-    fewer = at_most(BUSY / hold, "/s")
-    parts = parts_needed(busy, BUSY)
+    max_hold = at_most(BUSY / rate, "s")
+    max_rate = at_most(BUSY / hold, "/s")
+    parts = parts_needed(utilisation, BUSY)
     yield Finding(
         at=lock,
         field="hold",
-        severity=ERROR if busy >= 1 and not assumed else WARNING,
-        summary=f"lock '{lock.name}' is at {show(busy, 'fraction')} utilisation",
+        severity=ERROR if utilisation >= 1 and not assumed else WARNING,
+        summary=f"lock '{lock.name}' is at {show(utilisation, 'fraction')} utilisation",
         message=(
-            f"{subject} exclusive lock '{lock.name}' reaches {show(busy, 'fraction')} utilisation "
+            f"{subject} exclusive lock '{lock.name}' reaches {show(utilisation, 'fraction')} utilisation "
             f"({show(rate, '/s')} x {show(hold, 's')} hold time)"
-            f"{', so its wait queue keeps growing' if busy >= 1 else '. Above 70%, wait times rise sharply'}"
+            f"{', so its wait queue keeps growing' if utilisation >= 1 else '. Above 70%, wait times rise sharply'}"
         ),
-        exposure=busy,
+        exposure=utilisation,
         evidence=(
             Evidence("rate", rate, "/s"),
             Evidence("hold", hold, "s"),
-            Evidence("utilisation", busy, "fraction"),
+            Evidence("utilisation", utilisation, "fraction"),
         ),
         formula="utilisation = rate x hold, with one server",
         clears=(
-            Clear("hold", shorter.value, shorter.text, WARNING),
-            *((Clear("rate", fewer.value, fewer.text, WARNING),) if stated_rate is not None else ()),
+            Clear("hold", max_hold.value, max_hold.text, WARNING),
+            *((Clear("rate", max_rate.value, max_rate.text, WARNING),) if stated_rate is not None else ()),
         ),
         remedy=either(
             "Do less work under the lock, to cut the hold time to "
-            + edit("hold", round_down(shorter.value, "s").text)
+            + edit("hold", round_down(max_hold.value, "s").text)
             + " (`hold`)",
             f"Split the protected data into {parts} parts with one lock each (`rate` is per lock)"
             + (implied_edit("rate", at_most(rate / parts, "/s").text) if parts else ""),
         ),
-        harm=overload_harm(busy),
+        harm=overload_harm(utilisation),
     )
 
 

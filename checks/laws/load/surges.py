@@ -62,9 +62,9 @@ from archlint.system.elements import Broker, External, Network
 from archlint.system.naming import name_targets
 
 SHORT_BURST = 2.0
-"""Up to these seconds of work, one second of a burst waits in the usual queues."""
+"""Typical queues absorb a one-second burst that takes up to this many seconds to serve."""
 LONG_BURST = 10.0
-"""Above these seconds of work, callers give up before the burst is served."""
+"""Callers give up if a one-second burst takes more than this many seconds to serve."""
 
 
 def _may_have_latency_objective(service: Service) -> bool:
@@ -190,6 +190,7 @@ def _queue_wait_finding(
         return spread_wait(queue, replicas, method_before(service), limit.q)
 
     def fits_in_own_queues(replicas: int) -> bool:
+        # LAW130 already checks the per-replica wait against the service's own p99 SLO.
         return (is_own and limit.q == NAMES["p99"]) or not exceeds(replica_wait_with(replicas), slack)
 
     is_certain = exceeds(shared_wait, slack)
@@ -428,13 +429,13 @@ def _surge_remedy(
     unit = "B/s" if field.endswith("throughput") else "/s"
     rates = {field: rate}
     # Reads and writes both rise, so more of one capacity alone may not be enough.
-    other = {"capacity.reads": "writes", "capacity.writes": "reads"}.get(field)
-    if other:
-        other_rate = stated(component.spec, f"capacity.{other}")
-        if other_rate and analyses.load.access_at_least(component, other):
-            rates[f"capacity.{other}"] = other_rate
+    other_access = {"capacity.reads": "writes", "capacity.writes": "reads"}.get(field)
+    if other_access:
+        other_rate = stated(component.spec, f"capacity.{other_access}")
+        if other_rate and analyses.load.access_at_least(component, other_access):
+            rates[f"capacity.{other_access}"] = other_rate
     changes = [
-        f"`{name}` to " + edit(name, round_up(today * needed_multiple, unit).text) for name, today in rates.items()
+        f"`{name}` to " + edit(name, round_up(current * needed_multiple, unit).text) for name, current in rates.items()
     ]
     return f"Scale up '{component.label}' before the surge, raising " + listed_changes(changes) + "."
 

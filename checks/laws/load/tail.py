@@ -123,6 +123,7 @@ def fan_out_tail(call: Call, analyses: Analyses) -> Iterator[Finding]:
                 return
         if ends_early:
             continue
+        # The slowest of many calls decides, so each must be fast at a higher quantile: about p99.9 for p99 of 10 calls.
         leaf = leaf_quantile(call_quantile, part.count)
         slowest = part.least(limit.q)
         if exceeds(slowest, time_left):

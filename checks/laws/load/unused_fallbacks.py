@@ -13,7 +13,7 @@ from archlint.system.mentions import mentions
 
 def is_only_fallback_of(component: Component, calls: Set[Call]) -> bool:
     """Return whether only these calls' fallbacks use the component, so it can be removed along with them."""
-    # What it calls might be left unused in turn.
+    # Removing a component with dependencies could leave those unused too.
     if component.is_imported or (component.outgoing and not isinstance(component, Topic)):
         return False
     return component in _fallback_users(component.system) and not _has_other_use(component, calls)

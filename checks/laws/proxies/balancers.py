@@ -58,7 +58,7 @@ def _traffic_through(network: Component) -> list[tuple[Flow | Call, Component | 
 
 
 def _balanced_services(network: Component) -> dict[tuple[Balancer, Service], list[Flow | Call]]:
-    """Return the flows and calls by balancer and service, for each service whose instance this component chooses."""
+    """Return the flows and calls that this component load-balances, grouped by (load balancer, service)."""
     traffic: dict[tuple[Balancer, Service], list[Flow | Call]] = {}
     for route, target in _traffic_through(network):
         if isinstance(target, Service) and (last_balancer := balancer_of(route)) and last_balancer.network is network:
@@ -176,6 +176,7 @@ def balancer_repeats_writes(network: Component, analyses: Analyses) -> Iterator[
         repeats_all = balancer.repeats_writes and not assumed_of(network, "retries.on")
         writes = [write for route in routes for write in _unsafe_writes(service, route, repeats_all)]
         max_instances = greatest(service)
+        # If the instance count is unknown, assume a second instance to retry on.
         attempts = balancer.tries(max_instances.value if isinstance(max_instances, Known) else 2)
         if failures and attempts > 1:
             for write in sorted(dict.fromkeys(writes), key=lambda call: not call.spec.idempotency):
@@ -355,7 +356,7 @@ NOTICEABLE, MOSTLY = 0.01, 0.5
 
 
 def _calls_of_some_requests(service: Service, routes: list[Flow | Call]) -> Iterator[Call]:
-    """Yield the service's calls that some requests on these routes wait for, and other requests do not make."""
+    """Yield the service's calls that some, but not all, requests on these routes wait for."""
     for call in service.calls:
         is_made_by_route = {_is_made_on(call, route) for route in routes}
         is_never_made = is_made_by_route == {False}

@@ -164,7 +164,7 @@ def store_written_by_several_teams(store: Datastore, analyses: Analyses) -> Iter
           ledger: {owner: team-pay}
     """
     if is_for_all_teams(store):
-        raise NotApplicable  # it is there for all to write
+        raise NotApplicable  # it is meant to be shared by all teams
     calls = [call for call in calls_of_teams(store) if acts_for_a_team(call.caller) and call.may_write]
     owner = analyses.ownership.team(store)
     calls = [call for call in calls if not call.spec.documented or analyses.ownership.team(call.caller) == owner]

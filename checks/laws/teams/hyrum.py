@@ -241,7 +241,7 @@ def undocumented_interface(call: Call, analyses: Analyses) -> Iterator[Finding]:
     if not isinstance(store, Datastore | Cache) or not acts_for_a_team(call.caller) or call.writes:
         return
     if is_for_all_teams(store):
-        return  # its documented API is there for all
+        return  # all teams are meant to use its documented API
     if call.spec.documented or does(call.caller, "pools-connections"):
         return
     reader_team = analyses.ownership.team(call.caller)

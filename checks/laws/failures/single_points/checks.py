@@ -157,7 +157,10 @@ def single_point_of_failure(component: Component, analyses: Analyses) -> Iterato
 
 
 def _ask_for_protections(component: Component, scope: str, analyses: Analyses) -> None:
-    """Raise `Unknown` if an unset field of a protection decides whether a loss in `scope` is a warning."""
+    """Raise `Unknown` if a loss in `scope` might be a warning or error, depending on an unset field.
+
+    The field belongs to a protection, such as a cache or buffer, that may cover the outage.
+    """
     points, missing = analyses.lapses.in_doubt(component)
     severities = (severity_of(point) for point in points if point.scope == scope)
     if any(severity is not None and severity > INFO for severity in severities):
@@ -167,7 +170,7 @@ def _ask_for_protections(component: Component, scope: str, analyses: Analyses) -
 
 
 def _rank_of(loss: Loss) -> tuple[int, bool]:
-    """Return a key for the most severe loss. Of two equal ones, one that stops few requests comes second."""
+    """Return a sort key by severity. On a tie, a loss that fails only a few requests ranks lower."""
     stops_few = isinstance(loss, StopsFlows) and loss.point.matters_only_for_data
     return grade_of(loss).severity, not stops_few
 

@@ -114,6 +114,7 @@ def _advise_promotable_replica(store: Component) -> Remedy:
 
 
 def _advice_for_majority(store: Component) -> Advice:
+    """Return advice to add a third shard or Sentinel, so that a majority is left to elect a new leader."""
     name = store.label
     if mode_of(store) == "cluster":
         text = f"Run at least 3 shards of '{name}', each with a replica, so a majority survives one failure"
@@ -145,7 +146,7 @@ def remedy_for_copies(loss: DespiteCopies) -> Remedy:
 
 
 def _more_nodes_for_copies(topic: Component) -> Remedy:
-    """Return the note that three replicas need three nodes of the topic's broker, or "" unless it has fewer."""
+    """Return a note to add broker nodes for three replicas, or "" unless the broker is known to have too few."""
     nodes = least_instances(topic)
     if isinstance(nodes, Known) and nodes.value < 3:
         needed = possible_node_count(topic.host, 3)
@@ -154,6 +155,7 @@ def _more_nodes_for_copies(topic: Component) -> Remedy:
 
 
 def _advise_replication(store: Component) -> Remedy:
+    """Return the advice for a datastore that has several nodes, but only one replica of its data."""
     name = store.label
     replication = replication_of(store)
     if replication.copies_field == "replication.mode" or advise_without_replication(store) or is_unverified(store):
@@ -186,7 +188,7 @@ def _advise_replication(store: Component) -> Remedy:
 
 
 def _advise_spare_copy(store: Component, awaited: AwaitedCopies) -> Remedy:
-    """Return the advice to keep one replica more than a setting lets each write wait for."""
+    """Return advice to run one more replica than each write waits for."""
     text = f"Run one more replica of '{store.label}' than each write waits for, {awaited.count + 1} in total"
     fields = []
     if arbiters_of(store):
@@ -211,6 +213,7 @@ def _advise_majority_quorums(store: Component, members: int) -> Remedy:
 
 
 def _advise_more_members(store: Component) -> Remedy:
+    """Return the advice for a cluster that needs all its members, so that it can afford to lose one."""
     if topology_of(store) is Topology.ERASURE_CODED:
         return advise_redundancy(store)
     if shortfall_of_nodes(store) and (awaited := copies_that_writes_need(store)):

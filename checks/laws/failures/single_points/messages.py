@@ -312,9 +312,9 @@ def _paused_work_finding(loss: PausesWork, severity: Severity) -> Finding:
     recovery = show(loss.failure.recovery, "s")
     message = f"{_weakness_in_words(service)} pauses background jobs from '{loss.cause.name}' for about {recovery}"
     if loss.end is not None:
-        (end,) = loss.end.deadlines
-        fate = "expire" if end.limit == "age" else "run out of delivery attempts"
-        time = f"after {show(end.after, 's')}" if end.after else "immediately"
+        (deadline,) = loss.end.deadlines
+        fate = "expire" if deadline.limit == "age" else "run out of delivery attempts"
+        time = f"after {show(deadline.after, 's')}" if deadline.after else "immediately"
         message += f". Messages in '{loss.end.topic}' {fate} {time}"
     return Finding(
         at=service,
@@ -372,6 +372,7 @@ def assumptions_of(lost_quorum: SinglePoint) -> str:
 
 
 def _assumptions_of_instance(point: SinglePoint) -> str:
+    """Return what a finding about a lost instance assumes about failure rates, standbys and voters, or ""."""
     awaited = copies_that_writes_need(point.place)
     if awaited is not None and awaited.is_assumed:
         no_manager = f"no failover manager drops a lost standby. If one does, set `settings: {{{STRICT_MODE}: false}}`"
@@ -533,7 +534,7 @@ def _cost_of_provider(loss: SoleProvider) -> str:
 def domain_finding(
     point: SinglePoint, severity: Severity, field: str, remedy: Remedy, analyses: Analyses, bridged: float = 0.0
 ) -> Finding:
-    """Return the finding that the loss of a zone, region or other domain stops flows after `bridged` seconds."""
+    """Return the finding that losing a zone, region or other domain takes down flows after `bridged` seconds."""
     domain = point.element
     assert isinstance(domain, Domain)
     also_lost = (lost for lost in point.components if lost is not point.place)
@@ -605,7 +606,7 @@ def _placement_words(domain: Domain, count: int) -> tuple[str, str]:
 
 
 def _without_rescuers(point: SinglePoint) -> SinglePoint:
-    """Return the point without the components that the failover of its place needs."""
+    """Return the outage without the failover mechanism of `point.place`, such as its controller."""
     rescuers = cover_of_failover(point.place).needs
     others = (lost for lost in point.components if lost is point.place or lost not in rescuers)
     return replace(point, components=tuple(others))

@@ -46,7 +46,7 @@ def _name_of_hit(hit: Hit, point: SinglePoint) -> str:
 
 
 def _is_whole_entry(hit: Hit) -> bool:
-    """Return whether the hit has no flow, or a flow of all requests to its entry, such as `use-checkout`."""
+    """Return whether the affected traffic is all requests to an entry, as in a drafted `use-checkout` flow."""
     return hit.flow is None or hit.flow.name in (hit.entry.name, f"use-{hit.entry.name}")
 
 
@@ -98,7 +98,7 @@ def _flows_with_objective(system: System) -> frozenset[Flow]:
 
 
 def words_of_spending(point: SinglePoint) -> str:
-    """Return the end of a message: what one failure, or a year of failures, costs of the error budget, or ""."""
+    """Return a message ending that compares the downtime (per failure or per year) with the error budget, or ""."""
     failure = point.failure
     share = point.worst.share
     budget = point.worst.budget
@@ -143,5 +143,5 @@ def evidence_of(point: SinglePoint) -> tuple[Evidence, ...]:
 
 
 def stopped_flows(point: SinglePoint) -> tuple[Related, ...]:
-    """Return the first few flows that the loss stops, as related places of a finding."""
+    """Return the first few flows that the loss takes down, as related locations of a finding."""
     return tuple(Related(hit.flow, "goes down") for hit in point.hits[:NAMED] if hit.flow is not None)

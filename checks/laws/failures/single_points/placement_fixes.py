@@ -98,8 +98,8 @@ def _names_in_remedy(components: Sequence[Component]) -> str:
 
 
 def _has_leader(component: Component) -> bool:
-    size = redundancy(component)
-    return isinstance(size, Known) and size.value.needs_promotion
+    replicas = redundancy(component)
+    return isinstance(replicas, Known) and replicas.value.needs_promotion
 
 
 def _needs_three_zones(component: Component) -> bool:
@@ -113,7 +113,10 @@ def _needs_three_zones(component: Component) -> bool:
 
 
 def _odd_member_note(cluster: Component) -> Remedy:
-    """Return the sentence that four members need an odd count to survive the loss of one of three places, or ""."""
+    """Return advice to resize a four-member quorum to three or five members, or "" for any other size.
+
+    With four members in three locations, one location holds half of them.
+    """
     size = redundancy(cluster)
     if not isinstance(size, Known) or (size.value.copies, size.value.needed) != (4, 3):
         return ""
@@ -197,6 +200,7 @@ def _gateway_in_each_zone(gateway: Component) -> Remedy:
 
 
 def _field_for_zone(component: Component) -> str:
+    """Return the field to report: the failover if a leader already has standbys in other zones, otherwise `zones`."""
     if len(zones(component)) <= 1 or not _has_leader(component):
         return "zones"
     return "failover" if stated(component.spec, "failover") == NONE else "failover.scope"
@@ -214,6 +218,7 @@ def _advice_for_lost_failover(component: Component, domain: Domain) -> Advice:
 
 
 def remedy_for_domain(point: SinglePoint, severity: Severity) -> Advice:
+    """Return advice to survive losing a host, rack, provider or other domain that isn't a zone or region."""
     component = point.place
     name = component.label
     domain = point.element

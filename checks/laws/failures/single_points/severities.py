@@ -110,6 +110,7 @@ def _may_miss_slo(loss: Loss) -> bool:
 
 
 def _has_no_objective(loss: Loss) -> bool:
+    """Return whether nothing marks the lost component as important, such as an SLO or a critical tier."""
     if isinstance(loss, DespiteCopies):
         return not loss.matters
     if isinstance(loss, LosesMessages):
@@ -119,6 +120,7 @@ def _has_no_objective(loss: Loss) -> bool:
 
 
 def _only_pauses_work(loss: Loss) -> bool:
+    """Return whether background work is only delayed, and no message expires or runs out of attempts."""
     return isinstance(loss, PausesWork) and loss.end is None
 
 
@@ -133,6 +135,7 @@ def _loses_messages(loss: Loss) -> bool:
 
 
 def _is_minor(loss: Loss) -> bool:
+    """Return whether the loss uses under 1% of the error budget and loses no messages."""
     # An error budget has room for requests that fail, not for accepted work that is lost.
     if _loses_messages(loss):
         return False
@@ -141,6 +144,7 @@ def _is_minor(loss: Loss) -> bool:
 
 
 def _has_unused_nodes(loss: Loss) -> bool:
+    """Return whether a proxy has spare nodes, but keeps sending traffic to a failed one."""
     point = _point_of(loss)
     if point is None or isinstance(point.element, Domain):
         return False
@@ -148,6 +152,7 @@ def _has_unused_nodes(loss: Loss) -> bool:
 
 
 def _recovers_quickly(loss: Loss) -> bool:
+    """Return whether declared or measured outages are shorter than the default, and no SLO is at risk."""
     point = _point_of(loss)
     if point is None or point.failure is None or not point.failure.shown:
         return False
