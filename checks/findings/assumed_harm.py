@@ -1,4 +1,4 @@
-"""Says which harm a finding assumes, and names the line that denies it. Each function returns `also_assumes`.
+"""Builds `also_assumes` notes, which say what harm a finding assumes and how to declare otherwise.
 
 Where the manifest declares the harm or the tier, nothing is assumed.
 """

@@ -1,4 +1,4 @@
-"""Gives checks on distance a second reading, with typical round trips between cloud regions that have no link."""
+"""Reruns distance checks with typical round-trip times between cloud regions that have no declared link."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def with_default_round_trips(function: _Check[_Subject]) -> _Check[_Subject]:
             undecided = reason
         findings = findings or list(_findings_by_default(function, subject, analyses))
         yield from findings
-        # A default never shows that something fits.
+        # Defaults can reveal a problem, but can't prove there is none, so missing fields are still requested.
         if undecided is not None and (isinstance(undecided, Unknown) or not findings):
             raise undecided
 

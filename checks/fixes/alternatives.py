@@ -20,7 +20,7 @@ def with_alternative(remedy: Remedy, instruction: Remedy) -> Fix:
 
 
 def with_step_in_each(remedy: Remedy, step: Remedy) -> Fix:
-    """Return a finished remedy with a further sentence, which starts with a space, in each of its alternatives."""
+    """Append `step`, a sentence with a leading space, to each alternative of a complete remedy."""
     alternatives: list[Alternative] = []
     for alternative in as_fix(remedy).alternatives:
         # The edits of the further step alone would not remove the finding.
@@ -47,7 +47,7 @@ def quoted_on_each(statement: str, elements: Iterable[Element], *, replaces: boo
 
 @once  # each caller of a service asks for the same calls
 def passed_deadline(calls: tuple[Element, ...]) -> Remedy:
-    """Return `deadline: propagated` with its edits, or "" if none of the calls is written as one."""
+    """Return `deadline: propagated` with its edits, or "" if none of the calls is an entry under `calls`."""
     # Calls that stand for a fallback step or for a flow's entry have no such field.
     written = [call for call in calls if call.path[-2] == "calls"]
     return quoted_on_each("deadline: propagated", written) if written else ""
@@ -65,7 +65,7 @@ def with_edits_of(text: str, changes: Iterable[Remedy]) -> Fix:
 
 
 def as_manual_step(remedy: Remedy) -> Fix:
-    """Return the remedy as a step that no tool applies. Its edits still select their precautions."""
+    """Mark the remedy as manual, so its edits aren't applied. They are kept only to choose precautions."""
     described = (edit for way in as_fix(remedy).alternatives for edit in (*way.edits, *way.described))
     return Fix((Alternative(str(remedy), is_manual=True, described=tuple(described)),))
 

@@ -31,13 +31,13 @@ def limit_waiting(call: Call, most: int, analyses: Analyses) -> Remedy:
     size = max(min(int(FEW * workers), most), needed)
     if size > most:
         return ""
-    # The bulkhead of a library counts inside one process.
-    in_each = int(size // processes)
-    if processes > 1 and in_each * processes >= needed:
+    # A library's bulkhead is per process, so divide the size if each process still gets enough.
+    per_process = int(size // processes)
+    if processes > 1 and per_process * processes >= needed:
         return (
-            f"Add a bulkhead that allows {show(in_each, 'concurrent calls')} to {name_targets(call)} per process "
+            f"Add a bulkhead that allows {show(per_process, 'concurrent calls')} to {name_targets(call)} per process "
             "and rejects the rest. Declare the total per instance ("
-            + quoted_edit(f"bulkhead: {{max_concurrent: {in_each * processes:.0f}}}", call)
+            + quoted_edit(f"bulkhead: {{max_concurrent: {per_process * processes:.0f}}}", call)
             + ")"
         )
     counter = ", counted across all its processes," if processes > 1 else ""
@@ -48,7 +48,7 @@ def limit_waiting(call: Call, most: int, analyses: Analyses) -> Remedy:
 
 
 def fewest_at_peak(service: Component, analyses: Analyses) -> int:
-    """Return the instances that run at peak, or 1. Autoscaling with no target is assumed to run few."""
+    """Return the instance count at peak, or 1 if unknown. A missing autoscaling target defaults to `HEADROOM`."""
     exact = analyses.capacity.instances_at_peak(service)
     if isinstance(exact, Known):
         return max(1, exact.value)

@@ -15,7 +15,7 @@ _COPY_FIELDS = ("replication_factor", "min_insync_replicas")
 
 
 def for_consumer(consume: Consume, *, limits_deliveries: bool = True) -> Remedy:
-    """Return the advice to move bad messages to a new queue. `limits_deliveries`: it has to set a limit too."""
+    """Return advice to add a dead-letter queue, and to set `max_deliveries` too if `limits_deliveries`."""
     limit = quoted_edit(f"max_deliveries: {DELIVERIES}", consume)
     if consume.topic is not None and (advice := without_a_queue(consume.topic)):
         return "Limit delivery attempts (" + limit + f"). {advice}." if limits_deliveries else f"{advice}."

@@ -47,7 +47,7 @@ def _has_tables(store: Component) -> bool:
 
 
 def change_log_of(store: Component) -> str:
-    """Return the words for the feed of the store's changes, or "" if none is advised."""
+    """Return a phrase for the datastore's change feed, such as "the change log of 'db'", or "" if none is advised."""
     if behaves(store, "stores-events"):
         return f"a subscription to the events in '{store.label}'"
     if behaves(store, "has-a-change-log"):

@@ -46,12 +46,15 @@ def _surged_lanes(topic: Component, analyses: Analyses) -> list[Lane]:
 
 
 def _room(lane: Lane) -> float:
+    """Return the share of the total load that one partition can take with headroom."""
     return NEAR * lane.limit / lane.load
 
 
 def _count_for(lane: Lane, hottest: float) -> float:
     """Return the partitions at which the busiest one has headroom, if one key gets the share `hottest`."""
     room = _room(lane)
+    # Such a hot key has to be split anyway, so size for an even load.
     if hottest > MAX_KEY_FILL * room:
         return 1 / room
+    # This solves hottest + (1 - hottest) / partitions = room.
     return (1 - hottest) / (room - hottest)

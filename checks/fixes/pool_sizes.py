@@ -158,7 +158,7 @@ def _limit_pooler(pooler: Component, connections: int) -> Remedy:
 
 
 def divide_connections(pooler: Component, nodes: int) -> Remedy:
-    """Return the clause that lets this number of nodes open no more connections than today; "" for no pooler."""
+    """Return a clause that spreads a pooler's current connections over `nodes` nodes, or "" if it is no pooler."""
     size = opened_by(pooler) if is_pooler(pooler) else None
     if size is None:
         return ""
@@ -167,7 +167,7 @@ def divide_connections(pooler: Component, nodes: int) -> Remedy:
 
 
 def edit_pooler_size(pooler: Component, connections: int) -> Remedy:
-    """Return the number as a part of a sentence, with the edit of what declares the connections of one node."""
+    """Return `connections` as text, with an edit of the field or setting that sizes each pooler node."""
     size = str(opened_by(pooler))
     setting = next((found for found in settings_for("pooled-connections", pooler) if str(found.value) == size), None)
     if setting is None:

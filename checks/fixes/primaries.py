@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 def to_primary(call: Call, copy: Component) -> Fix:
-    """Return "`to: db`" with the edits that let the call go to the first source of a copy, and nowhere else."""
+    """Return "`to: db`" with the edits that send the call only to the primary at the top of the replica's chain."""
     chain = [copy]
     while (source := primary_of(chain[-1])) and source not in chain:
         chain.append(source)

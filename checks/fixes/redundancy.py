@@ -146,6 +146,7 @@ def count_field(component: Component) -> str:
 
 
 def least_count_field(component: Component) -> str:
+    """Return the field to raise so that the component runs more than one instance, such as `replicas.min`."""
     field = count_field(component)
     if stated(component.spec, f"{field}.min") == 0:
         return f"{field}.max"  # it scales to zero, and never beyond one
@@ -153,7 +154,8 @@ def least_count_field(component: Component) -> str:
 
 
 def _advise_setup(component: Component, setup: Setup, end: str = ".") -> Remedy:
-    # More instances in its only zone would be the next finding.
+    """Fill in the setup's instruction template for the component, and attach all the edits that it needs."""
+    # Advise separate zones where they apply, because adding instances to a single zone would cause another finding.
     is_by_zone = _is_placed_by_zone(component) or (keeps_data(component) and is_managed(component))
     apart = "in different zones" if is_by_zone else "on different hosts"
     names = {"name": f"'{component.label}'", "instances": count_field(component), "apart": apart}
@@ -236,6 +238,7 @@ def _places_to_state(component: Component, count: int) -> tuple[str, ...]:
 
 
 def hosts_to_state(host: str, count: int) -> str:
+    """Return a `domains` field that lists the current host and placeholders, `count` hosts in total."""
     hosts = [host, "SECOND", "THIRD", "FOURTH", "FIFTH", "SIXTH"][:count]
     return f"domains: {{{HOST}: {names_in_brackets(hosts)}}}"
 
@@ -253,7 +256,7 @@ def _advice_without_count(component: Component) -> Remedy:
 
 
 def _advise_plan_with_standby(store: Component) -> Remedy:
-    """Return the advice for a store to which only its provider can add a standby, by another plan, otherwise ""."""
+    """Return advice to upgrade the plan if that is the only way to get a standby, otherwise ""."""
     technology = known_technology(store)
     if technology is None or technology.plans.with_standby is None:
         return ""

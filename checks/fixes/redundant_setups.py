@@ -109,6 +109,7 @@ def has_in_sync_minimum(component: Component) -> bool:
 
 
 def _instruction_without_data(component: Component) -> str:
+    """Return the instruction template for making a service or network component redundant."""
     then_run = "Then run at least {count} {instances} {apart}"
     if _may_be_scheduler(component):
         return "If {name} schedules periodic tasks, add a lock first, or every replica will run them. " + then_run

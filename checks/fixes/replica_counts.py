@@ -62,29 +62,35 @@ def run_consumers(consume: Consume, count: int) -> Remedy:
     service = consume.consumer
     if consume.spec.instances is not None or is_function(service):
         return "Run " + edit_count("instances", count, "consumers", consume) + " (`instances`)"
-    today = consumers(consume)
+    current_consumers = consumers(consume)
     replicas = greatest(service)
-    if isinstance(today, Known) and isinstance(replicas, Known) and today.value > replicas.value > 0:
-        count = int(at_least(count * replicas.value / today.value).value)  # each process is a consumer
+    if (
+        isinstance(current_consumers, Known)
+        and isinstance(replicas, Known)
+        and current_consumers.value > replicas.value > 0
+    ):
+        count = int(at_least(count * replicas.value / current_consumers.value).value)  # each process is a consumer
     return scale_to(service, count)
 
 
 def add_consumers(consume: Consume, needed: int, analyses: Analyses) -> Remedy:
     """Return the instruction to have `needed` consumers at work, without a period. It never lowers their number."""
     topic = given(consume.topic)
-    today = consumers(consume)
+    current_consumers = consumers(consume)
     limit = parallelism(consume)
     lacks_partitions = limit is not None and limit.field == "partitions" and needed > limit.consumers
-    if lacks_partitions and isinstance(today, Known) and today.value >= needed:
-        return "Raise " + more_partitions(topic, today.value, analyses) + ", so each consumer gets a partition"
+    if lacks_partitions and isinstance(current_consumers, Known) and current_consumers.value >= needed:
+        return (
+            "Raise " + more_partitions(topic, current_consumers.value, analyses) + ", so each consumer gets a partition"
+        )
     advice = run_consumers(consume, needed)
     if lacks_partitions:
         advice += ", and raise " + more_partitions(topic, needed, analyses)
     elif topic.spec.partitions is None and is_log(topic):
         advice += ", with one partition per consumer"
     service = consume.consumer
-    runs = most_runs(service)
-    if is_function(service) and runs is not None and runs < needed:
+    max_invocations = most_runs(service)
+    if is_function(service) and max_invocations is not None and max_invocations < needed:
         advice += ". Also raise " + named_edit(field_of_runs(service), needed, service, of=service.label)
     return advice
 

@@ -32,6 +32,7 @@ def fields_to_keep_waiting(store: Component) -> tuple[str, ...]:
         return ()
     fields = []
     for rule in technology.guarantees:
+        # Find the settings whose default gives up a guarantee in a failover. `kept_by` lists the safe values.
         if rule.key and rule.to == "failovers" and rule.exception and not rule.is_kept_by(rule.default):
             setting = StatedSettings().find(store, technology, rule.key)  # it may have an older name
             fields.append(f"settings: {{{setting.key if setting else rule.key}: {rule.kept_by[0]}}}")

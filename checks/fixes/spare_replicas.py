@@ -14,7 +14,7 @@ from archlint.plugin import Component, Known, Remedy, stated
 
 
 def advise_spare_replica_first(store: Component, settings: Mapping[str, object]) -> Remedy:
-    """Return the sentence that must follow the advice to use these settings, or "" if the store has a spare replica."""
+    """Return advice to add a replica first if the new `settings` make writes wait for all of them, otherwise ""."""
     awaited = copies_needed_with(store, {**(stated(store.spec, "settings") or {}), **settings})
     if awaited == copies_that_writes_need(store):
         return ""  # LAW120 reports what writes already wait for

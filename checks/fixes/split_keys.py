@@ -66,7 +66,7 @@ def finer_key_than(key: Key) -> str:
 
 
 def quoted_name(name: str) -> str:
-    """Return the name of a key as YAML has it inside braces."""
+    """Return the key's name, quoted if a YAML flow mapping requires it."""
     return name if re.fullmatch(r"[A-Za-z_][\w +-]*", name) else json.dumps(name)
 
 

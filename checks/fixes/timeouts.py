@@ -96,7 +96,7 @@ class NewTimeouts:
         """Return the instruction with its reason, its caveat, and what to do if healthy calls don't fit."""
         advice = self.instruction + reason + self.caveat
         if self.caveat and if_too_short:
-            # One alternative: whether healthy calls fit is not a choice.
+            # Keep this in one alternative, because the target's latency decides which case applies.
             advice += f". If they need longer, {if_too_short}"
         return advice
 
@@ -158,8 +158,9 @@ class TimeoutAdvice:
         return ""
 
     def fit(self, call: Call, limit: float) -> NewTimeouts | None:
-        """Return the changes with which a request that makes the call ends within the limit, and before its callers'.
+        """Return changes that make a request with this call finish within `limit`, and before its callers time out.
 
+        If that is impossible, try to meet only `limit`, first for the whole request and then for this call alone.
         Return None if the targets need more time.
         """
         calls = self._made_with(call)
@@ -195,7 +196,7 @@ class TimeoutAdvice:
         return advice
 
     def lengthen(self, outer_calls: Sequence[Call], calls: tuple[Call, ...]) -> NewTimeouts | None:
-        """Return the changes with which the outer calls wait for the calls, which get only the time that they need."""
+        """Return changes that cut the inner `calls` to their minimum, and raise the outer timeouts to cover them."""
         needed, inner_changes, caveat = self._tightest(calls)
         longer = _longer_waits(tuple(outer_calls), calls[0].caller, needed)
         if not longer.count:
@@ -214,7 +215,7 @@ class TimeoutAdvice:
 
     @once  # every call of a service needs the same result
     def _wait_for(self, call: Call, total: float) -> Remedy:
-        """Return the changes that let callers wait so long for the call, or "" if they already do."""
+        """Return the changes that let callers wait `total` seconds for the call, or "" if they already do."""
         outer_calls = [outer for outer in calls_that_wait_for(call) if exceeds(total, _timeout_of(outer))]
         if not outer_calls and not exceeds(total, request_limit_on(call)):
             return ""
@@ -286,15 +287,15 @@ class TimeoutAdvice:
         return next((work.calls for work in works if call in work.calls), (call,))
 
     def _time_left(self, call: Call, layers: int = _MOST_LAYERS) -> float:
-        """Return the time after which the first of those who need the call gives up, or infinity."""
+        """Return the shortest planned timeout of the requests that need this call, or infinity."""
         if not layers or not call.follows_request:
             return math.inf
-        kind = call.caller, restriction_of(call), layers
-        if kind not in self._times_left:
+        cache_key = call.caller, restriction_of(call), layers
+        if cache_key not in self._times_left:
             outer_calls = [outer for outer in waits_above(call) if outer.is_hard]
             limits = (self.planned(outer, layers - 1) for outer in outer_calls)
-            self._times_left[kind] = min([request_limit_on(call), *limits])
-        return self._times_left[kind]
+            self._times_left[cache_key] = min([request_limit_on(call), *limits])
+        return self._times_left[cache_key]
 
     def _latency(self, call: Call) -> float:
         """Return the timeout needed for the declared latency of the call's targets, or 0 if they declare none."""

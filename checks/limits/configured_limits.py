@@ -44,7 +44,7 @@ def _advise_lower_value(breach: Breach, name: str) -> Remedy:
 
 
 def _highest_value(breach: Breach, name: str) -> str:
-    """Return the limit as a value of the field or setting: a bare number in the key's unit, if it is written as one."""
+    """Return the limit in the notation of the current value: a bare number, seconds, or a value with a unit."""
     relation = breach.measured.relation
     settings = stated(breach.measured.at.spec, "settings") or {}
     written = str(settings.get(name))

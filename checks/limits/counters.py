@@ -146,6 +146,7 @@ def finding_of(
 
 
 def _exhaustion_message(store: Datastore, counter: CounterRange, forecast: Forecast, lead: str) -> str:
+    """Return the message. `lead` is the time that a migration takes, or "" if there is enough time left for one."""
     name = f"'{counter.name}' in '{store.label}'"
     last = show(counter.last)
     if counter.left == 0:

@@ -289,7 +289,7 @@ def _limit_findings(component: Component, analyses: Analyses, level: Level) -> I
             if is_chosen or (finding.exposure or 0) < _trade_off_multiple(breach):
                 clears = tuple(replace(clear, severity=INFO) for clear in finding.clears)
                 finding = replace(finding, severity=INFO, clears=clears)
-            # The cause is a setting of each node, which has no line if it is a default. Raising it adds no node.
+            # `nodes` only stands in for the real cause: a per-node setting, which has no line if left at its default.
             yield replace(finding, stands_in=True) if level == "quota" and finding.field == "nodes" else finding
     if level == "hard" and comparison.configured:
         from archlint.checks.limits.configured_limits import configured_value_finding

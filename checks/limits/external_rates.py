@@ -115,6 +115,7 @@ def external_rate_limit_below_demand(external: External, analyses: Analyses) -> 
 
 
 def _quota_findings(external: External, quota: Quota, analyses: Analyses) -> Iterator[Finding]:
+    # Upstream rate limits already keep the traffic within the quota.
     if external.spec.load is None and let_through(external) <= quota.rate:
         return
     if quota.counts_mean:
@@ -125,12 +126,12 @@ def _quota_findings(external: External, quota: Quota, analyses: Analyses) -> Ite
         rate = analyses.load.at_least(external)
         missing = demand.fields if isinstance(demand, Unknown) else ()
     if exceeds(rate, NEAR * quota.rate):
-        drains = not quota.counts_mean and not exceeds(analyses.load.mean_at_least(external), quota.rate)
+        backlog_drains = not quota.counts_mean and not exceeds(analyses.load.mean_at_least(external), quota.rate)
         required_edges = (
             edge for edge in external.incoming if edge.kind in ("call", "backed_by") and edge.fails_requests
         )
         fails_requests = any(
-            quota.counts_mean or not _is_sent_later(edge, analyses, drains=drains) for edge in required_edges
+            quota.counts_mean or not _is_sent_later(edge, analyses, drains=backlog_drains) for edge in required_edges
         )
         surge = 1.0 if quota.counts_mean else analyses.surges.at(external)
         finding = _rate_limit_finding(

@@ -10,6 +10,7 @@ from archlint.plugin import Topic, given
 
 def with_field_target(breach: Breach, analyses: Analyses) -> Breach:
     """Return the breach with the value to advise for its field, if a single field decides the usage."""
+    # Comparing the breach with itself tests whether it is a maximum that a single field controls.
     if not _bounds_field_of(breach, breach):
         return breach
     comparison = given(analyses.measures.compare(breach.subject.component))

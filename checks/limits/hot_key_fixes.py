@@ -56,6 +56,7 @@ class Hotspot:
 
     @property
     def relief(self) -> Relief:
+        """Return the key split and the unit count that bring the busiest unit within its limit."""
         return self.busiest.relief(self.room, _most_partitions(self.component, self.busiest.count or 0))
 
     @property
@@ -87,6 +88,7 @@ def repair_hot_key(hotspot: Hotspot) -> Remedy:
         return either(_split(hotspot, ". Write the value to every sub-key, and read from any one"), in_readers)
     if hotspot.busiest.unit == "row":
         return _repair_hot_record(hotspot)
+    # The key is hot because it keeps increasing, like a timestamp.
     if hotspot.key.is_in_order and given(hotspot.busiest.key).stated_by == "grows":
         return _repair_rising_key(hotspot)
     if hotspot.key.is_of_index:
@@ -123,7 +125,7 @@ def _advise_declaring_key(hotspot: Hotspot) -> Remedy:
 
 
 def finer_key(hotspot: Hotspot) -> Remedy:
-    """Return the advice to use a key whose values each get a share that fits, without its period."""
+    """Return advice, without a period, to use a more granular key, so that no value overloads a partition."""
     key = hotspot.key
     max_share = hotspot.relief.share / (key.share_of_writes or 1.0)
     share_of_data = 1.0 if key.is_of_index else _share_that_a_partition_holds(hotspot)
@@ -233,8 +235,8 @@ def _repair_key_of_index(hotspot: Hotspot) -> Remedy:
     split = _split(hotspot, ", and merge them on read")
     if key.rises:
         return either(split, finer_key(hotspot))
-    reached = key.share_of_writes or 1.0
-    share = round_down(reached * hotspot.relief.share / hotspot.busiest.of_key, "fraction").text
+    indexed_share = key.share_of_writes or 1.0
+    share = round_down(indexed_share * hotspot.relief.share / hotspot.busiest.of_key, "fraction").text
     statement = quoted_edit(f"share: {share}", hotspot.component, under=key.field)
     sparse = (
         f"Use a sparse index of only the items you query, so it gets at most {share} of the writes (" + statement + ")"
@@ -244,6 +246,7 @@ def _repair_key_of_index(hotspot: Hotspot) -> Remedy:
 
 def _spread_over_prefixes(hotspot: Hotspot) -> Remedy:
     bucket = hotspot.component
+    # Use enough hex digits of the hash that each prefix's share of the load fits within `room`.
     digits = max(1, math.ceil(math.log(1 / hotspot.room, _HEX_DIGITS))) if hotspot.room > 0 else 1
     prefixes = _HEX_DIGITS**digits
     statement = quoted_edit(f"partition_key: {{name: hash prefix, cardinality: {prefixes}}}", bucket, replaces=True)

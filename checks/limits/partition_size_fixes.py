@@ -30,22 +30,22 @@ def repair_large_key(store: Component, load: Load, data: KeyData, excess: float)
         change = "Add a bucket (such as the day) to the index key, so no key value holds more than "
         return either(change + edit(f"{data.index_key.field}.largest", largest))
     key = key_of(store)
-    most = _bytes_that_fit(store, key, data, excess)
+    max_bytes = _bytes_that_fit(store, key, data, excess)
     sizes = [other.size for other in largest_values(store, load) if other.size]
-    if most:
-        excess = max(excess, max(sizes, default=0.0) / most)
+    if max_bytes:
+        excess = max(excess, max(sizes, default=0.0) / max_bytes)
     # A split only postpones the limit of a value that keeps growing.
     is_growing = data.origin == "inflow" or bool(stated(store.spec, "growth"))
     split = "" if is_growing and key.grows != "each-period" else _split(store, key, excess)
     # A wide-column store reads a partition by time. Elsewhere, each query would have to name the periods.
     takes_bucket = behaves(store, "writes-on-every-node") or key.grows == "each-period" or key.may_rise
-    # A shorter period is no fix for a key that is only a time: one value still gets all writes.
+    # A shorter period doesn't help a purely time-based key, because one value still gets all writes.
     if not takes_bucket or not _non_time_parts(key) or key.grows == "each-write":
         change = f"Use {finer_key_than(key)} (such as a hierarchical or composite key with an ID)"
-        return either(_smaller_values(store, data, excess, most, change, "NEW_KEY"), split)
-    bucket = _bucket_of_time(store, load, key, most) if most else ""
+        return either(_smaller_values(store, data, excess, max_bytes, change, "NEW_KEY"), split)
+    bucket = _bucket_of_time(store, load, key, max_bytes) if max_bytes else ""
     change = "Add a bucket (such as the day) to the key"
-    return either(bucket or _smaller_values(store, data, excess, most, change, _with_period(key, "day")), split)
+    return either(bucket or _smaller_values(store, data, excess, max_bytes, change, _with_period(key, "day")), split)
 
 
 def _non_time_parts(key: Key) -> list[str]:
@@ -91,7 +91,7 @@ def _smaller_values(
 
 
 def _bucket_of_time(store: Component, load: Load, key: Key, most: float) -> Remedy:
-    """Return the advice to add the longest period in which the hottest value gets at most this many bytes, or ""."""
+    """Return advice to add the longest time bucket that keeps the hottest key value within `most` bytes, or ""."""
     inflow = inflow_of_hottest(store, load)
     if inflow is None or key.largest is not None:
         return ""

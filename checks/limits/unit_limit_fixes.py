@@ -38,7 +38,7 @@ def repair_of_unit(breach: Breach) -> Remedy | None:
 
 
 def hotspot_of(breach: Breach) -> Hotspot:
-    """Return the unit of an exceeded limit, with the share of the load that it may get."""
+    """Return the row, key or shard that exceeds the limit, with the largest share of the load that it can handle."""
     component = breach.subject.component
     busiest = given(breach.measured.busiest)
     measure = breach.bound.limit.measure or ""

@@ -223,12 +223,12 @@ def _rto_for_replay(component: Component) -> float | None:
     spec = component.host.spec
     rto: Any = stated(spec, "rto")
     is_single_rto = isinstance(rto, int | float)
-    times = [rto] if is_single_rto else [getattr(rto, scope, None) for scope in ("instance", "host", "rack", "zone")]
-    takeover = None if isinstance(component, Topic) else stated(spec, "failover.time")
-    # A copy that takes over in time has the state already, unless the state is damaged.
-    if isinstance(takeover, float):
-        times = [time for time in times if time is not None and time < takeover]
-    return min((float(time) for time in (*times, getattr(rto, "corruption", None)) if time is not None), default=None)
+    rtos = [rto] if is_single_rto else [getattr(rto, scope, None) for scope in ("instance", "host", "rack", "zone")]
+    failover_time = None if isinstance(component, Topic) else stated(spec, "failover.time")
+    # A standby that takes over within the RTO needs no replay, unless the state is corrupt.
+    if isinstance(failover_time, float):
+        rtos = [time for time in rtos if time is not None and time < failover_time]
+    return min((float(time) for time in (*rtos, getattr(rto, "corruption", None)) if time is not None), default=None)
 
 
 @check(

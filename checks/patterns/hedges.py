@@ -138,6 +138,7 @@ def hedge_over_budget(call: Call, analyses: Analyses) -> Iterator[Finding]:
     hedge_after = stated(call.spec, "hedge.after")
     medians = [_median_latency(candidate) for candidate in call.targets]
     budget = stated(call.spec, "hedge.budget")
+    # A hedge budget below 50% already keeps most requests from being sent twice.
     if not medians or (budget is not None and budget < 0.5):
         raise NotApplicable
     median = None if None in medians else min(medians)

@@ -120,6 +120,7 @@ def _delivers_at_most_once(topic: Topic, analyses: Analyses) -> bool:
     gap = missing(
         topic, "AtLeastOnceDelivery", "messages", analyses, *(consume.consumer for consume in topic.consumers)
     )
+    # Count a gap that no setting controls, or that a declared setting causes, but not an assumed default.
     return gap is not None and (gap.key is None or gap.said is not None)
 
 

@@ -185,15 +185,15 @@ def saga_step_without_timeout(transaction: Transaction, analyses: Analyses) -> I
     """
     if transaction.spec.monitored:
         raise NotApplicable
-    holding_steps: list[str] = []
+    steps_to_undo: list[str] = []
     for index, step in enumerate(transaction.steps):
-        if holding_steps and timeout_of(transaction, step) == math.inf:
+        if steps_to_undo and timeout_of(transaction, step) == math.inf:
             yield Finding(
                 at=transaction,
                 field=f"steps[{index}].timeout",
                 message=(
                     f"The '{transaction.name}' saga can hang forever at `{step.do}` (`timeout: none`). If it does, "
-                    f"`{holding_steps[-1]}` is never undone and no alert fires"
+                    f"`{steps_to_undo[-1]}` is never undone and no alert fires"
                 ),
                 summary=f"'{transaction.name}' has no timeout for `{step.do}`",
                 remedy=(
@@ -204,7 +204,7 @@ def saga_step_without_timeout(transaction: Transaction, analyses: Analyses) -> I
                 key=str(step.do),
             )
         if step.undo != "none" and changes(transaction, step) and not _reservation_expires(transaction, step):
-            holding_steps.append(str(step.do))
+            steps_to_undo.append(str(step.do))
 
 
 def _reservation_expires(transaction: Transaction, step: Any) -> bool:
@@ -376,16 +376,17 @@ def saga_without_durable_state(transaction: Transaction, analyses: Analyses) -> 
         return
     if state is None:
         raise Unknown("state")
-    keeper = transaction.system.components.get(str(state))
-    volatile = keeper is not None and (
-        _loses_state_on_restart(keeper, analyses) or (state == transaction.spec.orchestrator and _has_no_store(keeper))
+    state_store = transaction.system.components.get(str(state))
+    volatile = state_store is not None and (
+        _loses_state_on_restart(state_store, analyses)
+        or (state == transaction.spec.orchestrator and _has_no_store(state_store))
     )
     if state != "none" and not volatile:
         return
     problem = (
         "doesn't persist its progress (`state: none`)"
-        if keeper is None
-        else f"keeps its progress in '{keeper.label}', which loses it on restart"
+        if state_store is None
+        else f"keeps its progress in '{state_store.label}', which loses it on restart"
     )
     yield Finding(
         at=transaction,
@@ -399,7 +400,7 @@ def saga_without_durable_state(transaction: Transaction, analyses: Analyses) -> 
             "Record each step in a database before running it, and resume from there after a crash. "
             "Name that database in `state`."
         ),
-        related=() if keeper is None else (Related(keeper, "holds the saga state"),),
+        related=() if state_store is None else (Related(state_store, "holds the saga state"),),
     )
 
 
@@ -547,10 +548,10 @@ def synchronous_saga(transaction: Transaction, analyses: Analyses) -> Iterator[F
     limits = [(time, waiter) for waiter in waiting if (time := _gives_up_after(waiter, analyses)) < math.inf]
     if not limits:
         raise Unknown("steps.timeout") if any(isinstance(waiter, Call) for waiter in waiting) else NotApplicable
-    limit, first = min(limits, key=lambda pair: pair[0])
-    waiter_name = first.caller.label if isinstance(first, Call) else first.name
+    limit, first_to_time_out = min(limits, key=lambda pair: pair[0])
+    waiter_name = first_to_time_out.caller.label if isinstance(first_to_time_out, Call) else first_to_time_out.name
     total = total_time(transaction, with_endless=True)
-    has_key = stated(first.spec, "idempotency") not in (None, "none")
+    has_key = stated(first_to_time_out.spec, "idempotency") not in (None, "none")
     consequence = "users see an error while the saga continues" if has_key else "a retry starts a duplicate saga"
     if total <= limit:
         return
@@ -571,7 +572,7 @@ def synchronous_saga(transaction: Transaction, analyses: Analyses) -> Iterator[F
         exposure=total / limit if limit else None,
         evidence=(Evidence("timeouts of the steps", total, "s"), Evidence("timeout of the caller", limit, "s")),
         formula="sum of step timeouts <= caller timeout",
-        related=(Related(first, "waits for the saga", "timeout"),),
+        related=(Related(first_to_time_out, "waits for the saga", "timeout"),),
     )
 
 
@@ -587,6 +588,7 @@ def _waiting_for(orchestrator: Component) -> Iterator[Call | Component]:
     """Yield the calls and networks that wait for the orchestrator's response, also through other services."""
     reached = [orchestrator]
     seen = {orchestrator}
+    # This is a breadth-first search up the call chain, so `reached` grows during the loop.
     for component in reached:
         for call in calls_to(component):
             # A read starts no saga.

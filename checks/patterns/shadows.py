@@ -115,15 +115,17 @@ def _shared_effects(copy: Caller, original: Component | None) -> Iterator[tuple[
     A store or topic that only the copy uses, in place of that of the original, does not count.
     """
     original_has_effects = original is not None and any(effects_of(original))
-    private: set[Component] = {copy}
+    shadow_only: set[Component] = {copy}
     for effect, target in effects_of(copy):
         users = {edge.source for edge in target.incoming if not _only_compares(edge.source)}
         passes_on = isinstance(target, Service) and not target.entered_by and any(effects_of(target))
         is_private = (
-            original_has_effects and (passes_on or isinstance(target, Datastore | Cache | Topic)) and users <= private
+            original_has_effects
+            and (passes_on or isinstance(target, Datastore | Cache | Topic))
+            and users <= shadow_only
         )
         if is_private:
-            private.add(target)
+            shadow_only.add(target)
         writes = isinstance(effect, Publish) or effect.writes or isinstance(target, External)
         if writes and not is_private:
             yield effect, target

@@ -171,6 +171,7 @@ def retry_amplification(subject: Call | Flow, analyses: Analyses) -> Iterator[Fi
     if call is None or not (is_retried(call) or call in amplification.storms):
         raise NotApplicable
     is_endless = is_retried(call) and need(call, attempts(call)) and _is_endless(call, analyses)
+    # PRM082 already reports these unlimited retries as an error.
     if is_endless and severity_of_unlimited(call, analyses) == ERROR:
         raise NotApplicable
     hits = [judge(target, storm, amplification) for target, storm in amplification.storms.get(call, ())]
@@ -206,6 +207,10 @@ def _is_reported_further_in(hit: Hit, call: Call, amplification: Amplification) 
 
 
 def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses: Analyses) -> Finding:
+    """Return the finding for a retry storm.
+
+    The verdict "many tries" only means high amplification. The others mean that the target is also overloaded.
+    """
     amplification = analyses.amplification
     storm = hit.storm
     overload = hit.overload if hit.verdict != "many tries" else None
@@ -301,7 +306,7 @@ def _retrying_balancers(storm: Storm) -> dict[Component, int]:
 
 
 def _instance_count_assumption(storm: Storm) -> str:
-    """Return the assumption "many instances of X" if a balancer tries all instances of unknown number, or else ""."""
+    """Return "many instances of X" if a load balancer retries on every instance and their count is unknown, or ""."""
     endless = (layer for layer in storm.layers if attempts_through_balancers(layer, REPORTED) == ENDLESS)
     return next((f"many instances of {name_targets(layer)}" for layer in endless if most_behind(layer) is None), "")
 
@@ -321,7 +326,7 @@ def _balancer_retry_assumption(balancers: dict[Component, int], overload: Overlo
     return next(iter(assumed.values()), "")
 
 
-@once  # each layer of the storm asks
+@once  # every layer of the storm needs the same result
 def _is_gentle(storm: Storm, analyses: Analyses) -> bool:
     """Return whether a retry storm is mostly harmless.
 
@@ -331,6 +336,7 @@ def _is_gentle(storm: Storm, analyses: Analyses) -> bool:
     amplification = analyses.amplification
     if _retries_only_conflicts(storm) or _is_bounded(storm, amplification):
         return True
+    # The layers run from the one nearest the target outwards.
     call = storm.layers[0]
     spec = storm.layers[0].spec
     outermost = storm.layers[-1]

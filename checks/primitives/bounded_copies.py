@@ -60,6 +60,7 @@ def cache_memory_below_working_set(cache: Cache, analyses: Analyses) -> Iterator
         system: {name: shop}
         caches: {prices: {hit_ratio: 95%, zipf: 0, memory: {size: 8GB, working_set: 8GB}}}
     """
+    # The bound below only holds if all keys are equally popular. LAW081 handles skewed access.
     if stated(cache.spec, "zipf") != 0:
         raise NotApplicable
     memory = memory_of(cache, analyses.measures)
@@ -251,11 +252,13 @@ def bloom_filter_undersized(system: System, analyses: Analyses) -> Iterator[Find
         false_positives = (1 - math.exp(-hashes * keys / bits)) ** hashes
         if false_positives <= spec.false_positives * _ROUNDING:
             continue
-        needed = math.ceil(-keys * math.log(spec.false_positives) / math.log(2) ** 2) if spec.false_positives else 0
-        best_hashes = max(1, round(needed / keys * math.log(2)))
-        size = "`bits` to " + edit("bits", needed)
+        needed_bits = (
+            math.ceil(-keys * math.log(spec.false_positives) / math.log(2) ** 2) if spec.false_positives else 0
+        )
+        best_hashes = max(1, round(needed_bits / keys * math.log(2)))
+        size = "`bits` to " + edit("bits", needed_bits)
         if spec.memory is not None:
-            size = "`memory` to " + edit("memory", at_least(needed / 8, "B").text)
+            size = "`memory` to " + edit("memory", at_least(needed_bits / 8, "B").text)
         yield Finding(
             at=bloom,
             field="bits" if spec.memory is None else "memory",

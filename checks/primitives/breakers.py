@@ -132,6 +132,7 @@ def no_circuit_breaker(call: Call, analyses: Analyses) -> Iterator[Finding]:
         return
     caller = call.caller.label
     target = name_targets(call)
+    # This check only sees calls without a breaker, so a value here means it is explicitly declared absent.
     if spec.circuit_breaker:
         message = (
             f"'{caller}' has no circuit breaker for {target}. While {target} is failing, "
@@ -284,11 +285,11 @@ def breaker_cannot_trip(call: Call, analyses: Analyses) -> Iterator[Finding]:
     min_calls = need(call, "circuit_breaker.min_calls")
     if not min_calls:
         return
-    counted = calls_a_breaker(call, analyses.capacity)
-    if isinstance(counted, Unknown) and can_trip(call, analyses.capacity) is False:
-        counted = Known(most_calls(call, analyses.capacity))  # too few, also with the fewest instances
+    rate_per_breaker = calls_a_breaker(call, analyses.capacity)
+    if isinstance(rate_per_breaker, Unknown) and can_trip(call, analyses.capacity) is False:
+        rate_per_breaker = Known(most_calls(call, analyses.capacity))  # too few, also with the fewest instances
     unit = "process" if breakers_of_one(call) > 1 else "instance"
-    rate, window = need(call, counted, "circuit_breaker.window")
+    rate, window = need(call, rate_per_breaker, "circuit_breaker.window")
     calls_in_window = rate * window
     if not exceeds(min_calls, calls_in_window):
         return

@@ -217,6 +217,7 @@ def cold_cache_overloads_store(cache: Cache, analyses: Analyses) -> Iterator[Fin
         raise NotApplicable
     pool_findings = list(full_pools(cache, analyses))
     yield from pool_findings
+    # If known, the value is (the field that limits reads, reads per second).
     bound = read_limit(store, analyses.capacity)
     if pool_findings and not isinstance(bound, Known):
         return
@@ -231,14 +232,14 @@ def cold_cache_overloads_store(cache: Cache, analyses: Analyses) -> Iterator[Fin
         yield from _findings_without_capacity(cache, store, analyses)
     _, _, (field, capacity) = need(cache, arriving, "hit_ratio", bound)
     reads = given(cold_reads(cache, analyses.capacity))
-    base = reads.warm
+    warm_reads = reads.warm
     hits = reads.hits
     losses = [loss for loss in entry_losses(cache) if not (is_throttled and loss.event == FLUSH)]
-    overloading = [loss for loss in losses if exceeds(base + hits * loss.share, capacity)]
+    overloading = [loss for loss in losses if exceeds(warm_reads + hits * loss.share, capacity)]
     if overloading:
         worst = max(overloading, key=lambda loss: (loss.certain, loss.event != FLUSH, loss.share))
         finding = _overload_finding(cache, field, capacity, worst, reads, analyses, is_throttled=is_throttled)
-        yield replace(finding, remedy=cold_cache_remedy(cache, store, capacity, base + hits, analyses))
+        yield replace(finding, remedy=cold_cache_remedy(cache, store, capacity, warm_reads + hits, analyses))
     elif reads.missing:
         raise Unknown(*reads.missing)
 
@@ -309,11 +310,11 @@ def _overload_finding(
 ) -> Finding:
     """Return the finding for a store that gets more reads than it can serve when the cache loses entries."""
     store = cold.store
-    base = cold.warm
+    warm_reads = cold.warm
     hits = cold.hits
-    left = left_for_reads(store, analyses.load)
-    next_to_writes = " alongside its writes" if left < 1 else ""
-    reads = base + hits * loss.share
+    read_share = left_for_reads(store, analyses.load)
+    next_to_writes = " alongside its writes" if read_share < 1 else ""
+    reads = warm_reads + hits * loss.share
     keys = cache.spec.keys
     entries = "all cache entries" if loss.share == 1 else f"{show(loss.share, 'fraction')} of cache entries"
     is_certain = loss.certain or loss.event == FLUSH
@@ -338,14 +339,14 @@ def _overload_finding(
         summary=_overload_summary(store, reads, capacity),
         exposure=reads / capacity if capacity else None,
         evidence=(
-            Evidence("store reads before", base, "/s"),
+            Evidence("store reads before", warm_reads, "/s"),
             Evidence("hits at peak", hits, "/s"),
             Evidence("entries lost", loss.share, "fraction"),
             Evidence("store reads after", reads, "/s"),
             Evidence("capacity", capacity, "/s"),
         ),
         formula="datastore reads after = reads before + cache hits at peak x share of entries lost",
-        clears=() if is_brief else tuple(_clears(field, loss, reads / left, cold.cold / left)),
+        clears=() if is_brief else tuple(_clears(field, loss, reads / read_share, cold.cold / read_share)),
         related=(Related(cache, "this cache loses entries", field="nodes"),),
         key=cache.name,
     )

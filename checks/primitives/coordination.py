@@ -343,9 +343,9 @@ def order_claimed_not_provided(topic: Topic, analyses: Analyses) -> Iterator[Fin
     partitions = sequences_of(topic)
     if ordering not in ("total", "per-key"):
         raise NotApplicable
-    one_consumer = len(topic.consumers) < 2 and has_one_consumer(topic, unstated=True)
+    has_single_consumer = len(topic.consumers) < 2 and has_one_consumer(topic, unstated=True)
     capability: Capability = "TotalOrder" if ordering == "total" else "PerKeyOrder"
-    first_gap = missing(topic, capability, "messages", analyses, *clients_of(topic), alone=one_consumer)
+    first_gap = missing(topic, capability, "messages", analyses, *clients_of(topic), alone=has_single_consumer)
     if ordering == "total" and partitions is not None and partitions > 1:
         yield _broken_order_finding(
             topic, f"messages are only ordered within each of its {partitions} partitions", "partitions"
@@ -366,7 +366,7 @@ def _technology_order_finding(topic: Topic, gap: Missing) -> Finding:
 
 
 def _advise_order(topic: Topic, field: str) -> Remedy:
-    """Return the advice to keep the order that `field` of the topic breaks, without a period."""
+    """Return advice, without a period, to preserve message order. `field` is the topic field that breaks it."""
     if field == "partitions":
         return "Use the same key for messages that must stay in order, and declare " + quoted_edit("ordering: per-key")
     if field != "key":

@@ -189,16 +189,16 @@ def dual_write(edge: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _two_store_findings(call: Call) -> Iterator[Finding]:
-    """Yield a finding if one request writes to this store and to others, and nothing joins the writes."""
+    """Yield a finding if one request writes to several datastores, and nothing coordinates the writes."""
     writes = separate_writes(call)
-    others = writes_before(call, writes)
-    if not others:
+    earlier_writes = writes_before(call, writes)
+    if not earlier_writes:
         return
     service = call.caller.label
     store = reached_by(call)[0].label
-    other_stores = [reached_by(other)[0].label for other in others]
+    other_stores = [reached_by(other)[0].label for other in earlier_writes]
     all_stores = listed_names([*other_stores, store])
-    change_log = change_log_of(reached_by(others[0])[0])
+    change_log = change_log_of(reached_by(earlier_writes[0])[0])
     pattern = next((name for name in patterns_of(call.caller) if name in LOG_BASED or name == "saga"), None)
     problem = (
         "and nothing coordinates the writes"
@@ -206,23 +206,27 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
         else f"and nothing shows that its `{pattern}` pattern covers these writes"
     )
     is_conditional = "compare-and-set" in (call.spec.idempotency, writes[-1].spec.idempotency)
-    are_derived = all(behaves(reached_by(write)[0], "holds-derived-data") for write in (call, *others))
+    are_derived = all(behaves(reached_by(write)[0], "holds-derived-data") for write in (call, *earlier_writes))
     is_mild = is_conditional or (are_derived and not must_be_kept(call.caller))
     # The earlier writes may just record an idempotency key, unless this write has its own key and needs no such record.
-    follows_claim = call.spec.idempotency in (None, NONE) and all(map(may_keep_only_keys, others))
-    claim = f"only idempotency keys are stored in {listed_names(other_stores)}. If records are too, set `backup` there"
+    follows_key_write = call.spec.idempotency in (None, NONE) and all(map(may_keep_only_keys, earlier_writes))
+    keys_assumption = (
+        f"only idempotency keys are stored in {listed_names(other_stores)}. If records are too, set `backup` there"
+    )
     assumed_harm = () if is_mild else assume_data_matters(reached_by(call)[0])
     from_log = f"Move this write out of the request, into a consumer that updates '{store}' from {change_log}"
     yield Finding(
         at=call,
-        severity=INFO if is_mild or follows_claim else WARNING,
-        also_assumes=(claim,) if follows_claim else (*_assumed_apart([call, *others]), *assumed_harm),
+        severity=INFO if is_mild or follows_key_write else WARNING,
+        also_assumes=(keys_assumption,)
+        if follows_key_write
+        else (*_assumed_apart([call, *earlier_writes]), *assumed_harm),
         message=(
             f"'{service}' writes to {all_stores} in one request, {problem}. "
             "A crash in between leaves the data out of sync"
         ),
         summary=_dual_write_summary(all_stores),
-        related=tuple(Related(other, "this is the other write", field="to") for other in others),
+        related=tuple(Related(other, "this is the other write", field="to") for other in earlier_writes),
         remedy=either(
             from_log if change_log else "",
             "Run a reconciliation job that finds and fixes differences ("
@@ -230,7 +234,7 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
             + f" on '{store}')",
         ),
         key="store",
-        covers=len(others) > 1,
+        covers=len(earlier_writes) > 1,
         shares=(f"joint writes to {sorted(reached_by(write)[0].label for write in writes)}",),
     )
 
@@ -276,10 +280,10 @@ def _is_replayed(write: Call, publish: Publish) -> bool:
     consumes = [consume.spec for consume in write.caller.consumes]
     if not is_caused_by_messages(write) or write.spec.idempotency == NONE:
         return False
-    passed_on = () if must_be_kept(publish.publisher, publish.topic) else keys_of_consumers(publish.topic)
-    keys = (None, NONE, *passed_on)
+    downstream_keys = () if must_be_kept(publish.publisher, publish.topic) else keys_of_consumers(publish.topic)
+    safe_dedupe_keys = (None, NONE, *downstream_keys)
     return all(
-        spec.commit == "after-work" and spec.max_deliveries != 1 and stated(spec, "dedupe.by") in keys
+        spec.commit == "after-work" and spec.max_deliveries != 1 and stated(spec, "dedupe.by") in safe_dedupe_keys
         for spec in consumes
     )
 
@@ -411,10 +415,10 @@ def _early_commit_by_default(consume: Consume) -> LibraryDefault | None:
     layers = consume.system.document.layers
     if layers is not None and not layers.is_written:
         return None  # a task can override its worker's default in code that no importer reads
-    early = worker_default(consume.consumer, "commit")
-    if early is None or early.default.value != "before-work":
+    library_default = worker_default(consume.consumer, "commit")
+    if library_default is None or library_default.default.value != "before-work":
         return None
-    return early if early.setting is None or flag(early.setting.value) is False else None
+    return library_default if library_default.setting is None or flag(library_default.setting.value) is False else None
 
 
 @check(

@@ -100,12 +100,12 @@ def describe(duplicate: Duplicate) -> Finding:
         if isinstance(duplicate, RepeatedMessage)
         else _repeated_call_finding(duplicate)
     )
-    of_names = assumed_by(duplicate.shortfall)
+    shortfall_assumptions = assumed_by(duplicate.shortfall)
     return replace(
         finding,
         also_assumes=(
             *finding.also_assumes,
-            *of_names,
+            *shortfall_assumptions,
             *_assumptions(duplicate),
             *_unstated_protections(duplicate),
             *_assumed_cause_of_write(duplicate),
@@ -216,7 +216,10 @@ def _repeated_call_finding(duplicate: RepeatedCall) -> Finding:
 
 
 def _rank_of_outside_repeat(duplicate: RepeatedCall) -> int | None:
-    """Return a lower `Finding.harm` for a duplicate that stays in the system, where it can be repaired."""
+    """Return harm 4 for a duplicate that stays inside the system, where it can be cleaned up.
+
+    Return None, which keeps the check's own rating, if it reaches a vendor or is known to be harmful.
+    """
     return None if duplicate.harm is Harm.HARMFUL or isinstance(duplicate.at.target, External) else 4
 
 
@@ -265,12 +268,15 @@ def _is_provider_without_known_key(call: Call) -> bool:
 
 
 def _may_ignore_keys(call: Call) -> bool:
-    """Return whether the call goes to a provider of which it is not known whether it honours idempotency keys."""
+    """Return whether the call goes to a vendor whose support for idempotency keys is unknown."""
     return _is_provider_without_known_key(call) and not takes_no_key(call)
 
 
 def _use_a_key(call: Call, when: str, name: str) -> Remedy:
-    """Return the fix for a write: `when` says when its key is reused, `name` is an example for the manifest."""
+    """Return advice to make the write idempotent, in the way that its target supports.
+
+    `when` says when to reuse the key, such as "on every attempt". `name` is an example key for the manifest.
+    """
     field = quoted_edit(f"idempotency: {{key: {name}}}", call)
     natural = quoted_edit("idempotency: natural", call)
     target = name_targets(call)
@@ -303,7 +309,7 @@ def _has_no_transactions(write: Call) -> bool:
 
 
 def _key_or_else(call: Call, when: str, name: str, other_way: Remedy, *, has_sender: bool = True) -> Remedy:
-    """Return the fix that uses a key, followed by another way, which starts in lower case and has no period."""
+    """Return advice to use an idempotency key, with `other_way` (lower case, no period) as the alternative."""
     use_key = _use_a_key(call, when, name)
     note = f" {ID_FROM_SENDER}." if has_sender else ""
     if _may_ignore_keys(call):
@@ -677,20 +683,24 @@ def _consequence(duplicate: RepeatedMessage) -> str:
 
 
 def _fix_of_message(duplicate: RepeatedMessage) -> Remedy:
-    """Return the fix for a repeated message: saved IDs, a key for the writes that these do not protect, or both."""
+    """Return advice to deduplicate by message ID, to send idempotency keys where that isn't enough, or both."""
     if duplicate.writes and (fix := _fix_of_shortfall(duplicate.writes[0], duplicate.shortfall)):
         return fix
     steps: list[Remedy] = []
-    stored = [write for write in duplicate.writes if stays_in_a_store(write) and write not in duplicate.needs_key]
-    atomic = [write for write in stored if not _has_no_transactions(write)]
-    if stored and not atomic and len(stored) == len(duplicate.writes):
+    store_writes = [write for write in duplicate.writes if stays_in_a_store(write) and write not in duplicate.needs_key]
+    transactional_writes = [write for write in store_writes if not _has_no_transactions(write)]
+    if store_writes and not transactional_writes and len(store_writes) == len(duplicate.writes):
         return (
-            f"Derive each record's ID from the message, so {_target_names(stored)} can deduplicate it ("
+            f"Derive each record's ID from the message, so {_target_names(store_writes)} can deduplicate it ("
             + quoted_edit("dedupe: natural")
             + f"). {ID_FROM_SENDER}."
         )
     if duplicate.needs_dedupe:
-        moment = f"in the same transaction as the write to {name_targets(atomic[0])}" if atomic else "after processing"
+        moment = (
+            f"in the same transaction as the write to {name_targets(transactional_writes[0])}"
+            if transactional_writes
+            else "after processing"
+        )
         steps.append(
             f"Store each message ID {moment}, and skip IDs you have already seen ("
             + quoted_edit("dedupe: {by: event_id}")
@@ -700,7 +710,7 @@ def _fix_of_message(duplicate: RepeatedMessage) -> Remedy:
         steps.append(_keys_for_message(duplicate))
     else:
         steps.append(f"{ID_FROM_SENDER}.")
-    if not duplicate.needs_key and len(stored) == len(duplicate.writes):
+    if not duplicate.needs_key and len(store_writes) == len(duplicate.writes):
         return with_alternative(
             joined(" ", steps),
             "Make the handler idempotent, for example with an upsert (" + quoted_edit("dedupe: natural") + ")",

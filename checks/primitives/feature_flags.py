@@ -117,6 +117,7 @@ def no_kill_switch(system: System, analyses: Analyses) -> Iterator[Finding]:
 def _share_reached_first(change: Change) -> float | None:
     """Return the share of users that a bad change reaches before it is noticed, or None if small but unknown."""
     spec = change.spec
+    # Without bake time, the rollout reaches everyone before a problem shows.
     if spec.bake in ("none", 0):
         return 1.0
     if isinstance(spec.steps, list) and spec.steps:
@@ -135,6 +136,7 @@ def _services_with_sla(system: System) -> list[Component]:
 def _budgets(change: Change, analyses: Analyses) -> Iterator[tuple[float, Element]]:
     """Yield (allowed downtime in seconds, owner) for each flow, service or system that the change can take down."""
     system = change.system
+    # A change that names no `consumers` may affect everything.
     changed = [system.components[name] for name in change.spec.consumers or () if name in system.components]
     harmed = analyses.requests.stopped_by(changed)
     flows = [flow for flow in analyses.promises.of_availability if flow.system is system]

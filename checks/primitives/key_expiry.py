@@ -124,7 +124,7 @@ def idempotency_window_too_short(edge: Call | Consume | Publish, analyses: Analy
 
 
 def _is_relied_on(publish: Publish) -> bool:
-    """Return whether a consumer would do its work again for a second copy of the message."""
+    """Return whether a consumer relies on the broker's deduplication, as it would process a duplicate again."""
     return not all(
         skips_resent_messages(consume) or _writes_by_own_keys(consume) for consume in consumes_behind(publish)
     )
@@ -221,7 +221,7 @@ def _duration(edge: Call | Consume | Publish, repeats: RepeatWindow) -> str:
 def _end_repeats_sooner(
     edge: Call | Consume | Publish, window: KeyWindow, repeats: RepeatWindow, analyses: Analyses
 ) -> Remedy:
-    """Return the fix for a key that cannot be kept longer. It names the field that makes the repeats so late."""
+    """Return advice to stop retries or redeliveries before the key expires, when a longer TTL can't help."""
     key_lifetime = show(window.seconds, "s")
     if isinstance(edge, Publish):
         return (

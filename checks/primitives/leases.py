@@ -80,10 +80,10 @@ _DEFAULT_LEASE = "the broker's default lease"
 
 
 class _Lease(NamedTuple):
-    """The time after which a broker gives a message, or a batch if `of_batch`, to another consumer.
+    """The time after which a broker redelivers a message, or a batch if `of_batch`, to another consumer.
 
-    `settable` says whether `lease` of the consumer declares it. Otherwise `key` is the setting of the technology, if it
-    has one, and `key_unit` the unit of a bare number there.
+    `settable` says whether the consumer's `lease` field controls it. Otherwise, `key` is the technology's setting, if
+    any, and `key_unit` is the unit of a bare number in that setting.
     """
 
     time: float
@@ -110,6 +110,7 @@ class _AdvisedLease(NamedTuple):
 class _ProcessingTime(NamedTuple):
     """How long a consumer may hold messages. `certain` is False for a longest time that may never be reached.
 
+    `words` is a phrase for the message, with `{}` in place of the time.
     `per_message` is the mean time of one message, where the work is a batch.
     `statistic` is the mean or percentile that the time is, such as "p99"; it is "" for a longest time.
     """
@@ -347,7 +348,7 @@ def _delayed_message_finding(consume: Consume, analyses: Analyses) -> Finding | 
 
 
 def _lease_while_held(consume: Consume, topic: Topic, analyses: Analyses) -> _Lease:
-    """Return the lease of a message that is not acknowledged yet, also where Celery acknowledges early."""
+    """Return the lease of an unacknowledged message, even if Celery would normally acknowledge it early."""
     emulated = _celery_visibility(consume.consumer, topic) if consume.spec.lease is None else None
     return emulated or _lease(consume, topic, analyses)
 
@@ -371,7 +372,7 @@ def _lease(consume: Consume, topic: Topic | None, analyses: Analyses) -> _Lease:
 
 
 def _celery_lease(consume: Consume, topic: Topic) -> _Lease | None:
-    """Return the time after which Celery itself delivers a task of Redis again, if it acknowledges late."""
+    """Return Celery's own visibility timeout on Redis, or None unless tasks are acknowledged late."""
     is_late = acknowledges_late(consume) or topic.spec.delivery == "at-least-once"
     return _celery_visibility(consume.consumer, topic) if is_late else None
 
@@ -483,15 +484,15 @@ def _work_times(consume: Consume, lease: _Lease, analyses: Analyses) -> Iterator
     if consume.spec.processing is None and _only_consumes(consume, analyses):
         times = stated(consume.consumer.spec, "latency")
         mean = stated(consume.consumer.spec, "capacity.service_time") or stated(consume.consumer.spec, "latency.mean")
-    statistic, slow = slowest_statistic(times) or ("mean", None)
+    statistic, tail_time = slowest_statistic(times) or ("mean", None)
     share = _SLOWER_SHARES.get(statistic)
-    one_message = max((float(time) for time in (mean, slow) if time is not None), default=None)
+    one_message = max((float(time) for time in (mean, tail_time) if time is not None), default=None)
     if one_message is not None:
         words = "takes {} to process a message" if share is None else f"takes {{}} on the slowest {share} of messages"
         is_certain = consume.spec.processing is not None or _is_only_source(consume)
         evidence = Evidence("time of one message", one_message, "s")
         yield _ProcessingTime(
-            one_message, words, is_certain, (evidence,), statistic=statistic if one_message == slow else "mean"
+            one_message, words, is_certain, (evidence,), statistic=statistic if one_message == tail_time else "mean"
         )
     elif _only_consumes(consume, analyses):
         yield from filter(None, map(_slow_answer, calls_of_message(consume)))
@@ -501,12 +502,12 @@ def _work_times(consume: Consume, lease: _Lease, analyses: Analyses) -> Iterator
             yield _ProcessingTime(
                 waited, words, False, (evidence,), "sum of latency x per_request / parallel", statistic="mean"
             )
-    size = _batch_size(consume, analyses)
-    if mean is not None and size is not None and size > 1 and lease.of_batch:
-        terms = (Evidence("time of one message", float(mean), "s"), Evidence("messages in a batch", size))
+    batch_size = _batch_size(consume, analyses)
+    if mean is not None and batch_size is not None and batch_size > 1 and lease.of_batch:
+        terms = (Evidence("time of one message", float(mean), "s"), Evidence("messages in a batch", batch_size))
         yield _ProcessingTime(
-            mean * size,
-            f"takes up to {{}} to process a batch of {show(size, 'messages')}",
+            mean * batch_size,
+            f"takes up to {{}} to process a batch of {show(batch_size, 'messages')}",
             False,
             terms,
             "processing.mean x batch",
@@ -675,7 +676,7 @@ def _remedy(consume: Consume, lease: _Lease, work: _ProcessingTime, analyses: An
 
 
 def _wait_longer(consume: Consume, lease: _Lease, advised: _AdvisedLease | None) -> Remedy:
-    """Return the advice to raise the setting that is the lease, or else to split the work."""
+    """Return advice to raise the broker or client setting that controls the lease, or else to split the work."""
     if lease.key is None or advised is None:
         fitting_time = round_down(lease.time / TAIL_MARGIN, "s").text
         return (

@@ -93,15 +93,15 @@ def replication_below_objective(store: Datastore | Cache | Broker, analyses: Ana
         datastores:
           orders: {nodes: 1, rpo: 5m, backup: {every: 1d, point_in_time: 5m}}
     """
-    copied = _is_copied_by_its_provider(store)
-    if store.is_replica or (copied and rpo_of(store, "corruption") is None):
+    has_provider_replicas = _is_copied_by_its_provider(store)
+    if store.is_replica or (has_provider_replicas and rpo_of(store, "corruption") is None):
         raise NotApplicable
-    saved = stated(store.spec, "backup.point_in_time")
-    every = stated(store.spec, "backup.every")
-    if saved is None and technology_of(store) is not None and not runs_itself(store):
+    archive_interval = stated(store.spec, "backup.point_in_time")
+    backup_interval = stated(store.spec, "backup.every")
+    if archive_interval is None and technology_of(store) is not None and not runs_itself(store):
         raise Unknown("backup.point_in_time")  # its provider may save the log
-    lost_seconds = float(every if saved in (None, NONE) else saved)
-    uncovered_scopes = () if copied else scopes_without_copy(store)
+    lost_seconds = float(backup_interval if archive_interval in (None, NONE) else archive_interval)
+    uncovered_scopes = () if has_provider_replicas else scopes_without_copy(store)
     scopes = () if isinstance(uncovered_scopes, Unknown) else _scopes_without_standby(store, uncovered_scopes)
     if "instance" not in scopes and isinstance(store.spec.rpo, int | float):
         scopes = ()  # a single RPO on a single-zone store is meant for node failures
@@ -112,7 +112,7 @@ def replication_below_objective(store: Datastore | Cache | Broker, analyses: Ana
             raise uncovered_scopes
         return
     kind = min(missed, key=lambda name: missed[name])
-    yield _rpo_finding(store, kind, missed[kind], lost_seconds, certain=saved is not None)
+    yield _rpo_finding(store, kind, missed[kind], lost_seconds, certain=archive_interval is not None)
 
 
 def _is_copied_by_its_provider(store: Datastore | Cache | Broker) -> bool:
@@ -124,7 +124,7 @@ def _is_copied_by_its_provider(store: Datastore | Cache | Broker) -> bool:
 
 
 def _scopes_without_standby(store: Datastore | Cache | Broker, scopes: tuple[str, ...]) -> tuple[str, ...]:
-    """Return the failure scopes that replicas which are separate datastores do not cover.
+    """Return the failure `scopes` that remain uncovered, counting replicas declared as separate datastores.
 
     Such a replica survives everything but the loss of a zone that it shares with the store.
     """

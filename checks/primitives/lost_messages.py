@@ -167,6 +167,7 @@ def _keep_while_broker_is_down(publish: Publish) -> Remedy:
 
 
 def _early_end_finding(consume: Consume, topic: Topic, deadline: Deadline) -> Finding:
+    """Return the finding that messages expire, or run out of delivery attempts, during an ordinary outage."""
     if deadline.limit == "age":
         return _short_retention_finding(consume, topic, given(deadline.after))
     consumer = consume.consumer.label

@@ -99,6 +99,7 @@ def log_not_replayable(system: System, analyses: Analyses) -> Iterator[Finding]:
         brokers: {events: {topics: {orders: {retention: unlimited}}}}
         projections: {order-history: {from: events/orders, to: history, rebuildable: true}}
     """
+    # Each entry is (name, what is rebuilt, source topic, element that reads it, field that declares the rebuild).
     rebuilds: list[tuple[str, str, Topic | None, Element, str]] = [
         (
             name,

@@ -576,8 +576,8 @@ def _remedy_for_outlasting(
     if shorter := advice.shorten((call,), limit):
         return either(shorter.explained(f", {reason}", "raise the callers' timeouts instead"), propagate)
     # Where a gateway in front gives up first, it does not help that the callers wait longer.
-    of_callers = analyses.retries.deadline_of(call)
-    is_limit_of_callers = isinstance(of_callers, Known) and of_callers.value == limit
+    caller_deadline = analyses.retries.deadline_of(call)
+    is_limit_of_callers = isinstance(caller_deadline, Known) and caller_deadline.value == limit
     if is_limit_of_callers and (longer := advice.lengthen(outer_calls, (call,))):
         return either(longer.explained(", so callers wait long enough for a second attempt"), propagate)
     return either(propagate)
@@ -591,8 +591,9 @@ def _is_retried_above(call: Call) -> bool:
 def _attempts_that_fit(call: Call, attempt_count: float, attempt_timeout: float, limit: float) -> Clear:
     """Return the change to the most attempts that fit into `limit` seconds."""
     policy = call.spec.retries
+    # The total time grows with the attempts, so a binary search finds how many fit.
     fewer = range(1, int(attempt_count))
-    # One attempt is no retry, however long it takes.
+    # Always keep the first attempt, even if it doesn't fit.
     count = max(
         1, bisect_right(fewer, limit, key=lambda n: longest_duration(n, attempt_timeout, total_wait(policy, n)))
     )

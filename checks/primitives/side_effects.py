@@ -39,7 +39,7 @@ from archlint.system.naming import name_targets
 
 
 class LateRecord(NamedTuple):
-    """The write that comes after an effect, and why an earlier write is no record of that effect."""
+    """A datastore `write` that follows a side effect. `shortfall` says why an earlier write doesn't record it."""
 
     write: Call
     shortfall: Shortfall | None

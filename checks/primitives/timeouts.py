@@ -65,7 +65,10 @@ _LONGEST_REQUEST = 300.0
 
 
 def _needs_a_timeout(call: Call | Publish) -> bool:
-    """Return whether a call is synchronous, at run time and no stream, or an awaited publish has `timeout: none`."""
+    """Return whether to check the call or publish for a missing timeout.
+
+    A call must be synchronous, made at run time and not a stream. A publish must be awaited, with its timeout disabled.
+    """
     if isinstance(call, Publish):  # producers have timeouts by default, so only a disabled one counts
         return call.is_awaited and call.spec.timeout in (NONE, 0)
     return not call.spec.asynchronous and call.spec.phase == "runtime" and not stays_open(call)
@@ -246,6 +249,7 @@ def _wait_limit_phrases(send: Call | Publish, analyses: Analyses) -> tuple[str, 
 
 
 def _severity(caller: Component, analyses: Analyses, *, spreads: bool) -> Severity:
+    """Return ERROR if a hang `spreads` through retries or starved workers and the work can't wait, else WARNING."""
     return ERROR if spreads and not may_be_late(caller, analyses) else WARNING
 
 

@@ -140,8 +140,8 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
         severity=ERROR if is_certain else WARNING,
         summary=f"'{service.label}' needs {show(in_flight / available, 'fraction')} of its workers at peak",
         message=(
-            f"'{service.label}' has {at_least_text}{show(in_flight, 'requests')} in flight at peak ({show(rate, '/s')} x "
-            f"{show(time, 's')}), against a total concurrency limit of {show(available)} on "
+            f"'{service.label}' has {at_least_text}{show(in_flight, 'requests')} in flight at peak "
+            f"({show(rate, '/s')} x {show(time, 's')}), against a total concurrency limit of {show(available)} on "
             f"{show(count, 'replicas')}{risk}{_wait_note(service, rate, count, analyses)}"
         ),
         exposure=in_flight / available,

@@ -190,8 +190,8 @@ def _past_peak_findings(service: Service, analyses: Analyses) -> Iterator[Findin
         message=(
             f"'{service.label}' {'runs' if is_past_peak else 'can scale to'} "
             f"{show(instances, 'replicas')}{' per cell' if has_cells(service) else ''}, but its throughput peaks at "
-            f"{show(best_count, 'replicas')}. With {show(instances)}, it drops to {show(share_of_best, 'fraction')} of that "
-            "maximum"
+            f"{show(best_count, 'replicas')}. With {show(instances)}, it drops to "
+            f"{show(share_of_best, 'fraction')} of that maximum"
         ),
         exposure=instances / best_count,
         evidence=(

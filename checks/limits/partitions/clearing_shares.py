@@ -29,6 +29,7 @@ def cooler_key_clears(overload: HotPartition | SkewedKey, severity: Severity, an
         return ()
     cardinality = stated(component.spec, "partition_key.cardinality")
     even_share = 1 / cardinality if cardinality else 0.0
+    # The thresholds are per sub-key, but `hottest` is the share before the key is split.
     unsplit = sorted({share * parts for share in _turning_points(component, analyses) if share > 0})
     rounded = (at_most(share, "fraction") for share in unsplit if share < declared)
     candidates = [share for share in rounded if share.value > even_share]
@@ -48,11 +49,11 @@ def _turning_points(component: Component, analyses: Analyses) -> Iterator[float]
     for lane in (*stated_lanes, *documented_lanes(component, analyses.measures)):
         if not lane.load:
             continue
-        room = lane.limit / lane.load
-        yield room
-        yield key_share_at(room, partitions)
-        yield key_share_at(room, 1 / share_of_other_keys(lane, partitions))
-        yield key_share_at(room * NEAR, partitions)
+        max_share = lane.limit / lane.load
+        yield max_share
+        yield key_share_at(max_share, partitions)
+        yield key_share_at(max_share, 1 / share_of_other_keys(lane, partitions))
+        yield key_share_at(max_share * NEAR, partitions)
         yield key_share_at(lane.limit / lane.in_surge(*rise).load, partitions)
 
 
@@ -62,7 +63,9 @@ def _largest_below(
     """Return the largest of the ascending `shares` up to which findings stay below this severity, or None."""
 
     def is_milder(share: Threshold) -> bool:
-        return all(left < severity for left in _severities_at(share.value, component, analyses))
+        return all(
+            remaining_severity < severity for remaining_severity in _severities_at(share.value, component, analyses)
+        )
 
     return max(takewhile(is_milder, shares), key=lambda share: share.value, default=None)
 

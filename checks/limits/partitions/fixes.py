@@ -55,7 +55,7 @@ def for_hot_partition(overload: HotPartition, analyses: Analyses) -> Remedy:
     count = partitions_of(component)
     if overload.few_consumers and lane.consume is not None:
         return add_consumers(lane.consume, given(count), analyses) + ", so each partition has its own consumer."
-    # Without a count, the technology gives each part of the key its own place.
+    # Without a partition count, the technology is assumed to place each sub-key separately.
     busiest = lane.busiest(overload.key, count and int(lane.parts(overload.partitions).value))
     surged = lane if lane.surge else lane.in_surge(*analyses.surges.highest(component))
     room = NEAR * surged.limit / surged.load
@@ -81,15 +81,15 @@ def _advise_more_partitions(component: Component, lane: Lane, analyses: Analyses
 
 
 def for_hot_row(overload: HotRow, load: Load) -> Remedy:
-    # Waits for a lock grow fast well before it is always held.
+    # Aim for 70% lock utilisation, because wait times rise sharply well before 100%.
     room = _BUSY_LOCK * overload.limit / overload.lane.load
     return repair_hot_key(Hotspot(overload.component, load, BusiestUnit("row", overload.key), room))
 
 
 def for_sticky_partition(overload: StickyPartition) -> Remedy:
     publish = overload.run.publish
-    keyed = [owner for owner in (publish, overload.component) if stated(owner.spec, "key") == NONE]
-    by_key = "Set a unique key on each message, such as its ID (" + quoted_on_each("key: message_id", keyed) + ")"
+    keyless = [owner for owner in (publish, overload.component) if stated(owner.spec, "key") == NONE]
+    by_key = "Set a unique key on each message, such as its ID (" + quoted_on_each("key: message_id", keyless) + ")"
     partitioner = {"partitioner.class": "org.apache.kafka.clients.producer.RoundRobinPartitioner"}
     return either(by_key, "Use round-robin partitioning: " + set_settings(publish.publisher, partitioner))
 
@@ -104,6 +104,7 @@ def _shards_and_capacity(store: Component, lane: Lane, needed: int) -> Remedy:
 
 
 def for_skewed_key(overload: SkewedKey, load: Load) -> Remedy:
+    """Return advice to bring the hottest key down to an even share of the load, when no limit is known."""
     component = overload.component
     nodes = stated(component.spec, "nodes") if splits_by_range(component) and overload.count == 1 else None
     fair_share = 1 / max(2, overload.count, nodes or 0)
@@ -121,9 +122,9 @@ def for_too_few_values(overload: TooFewValues, load: Load) -> Remedy:
     """Return the advice for a key with enough values to fill the partitions evenly, and to keep each value small."""
     store = overload.component
     sizes = [data.size for data in largest_values(store, load) if data.size]
-    most = most_under_one_key(store) or 0.0
-    by_size = overload.limit * max(sizes) / (NEAR * most) if sizes and most > 0 else 0.0
-    return advise_more_values(store, max(overload.demand, by_size)) + "."
+    max_bytes = most_under_one_key(store) or 0.0
+    values_for_size = overload.limit * max(sizes) / (NEAR * max_bytes) if sizes and max_bytes > 0 else 0.0
+    return advise_more_values(store, max(overload.demand, values_for_size)) + "."
 
 
 _NO_THROUGHPUT = "Declare the throughput that one partition can handle. At zero, no number of partitions is enough."
@@ -140,6 +141,7 @@ def for_too_few_partitions(overload: TooFewPartitions, analyses: Analyses) -> Re
 
 
 def _raise_partitions(topic: Component, needed: float, analyses: Analyses) -> Remedy:
+    """Return advice to add partitions, unless the topic can't have enough or a hot key would still overload one."""
     enough = enough_partitions(topic, needed, analyses)
     most = most_partitions(topic, analyses)
     if enough > most:

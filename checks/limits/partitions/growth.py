@@ -73,6 +73,7 @@ def _loaded_partitions(component: Component, analyses: Analyses) -> Iterator[Gro
         if lane.consume is not None and not has_hot_key(lane.consume):
             total_demand = must_handle(lane.consume, analyses.load)  # what LAW133 reports once the limit is reached
         demand = busiest.share * total_demand
+        # Blame the key if it makes up more than half of its partition's load.
         is_hot = exceeds(busiest.of_key, busiest.share / 2)
         if demand:
             yield GrowingPartition(
@@ -88,6 +89,7 @@ def _loaded_partitions(component: Component, analyses: Analyses) -> Iterator[Gro
 
 
 def _is_left_to_this_check(lane: Lane, key: HotKey | None) -> bool:
+    """Return whether growth towards this partition limit is checked here, rather than by the general limit checks."""
     if isinstance(lane, DocumentedLane):
         return lane.is_of_node and key is not None
     # Without a hot key, a store's overall capacity isn't a partition problem.

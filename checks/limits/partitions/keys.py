@@ -91,6 +91,7 @@ def _overloads_of_partitions(component: Component, analyses: Analyses) -> Iterat
     write_key = hot_key(component)
     read_key = hot_key(component, of_writes=False)
     keys = dict.fromkeys((write_key, read_key or write_key))
+    # `is_least` marks a share that is only a lower bound, from the number of key values.
     known_keys = [key for key in keys if key is not None and not key.is_least]
     for key in cooler_write_keys(component):
         if key in keys or key.is_least:
@@ -133,6 +134,7 @@ def _other_overloads(worst: Overload, analyses: Analyses, *, has_reads: bool) ->
 
 
 def _is_separate(lane: Lane, other: Lane) -> bool:
+    """Return whether two loads need separate findings: they have different consumers, or are reads and writes."""
     return lane.consume is not other.consume or {lane.access, other.access} == {"reads", "writes"}
 
 
@@ -149,7 +151,7 @@ def _is_of_reads(overload: Overload) -> bool:
 
 
 def _overload_by_few_keys(component: Component, analyses: Analyses) -> HotPartition | None:
-    """Return the overload that even an equal share of the few values of a key causes, or None."""
+    """Return the overload if the key has so few values that even an equal share exceeds a limit, or None."""
     key = hot_key(component, of_writes=False)
     if key is None or not key.is_least or is_partitioned(component):  # LAW082 reports those with partitions
         return None
@@ -187,7 +189,7 @@ def overload_by_key(key: HotKey, component: Component, analyses: Analyses, *, ha
 
 
 def _lanes_left_to_this_check(key: HotKey, component: Component, analyses: Analyses) -> Iterator[Lane]:
-    """Yield the documented limits that no other check compares with the hottest key and its neighbours."""
+    """Yield the documented limits on the hot key's partition or node that no other check reports."""
     partitions = partitions_of(component) or 1
     for lane in documented_lanes(component, analyses.measures):
         # The LIM checks report a key that exceeds a limit on its own, and LIM003 a key that is near a firm limit.
@@ -264,6 +266,10 @@ def _units_with_key(key: HotKey, component: Component, lane: Lane, rise: Rise) -
 def _hot_partition(
     key: HotKey, component: Component, lane: Lane, rise: Rise | None = None, *, with_other_keys: bool = True
 ) -> HotPartition:
+    """Compare the load on the hot key's partition with its limit. The result may be within the limit (`fits`).
+
+    A `lane` is one kind of load, such as writes, with its per-partition limit. `rise` is the surge that it includes.
+    """
     partitions = partitions_of(component) or 1
     busiest = lane.busiest(key, partitions)
     return HotPartition(
@@ -284,16 +290,16 @@ def _hot_partition(
 def _as_shared_by_consumers(overload: HotPartition) -> HotPartition:
     """Return the overload of the hot key's consumer, which reads several partitions if there are fewer consumers."""
     lane = overload.lane
-    believed = lane.parts(overload.partitions)
-    if lane.consume is None or believed.shortfall is None:
+    effective_count = lane.parts(overload.partitions)
+    if lane.consume is None or effective_count.shortfall is None:
         return overload
-    consumers = int(believed.value)
+    consumers = int(effective_count.value)
     demand = lane.load * busiest_share(lane.consume, consumers, overload.key.share)
-    return replace(overload, demand=demand, partitions=consumers, few_consumers=believed.shortfall)
+    return replace(overload, demand=demand, partitions=consumers, few_consumers=effective_count.shortfall)
 
 
 def _is_overloaded_by_key(overload: HotPartition, load: Load) -> bool:
-    """Return whether the unit is over its limit, unless another check reports that it is so with even keys too."""
+    """Return whether the partition or consumer is overloaded, except where even keys would be reported too."""
     consume = overload.lane.consume
     if consume is None or overload.fits or overload.partitions == 1:
         return _is_filled_by_key(overload, 1.0)

@@ -129,7 +129,7 @@ class ExceededLimit(Overload):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class LargePartitions(Overload):
-    """The `total` of a store, divided by its `partitions`, is more than one of them should hold.
+    """The datastore's `total` data, divided by its `partitions`, exceeds what one partition should hold.
 
     With `shard`, the mean fits, but not the shard of the largest key. `data` is the mean of the values of a key.
     """

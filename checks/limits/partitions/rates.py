@@ -106,8 +106,8 @@ def exceeded_rates(component: Component, analyses: Analyses) -> Iterator[Exceede
     for (cause, _), breaches in at_peak.items():
         # The fix has to make room for both reads and writes.
         same_cause = [breach for breach in exceeded if _cause_key(breach) == cause]
-        passed = (exceeded_limit(breach, *same_cause, may_be_split=may_be_split) for breach in breaches)
-        yield max(passed, key=_severity_key)
+        overloads = (exceeded_limit(breach, *same_cause, may_be_split=may_be_split) for breach in breaches)
+        yield max(overloads, key=_severity_key)
     for fault, breaches in _by_fault(compared).items():
         if fault not in at_peak:
             yield from _limits_exceeded_in_surge(component, breaches, analyses)
@@ -198,7 +198,8 @@ def _limits_exceeded_in_surge(
         terms=(*peak.terms, Term(rise.name, rise.factor)),
         formula=peak.formula and f"{peak.formula} x {rise.name}",
     )
+    # The limit is only near at peak, but the surge exceeds it.
     if worst.level == "near":
         worst = worst._replace(level="hard" if worst.bound.limit.kind == "hard" else "quota")
-    passed = exceeded_limit(worst._replace(measured=surged), may_be_split=is_split_somehow(component))
-    yield replace(passed, rise=rise)
+    overload = exceeded_limit(worst._replace(measured=surged), may_be_split=is_split_somehow(component))
+    yield replace(overload, rise=rise)

@@ -111,7 +111,7 @@ def _large_shards(store: Datastore, analyses: Analyses) -> Overload | None:
 
 
 def _shard_of_largest_key(store: Datastore, shards: int, analyses: Analyses) -> LargePartitions | None:
-    """Return the overload if the largest routing value, with a part of the others, is too much for its shard."""
+    """Return the overload if the shard that holds the largest routing value exceeds the recommended size."""
     shard = largest_shard(store, analyses.load)
     total = stated(store.spec, "size")
     limit = recommended_shard_size(store, analyses)

@@ -276,6 +276,7 @@ def _gateway_findings(
     for target, operations in asked_through(gateway).items():
         if target not in calls_by_target and target not in entries:
             continue
+        # An ingress annotation on the target overrides the gateway's timeout.
         annotated = annotated_wait(gateway, (target,))
         target_cutoff = _Cutoff(annotated, "settings") if annotated else cutoff
         answers = [] if target in reported else slow_answers(target, operations)
@@ -345,6 +346,7 @@ def _late_timeout_finding(call: Call, longest: float, cutoff: _Cutoff, analyses:
         severity=INFO if _fails_either_way(call) else WARNING,
         summary=f"'{service.label}' times out before its call to {name_targets(call)} does",
         exposure=finding.exposure if longest < math.inf else None,
+        # The first row is the wait, which is left out if it is infinite.
         evidence=finding.evidence if longest < math.inf else finding.evidence[1:],
         formula="",
         mistake=longest < math.inf,
@@ -376,6 +378,7 @@ def _advise_shorter_wait(call: Call, cutoff: _Cutoff, if_too_short: str, analyse
     advice = timeout_advice(analyses)
     if shorter := advice.fit(call, cutoff.after):
         return either(shorter.explained(f", so '{call.caller.label}' still has time to respond", if_too_short))
+    # `slowest_answer` returns (seconds, field).
     slowest = max((answer[0] for target in call.targets if (answer := slowest_answer(target))), default=0.0)
     if slowest < _SHARE_FOR_A_CALL * cutoff.after:
         deadline = NewTimeouts(_advise_deadline(call, _SHARE_FOR_A_CALL * cutoff.after), advice.caveat([call]))

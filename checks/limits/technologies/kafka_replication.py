@@ -236,24 +236,25 @@ def _consequence(topic: Topic, min_in_sync: int, copy_count: int, analyses: Anal
         if acks_setting is not None and acks_setting.value == "all"
     ]
     # Newer versions cap the in-sync minimum at the replica count. This is None if the version is unknown.
-    capped = runs_version(topic, CAPPED)
+    is_minimum_capped = runs_version(topic, CAPPED)
     if waiting:
         is_certain = any(
-            (capped or not acks_setting.by_default) and not can_wait(publish) for publish, acks_setting in waiting
+            (is_minimum_capped or not acks_setting.by_default) and not can_wait(publish)
+            for publish, acks_setting in waiting
         )
-        never_succeeds = min_in_sync > copy_count and capped is False
+        never_succeeds = min_in_sync > copy_count and is_minimum_capped is False
         fails = "every write with `acks: all` fails"
         severity = ERROR if is_certain else WARNING
         effect = fails if never_succeeds else f"if one broker goes down, {fails}"
         return severity, effect
-    if capped:
-        hides = "if one broker goes down, consumers see no new messages"
-        return (WARNING if writers and all(acks_setting for _, acks_setting in writers) else ERROR), hides
+    if is_minimum_capped:
+        consumer_effect = "if one broker goes down, consumers see no new messages"
+        return (WARNING if writers and all(acks_setting for _, acks_setting in writers) else ERROR), consumer_effect
     if not writers or any(acks_setting is None for _, acks_setting in writers):
-        if capped is None:
+        if is_minimum_capped is None:
             return WARNING, "losing one broker blocks all writes with `acks: all` (the default since Kafka 3.0)"
         raise Unknown("services.*.publishes.acks")
-    if capped is None:
+    if is_minimum_capped is None:
         raise Unknown("technology")
     raise NotApplicable
 
@@ -261,8 +262,8 @@ def _consequence(topic: Topic, min_in_sync: int, copy_count: int, analyses: Anal
 def _no_spare_copy_finding(
     topic: Topic, min_in_sync: SettingValue, copy_count: SettingValue, severity: Severity, effect: str
 ) -> Finding:
-    left = copy_count.value - 1
-    can_lower = left >= 2
+    survivors = copy_count.value - 1
+    can_lower = survivors >= 2
     place, field = (min_in_sync.at, min_in_sync.field) if can_lower else (copy_count.at, copy_count.field)
     has_brokers = (topic.broker.spec.nodes or min_in_sync.value + 1) > min_in_sync.value
     clears = (
@@ -271,7 +272,7 @@ def _no_spare_copy_finding(
         else []
     )
     if can_lower:  # one replica in sync would lose acknowledged messages
-        clears.append(Clear(min_in_sync.field, left, str(left), severity, min_in_sync.at))
+        clears.append(Clear(min_in_sync.field, survivors, str(survivors), severity, min_in_sync.at))
     return Finding(
         at=place,
         field=field,
@@ -282,15 +283,15 @@ def _no_spare_copy_finding(
             f"only {show(copy_count.value, 'replicas')}, so {effect}"
         ),
         summary=f"'{topic.label}' can't tolerate a broker failure",
-        exposure=min_in_sync.value / left if left else None,
+        exposure=min_in_sync.value / survivors if survivors else None,
         evidence=(
             Evidence("copies", copy_count.value),
             Evidence(f"copies that must be in sync{min_in_sync.mark}", min_in_sync.value),
-            Evidence("copies after a loss", left),
+            Evidence("copies after a loss", survivors),
         ),
         formula="min in-sync replicas <= replicas - 1",
         clears=tuple(clears),
-        remedy="Set `min_insync_replicas` to " + edit("min_insync_replicas", show(left), topic) + "."
+        remedy="Set `min_insync_replicas` to " + edit("min_insync_replicas", show(survivors), topic) + "."
         if can_lower
         else advise_three_copies(topic),
         concerns=(topic,),
