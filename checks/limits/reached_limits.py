@@ -253,6 +253,7 @@ def _growth_clears(breach: Breach, growth: Growth, months_ahead: float) -> Itera
     component = breach.subject.component
     factor = 1 / breach.exposure
     if growth.compound:
+        # Round the monthly growth rate down to 0.01%.
         share = math.floor((factor ** (1 / months_ahead) - 1) * 10000) / 10000
         if share > 0:
             yield Clear("growth", share, f"{share * 100:g}%/month", WARNING, component.system)
@@ -331,11 +332,11 @@ def limit_older_than_two_years(component: Component, analyses: Analyses, options
     compared = () if isinstance(component, Topic) else _compared_limits(component, analyses)
     if not compared:
         raise NotApplicable
-    newest = analyses.today.year - options.years
+    cutoff_year = analyses.today.year - options.years
     old = {
         breach.bound.limit.name: breach
         for breach in compared
-        if breach.bound.limit.source.year < newest and _is_relevant_limit(breach, options.share)
+        if breach.bound.limit.source.year < cutoff_year and _is_relevant_limit(breach, options.share)
     }
     if not old:
         return
@@ -381,7 +382,10 @@ def _compared_limits(component: Component, analyses: Analyses) -> Sequence[Breac
 
 
 def _is_relevant_limit(breach: Breach, share: float) -> bool:
-    """Return whether a limit that the manifest doesn't set is exceeded, or at least `share` used and may be later."""
+    """Return whether a documented limit is exceeded, or is at least `share` used by something that can grow.
+
+    A limit that the manifest sets doesn't count.
+    """
     from archlint.analysis.limits.growth import FIXED
 
     limit = breach.bound.limit

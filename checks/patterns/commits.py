@@ -147,6 +147,7 @@ def _cross_region_findings(
     if not trips:
         yield from _cross_region_findings_without_rtt(transaction, regions)
         return
+    # Take the longest round trip. The region names break ties.
     trip, first_region, second_region, participant, other = max(trips, key=lambda candidate: candidate[:3])
     yield Finding(
         at=transaction,

@@ -124,6 +124,7 @@ def _reads_served_by(target: Component, source: Component | None) -> Iterator[Ca
     """
     reached = [target]
     seen = {target, *(call.caller for call in _reads_of(source))}
+    # This is a breadth-first search towards the callers, so `reached` grows during the loop.
     for component in reached:
         further = [edge.source for edge in component.incoming if edge.kind == "backed_by"]
         for call in _reads_of(component):

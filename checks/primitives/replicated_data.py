@@ -484,7 +484,7 @@ def acknowledged_write_not_durable(store: Datastore, analyses: Analyses) -> Iter
 
 
 def _acknowledgement(store: Datastore, analyses: Analyses) -> tuple[str | None, str, str]:
-    """Return where a write is when the store acknowledges it, the field that says so, and that field with its value."""
+    """Return (when writes are acknowledged, such as "os"; the field that sets it; "field: value" for a message)."""
     acknowledged_after = stated(store.spec, "durability.acknowledged_after")
     log = named_setting(store, "commitlog_sync")
     # A periodic commit log is common, and safe with a quorum. It counts only where one node is known to acknowledge.

@@ -139,7 +139,7 @@ def _finding_by_cause(overload: Overload, severity: Severity, analyses: Analyses
 
 
 def _move_to_key_field(finding: Finding, key: HotKey) -> Finding:
-    """Return the finding, moved to the field from which the key's share follows, with that reason in its message."""
+    """Point the finding at the field that implies the hot key's share, and add that reason to the message."""
     if key.place == finding.field:
         return finding
     sentences = [finding.message]

@@ -108,6 +108,7 @@ def etcd_members(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
         return
     field = str(voters.field)
     advice = _recommended_member_limit(store, analyses) if members > MOST else None
+    # Nine members, the next odd count above the recommended maximum, is only a trade-off.
     severity = INFO if members == MOST + 2 else WARNING
     count = edit(field, recommended)
     if stated(store.spec, field) != members:

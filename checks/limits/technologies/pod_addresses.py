@@ -85,6 +85,7 @@ def pod_addresses_run_out(cluster: Service, analyses: Analyses) -> Iterator[Find
     nodes = max_nodes + surge(cluster, max_nodes)
     if not exceeds(nodes, NEAR * nodes_that_fit):
         return
+    # This is the CIDR prefix length of a range that fits all nodes with headroom.
     prefix = 32 - int(nodes * block / NEAR).bit_length()
     effect = ". The extra nodes won't start" if nodes > nodes_that_fit else f", which uses over {NEAR:.0%} of the range"
     yield Finding(

@@ -99,6 +99,7 @@ def postgres_slots(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     if not slot_count.value:
         raise Unknown(*slot_count.missing)
     idle_setting = analyses.measures.setting(store, FORGOTTEN)
+    # PostgreSQL then invalidates idle replication slots itself.
     if idle_setting is not None and (time(idle_setting.value, MINUTE) or 0) > 0:
         return
     keep_setting = analyses.measures.setting(store, KEPT)

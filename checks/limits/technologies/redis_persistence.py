@@ -175,6 +175,7 @@ def _lost_jobs_findings(queue: Component, analyses: Analyses) -> Iterator[Findin
     scopes = scopes_without_copy(queue)
     if isinstance(loss, Unknown):
         raise loss
+    # `how` is the `appendfsync` policy, so it is only set if there is an append-only file.
     if loss.how or not loss.most or stated(queue.spec, "tier") == "best-effort":
         return
     if isinstance(scopes, Unknown):
