@@ -14,11 +14,11 @@ from archlint.system.elements import Component
 
 
 def warn_of_requests_without_alerts(sources: Mapping[Component, Sequence[Requests]], matching: Matching) -> None:
-    """Note each component whose requests the rules do not read, with the line of archlint.toml that changes that."""
+    """Warn about components whose request metrics the generated alerts would miss, and suggest a setting."""
     history = matching.history
     missed_conventions: dict[Component, str] = {}
     for component, candidates in sources.items():
-        if component in matching.with_own_metrics:  # that line serves the alerts too, and excludes a `convention`
+        if component in matching.with_own_metrics:  # another note already suggests settings that cover the alerts
             continue
         best_source = next((source for source in candidates if history.exists(source.timed)), candidates[0])
         if not history.spelling.is_stored(metric_of(best_source.counted)):

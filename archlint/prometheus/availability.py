@@ -30,7 +30,10 @@ from archlint.system.elements import Component, Element, Service, stated
 def service_availability(
     service: Service, own_traffic: Traffic, served: Mapping[Element, Traffic], matching: Matching
 ) -> MetricValue | None:
-    """Return the availability of a service that has metrics of its own, or None with a note."""
+    """Return the lowest availability that a service, its proxies or its callers saw, or None with a note.
+
+    A view is the service's traffic as one of them counts it. `served` has the traffic of each component and flow.
+    """
     history = matching.history
     # Only totals are compared, so the rate of each view is not queried.
     outside_views = [
@@ -77,13 +80,13 @@ def _seen_from_outside(service: Service, own_traffic: Traffic, matching: Matchin
 
 
 def _worst(views: Sequence[Traffic], history: History) -> Traffic:
-    """Return the view with the largest share of failures: the first, unless another one clearly has more."""
+    """Return the traffic with the highest failure rate. The first one wins unless another is clearly worse."""
     worst = views[0]
     for view in views[1:]:
         threshold = failure_share([worst], history) * SCRAPE_TOLERANCE
         if failure_share([view], history) <= threshold:
             continue
-        # Only its rate shows how much time has data, and whether a counter jumps.
+        # Query the full rate and compare again, because totals don't reveal missing data or counter jumps.
         traffic = traffic_of(view.sources, history)
         if traffic is not None and failure_share([traffic], history) > threshold:
             worst = traffic
@@ -140,6 +143,7 @@ def _certain_availability(component: Component, traffics: Sequence[Traffic], mat
 
 
 def _may_be_chance(component: Component, traffics: Sequence[Traffic], history: History) -> bool:
+    """Return whether there are too few failures to tell if the system's strictest SLO is met."""
     return may_be_chance(*_failures_and_requests(traffics, history), strictest_objective(component.system))
 
 

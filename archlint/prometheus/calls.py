@@ -70,13 +70,13 @@ class CallMeasurer:
         requests = self._requests_that_make(call)
         hourly = history.hourly(counted) if requests else {}
         # The call's metric may be more recent than the caller's, so only compare the hours that it covers.
-        first = min(hourly, default=0)
-        last = max(hourly, default=0)
+        first_hour = min(hourly, default=0)
+        last_hour = max(hourly, default=0)
         request_count = sum(
             count
             for traffic in requests
             for hour, count in history.hourly(traffic.counted).items()
-            if first <= hour <= last
+            if first_hour <= hour <= last_hour
         )
         calls = sum(hourly.values())
         if calls < 1 or request_count < 1:
@@ -93,7 +93,7 @@ class CallMeasurer:
                 )
         query = history.total_query(f"({counted}) / ({' + '.join(traffic.counted for traffic in requests)})")
         remark = f"divided by {mean_attempts:.2f} attempts per call" if round(mean_attempts, 2) > 1 else ""
-        covered = min(requests[0].rate.covered, last - first + history.tile)
+        covered = min(requests[0].rate.covered, last_hour - first_hour + history.tile)
         yield _calls_per_request(
             call, calls / request_count / mean_attempts, calls, basis_of(query, covered, history, remark)
         )
@@ -172,15 +172,17 @@ class CallMeasurer:
     def _hold_time(self, call: Call, pool: _Pool) -> MetricValue | None:
         """Return the measured `pool.hold`: the mean time that a call holds a connection, or None without data."""
         history = self._history
-        uses = self._hold_rate_query(pool, "count")
-        spent = self._hold_rate_query(pool, "sum")
-        count = history.total(uses)
-        if count < 1 or not history.total(spent):
+        checkouts_query = self._hold_rate_query(pool, "count")
+        held_time_query = self._hold_rate_query(pool, "sum")
+        count = history.total(checkouts_query)
+        if count < 1 or not history.total(held_time_query):
             return None
-        hold = history.total(spent) / count / PER_SECOND[unit_of(pool.metrics.hold) or "s"]
+        hold = history.total(held_time_query) / count / PER_SECOND[unit_of(pool.metrics.hold) or "s"]
         served = self._served.get(call.caller)
-        covered = min(len(history.hourly(uses)) * history.tile, served.rate.covered if served else float("inf"))
-        basis = basis_of(history.total_query(f"{spent} / {uses}"), covered, history)
+        covered = min(
+            len(history.hourly(checkouts_query)) * history.tile, served.rate.covered if served else float("inf")
+        )
+        basis = basis_of(history.total_query(f"{held_time_query} / {checkouts_query}"), covered, history)
         for pooler in call.through:
             hold, basis = self._without_wait(pooler, hold, basis)
         return quantity(call, "pool.hold", hold, "duration", basis, count)
@@ -196,7 +198,10 @@ class CallMeasurer:
 
 
 def _calls_per_request(call: Call, ratio: float, calls: float, basis: MeasurementBasis) -> MetricValue:
-    """Return the measured calls per request as either `per_request` or `share`."""
+    """Express `ratio`, the measured calls per request, as either `per_request` or `share`.
+
+    `calls` is the total number of calls, which determines the uncertainty.
+    """
     # Only the product of `share` and `per_request` can be measured. It goes to the field that the manifest leaves open.
     share = call.spec.share or 1
     per_request = call.spec.per_request or 1

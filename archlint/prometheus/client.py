@@ -169,13 +169,13 @@ class Client:
         misalignment = start % step
         if not misalignment or not self._aligns(start, step):
             return self._fetch_series(query, start, end, step)
-        # Ask at the next multiples of the step, and look back from there.
+        # The server only evaluates at multiples of the step, so query those, with an `offset` back to our times.
         shift = step - misalignment
         series = []
         if start < end:
             shifted = self._fetch_series(with_offset(query, shift), start + shift, end - misalignment, step)
             series = [(labels, _moved_back(points, shift)) for labels, points in shifted]
-        # The multiple after `end` may be in the future, which some servers drop. A step of one second moves nothing.
+        # Fetch the last point with a 1s step, because its aligned time may be in the future, which some servers drop.
         return series + self._fetch_series(query, end, end, 1)
 
     def _aligns(self, timestamp: int, step: int) -> bool:
@@ -289,6 +289,7 @@ class Client:
         with response:
             body = response.read(MOST_BYTES + 1)
             if len(body) <= MOST_BYTES and response.headers.get("Content-Length", str(len(body))) != str(len(body)):
+                # The body is truncated, which the caller treats as a broken connection.
                 raise HTTPException
             if len(body) <= MOST_BYTES and response.headers.get("Content-Encoding") == "gzip":
                 body = zlib.decompressobj(wbits=31).decompress(body, MOST_BYTES + 1)
@@ -316,7 +317,7 @@ class Client:
         if response.status != 200 or not isinstance(content, dict) or content.get("status") != "success":
             raise self._error_for_response(response, content if isinstance(content, dict) else {})
         all_warnings = content.get("warnings") or []
-        # Since 2.48, hints on a query are among the warnings; they leave nothing out.
+        # Since Prometheus 2.48, warnings include PromQL hints, which don't mean that data is missing.
         warnings = [
             warning
             for warning in (all_warnings if isinstance(all_warnings, list) else [all_warnings])

@@ -76,6 +76,7 @@ def _add_calls(graph: ObservedGraph, convention: Convention, matching: Matching)
     ):
         caller = name_in(row, callers)
         host = name_in(row, callees)
+        # Service graphs use the name `user` for callers outside the system.
         if caller not in ("", "user") and host and not is_bare_address(host):
             section: Section = "services"
             if is_store:

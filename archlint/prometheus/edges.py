@@ -25,7 +25,7 @@ _NO_SERVICE = (*_UNKNOWN, "PassthroughCluster")
 
 
 def conventions_of_callers(matching: Matching) -> Iterator[Convention]:
-    """Yield the conventions that name the caller of a request and whose metric the server has, without messages."""
+    """Yield the metric conventions that identify the caller and have data, restricted to exclude messaging."""
     for convention in matching.mapping.conventions:
         if convention.caller and matching.metric(convention.requests) in matching.history.names:
             no_messages = f", {negate(convention.messages)}" if convention.messages else ""
@@ -94,6 +94,7 @@ def _should_list_unmatched(convention: Convention, caller: Component, edges: Edg
     # `address` names labels of today's OpenTelemetry. The calls that it has matched would be listed again under the old
     # names.
     conventions = (sources[0].convention for (name, _), sources in edges.items() if name == caller.name)
+    # Skip an older convention if a different one has already matched calls from this caller.
     return "$address" in convention.service or all(other is convention for other in conventions)
 
 
@@ -119,6 +120,7 @@ def _as_callee(target: Component, convention: Convention, matching: Matching) ->
     series = matching.series(target)
     for requests in series.as_callee(convention):
         rows = matching.history.rows(requests.counted, matching.naming)
+        # Find the labels that are matched by substring, as in `host=~".*api.*"`.
         loose_labels = [
             matcher[1] for matcher in MATCHER.finditer(requests.counted) if matcher[0].startswith(f'{matcher[1]}=~".*')
         ]
@@ -134,7 +136,7 @@ def _as_callee(target: Component, convention: Convention, matching: Matching) ->
 
 
 def _with_unanswered(requests: Requests, rows: set[Row], matching: Matching) -> tuple[Requests, set[Row]]:
-    """Return the calls to a target and their rows, together with the calls that found no instance of it."""
+    """Widen a selection of calls and its label rows to include the calls that reached no instance of the target."""
     convention = requests.convention
     history = matching.history
     instance_matcher, instance_label = next(MATCHER.finditer(requests.counted)).group(0, 1)

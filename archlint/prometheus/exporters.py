@@ -107,6 +107,7 @@ def _note_groups(consume: Consume, topic: Topic, matching: Matching) -> None:
     expected_group = consume.spec.group or consume.owner.name
     for rule in _rules(topic.broker, {"consume"}):
         selector = first_selector(rule.query)
+        # Relax the `label="$group"` matcher to list all the groups that read the topic.
         for matcher in (candidate for candidate in MATCHER.finditer(selector) if candidate[3] == '"$group"'):
             label = matcher[1]
             variants = series.filled(selector.replace(matcher[0], f'{label}!=""'), topic=topic.name.partition("/")[2])
@@ -222,6 +223,7 @@ def _filled_rules(
     elif isinstance(element, Topic):
         topic = element
     name = topic.name.partition("/")[2] if topic else ""
+    # `rule.query` stands in for a missing template, so that all four lists have the same length.
     queries = [
         series.filled(template or rule.query, topic=name, group=group)
         for template in (rule.query, rule.per, rule.at_least, rule.unless)
@@ -321,17 +323,17 @@ def _ratio(rule: FieldMetricRule, history: History) -> tuple[float, float, Measu
 
 def _backlog_wait_measurement(element: Element, rule: FieldMetricRule, history: History) -> MetricValue | None:
     """Measure the longest time that messages waited, or return None. It is never 0 if a message waited."""
-    leaving = history.rate(rule.per)
-    if leaving is None:
+    drain_rate = history.rate(rule.per)
+    if drain_rate is None:
         return None
-    backlogs, covered = history.backlogs(rule.query, leaving)
+    backlogs, covered = history.backlogs(rule.query, drain_rate)
     if not backlogs:
         return None
     wait, step = max((longest_wait(backlog), backlog.step) for backlog in backlogs)
     has_waited = any(count > 0 for backlog in backlogs for count in backlog.waiting.values())
-    if not wait and (has_waited or not leaving.peak):  # exporters give 0 for what a server does not count
+    if not wait and (has_waited or not drain_rate.peak):  # exporters give 0 for what a server does not count
         return None
-    basis = basis_of(f"{rule.query} against {leaving.query}", covered, history, f"sampled every {step}s")
+    basis = basis_of(f"{rule.query} against {drain_rate.query}", covered, history, f"sampled every {step}s")
     low = wait / (1 + TOLERANCE) - step
     high = wait * (1 + TOLERANCE) + step
     return MetricValue(element, rule.field, manifest_value(wait, rule.unit), low, high, basis)
@@ -372,10 +374,11 @@ def _standstills(backlog: Backlog, backlog_times: Sequence[int]) -> Iterator[flo
     for is_leaving, run in groupby(pairwise(backlog_times), lambda step: bool(backlog.rates.get(step[1]))):
         if not is_leaving:
             steps = list(run)
-            first, second = (backlog.waiting[timestamp] for timestamp in steps[0])
+            first_count, second_count = (backlog.waiting[timestamp] for timestamp in steps[0])
             # The message arrived before the first sample that shows it.
-            before = min(1, first / (second - first)) if second > first else 0.5
-            yield before + len(steps) + 0.5
+            steps_before = min(1, first_count / (second_count - first_count)) if second_count > first_count else 0.5
+            # Assume that it leaves halfway through the following step.
+            yield steps_before + len(steps) + 0.5
 
 
 def _gauge_measurement(
@@ -404,6 +407,7 @@ def _gauge_measurement(
     # Exporters also give 0 for something that does not exist.
     if value <= 0:
         return None
+    # The gauge shows how much of a limit is used, so any declared limit above it is consistent.
     if rule.shows:
         low = value
         high = math.inf

@@ -87,6 +87,7 @@ class EarlierMeasurement:
 def earlier_measurement(origin: str) -> EarlierMeasurement | None:
     """Return the value and the seconds of data in an origin text, or None if archlint did not write that text."""
     match = _ORIGIN.match(origin)
+    # The groups are the value, the window's length and unit, and the percentage of it that had data.
     return match and EarlierMeasurement(match[1], int(match[2]) * _UNITS[match[3]] * float(match[4] or 100) / 100)
 
 
@@ -111,7 +112,7 @@ def proportion(element: Element, field: str, part: float, whole: float, basis: M
 
 
 def may_be_chance(failures: int, requests: int, objective: float) -> bool:
-    """Return whether so few requests failed that the objective may be either met or missed."""
+    """Return whether there are too few failures to tell if the availability SLO `objective` is met."""
     if not objective or not 0 < failures < FEW_FAILURES:
         return False
     allowed = (1 - objective) * requests

@@ -161,6 +161,7 @@ class History:
         metric = metric_of(selector)
         # Most selectors match nothing. The values of a label show that for all of them, with one request a day.
         for matcher in MATCHER.finditer(selector):
+            # Only a matcher that requires its label to be present can rule out a day.
             if accepts(matcher, "") is False:
                 values = self.client.each(partial(self._label_values, matcher[1], metric), days)
                 pairs = zip(days, values, strict=True)
@@ -246,7 +247,11 @@ class History:
         return Rate(ranged, span, covered, interval, points[peak_at], peak_at)
 
     def _without_jumps(self, query: str, points: Points, step: int, interval: int) -> Points:
-        """Return the points of a rate, in fine steps around its peak, without the jumps that are above that peak."""
+        """Return a rate's points without false peaks from counter jumps, and with finer samples around the real peak.
+
+        Each jump is recorded in `jumps`. `step` is the spacing of the points and `interval` the scrape interval, in
+        seconds.
+        """
         seconds = _range_for(interval)
         points = _outside(points, self._jumps_of(query))
         while points:
@@ -269,20 +274,23 @@ class History:
         return points
 
     def _is_false_restart(self, query: str, spike: Spike, seconds: int) -> bool:
-        """Return whether a spike of a rate over `seconds` comes from a counter that fell shortly before, or in it."""
+        """Return whether a spike comes from a brief dip in the counter, which Prometheus mistakes for a reset.
+
+        `seconds` is the range of the rate query.
+        """
         if not spike.is_sudden(seconds):
             return False
-        for before in (seconds, _LONGEST_FALL):
+        for lookback in (seconds, _LONGEST_FALL):
             # An earlier jump must not explain this spike too.
-            span = TimeSpan(spike.first - before, spike.last).without(self._jumps_of(query))[-1]
+            span = TimeSpan(spike.first - lookback, spike.last).without(self._jumps_of(query))[-1]
             counted = sum(count for _, count in self._increase(query, span))
-            moved = sum(count for _, count in self._increase(as_difference(query), span))
-            if spike.is_false_restart(span.seconds, counted, moved):
+            net_change = sum(count for _, count in self._increase(as_difference(query), span))
+            if spike.is_false_restart(span.seconds, counted, net_change):
                 return True
         return False
 
     def _jumps_of(self, query: str) -> tuple[TimeSpan, ...]:
-        """Return the known jumps of the series of a query. The other counters of a program jump with its requests."""
+        """Return the known counter jumps that affect a query. All of a program's counters jump together."""
         matchers = matchers_of(query)
         return tuple(
             jump for selector, jumps in self.jumps.items() if matchers_of(selector) <= matchers for jump in jumps
@@ -392,7 +400,7 @@ class History:
     def counted_in(self, query: str, span: TimeSpan) -> list[tuple[Labels, float]]:
         """Return the labels of each series of a rate query, and how many events it counted in the span.
 
-        The time of a jump counts like the rest of the span. A series then comes once for each part of that rest.
+        Counter jumps are cut out, and the rest is scaled up to compensate. A series appears once per remaining part.
         """
         parts = span.without(self._jumps_of(query))
         seconds = sum(part.seconds for part in parts)
@@ -423,6 +431,7 @@ class History:
         """Return the scrape interval in seconds, estimated from the most samples that a series has in five minutes."""
         step = min(2 * MINUTE, day.seconds)
         samples = max(self._points(f"max(count_over_time({selector}[5m]))", [day], step).values(), default=1)
+        # Pick the common interval that is closest, by ratio, to 300s / samples.
         return min(_SCRAPE_INTERVALS, key=lambda interval: abs(math.log(interval * max(samples, 1) / 300)))
 
     def _sample(self, query: str, step: int, days: Sequence[TimeSpan]) -> tuple[Points, int]:
@@ -437,8 +446,8 @@ class History:
     def _covered_seconds(self, points: Points, step: int, lingering: int) -> float:
         """Return the seconds that have data. A rate still has a value for `lingering` seconds after its data ends."""
         times = [*sorted(points), self.window.end + step]
-        endings = sum(later - earlier > step for earlier, later in pairwise(times))
-        return min(self.window.seconds, max(step, len(points) * step - endings * lingering)) if points else 0
+        gap_count = sum(later - earlier > step for earlier, later in pairwise(times))
+        return min(self.window.seconds, max(step, len(points) * step - gap_count * lingering)) if points else 0
 
     def _points(self, query: str, days: Sequence[TimeSpan], step: int) -> Points:
         """Return the values of a query on these days by Unix time, with all its series merged."""

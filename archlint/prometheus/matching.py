@@ -85,6 +85,8 @@ class Matching:
 
     def naming_labels(self, templates: Iterable[str]) -> list[str]:
         """Return the labels that selector templates compare with a placeholder, such as `$name`."""
+        # A template such as `$service` stands for several selectors. A matcher's groups are its label, operator and
+        # value.
         variants = (variant for text in templates for variant in self._naming_selectors.get(text[1:], (text,)))
         return list(
             dict.fromkeys(matcher[1] for text in variants for matcher in MATCHER.finditer(text) if "$" in matcher[3])
@@ -101,13 +103,13 @@ class Matching:
         if not rows:
             return None
         self._matched[metric_of(selector)] |= rows
-        labelled = [dict(row) for row in rows]
-        self._reject_mixed_environments(selector, labelled, series)
+        label_sets = [dict(row) for row in rows]
+        self._reject_mixed_environments(selector, label_sets, series)
         matchers = []
         for label in mapping.copies:
-            if copies := _duplicate_values(labelled, label):
-                labelled = [row for row in labelled if row.get(label) not in copies]
-                matchers.append(one_of(label, {row.get(label, "") for row in labelled}))
+            if duplicates := _duplicate_values(label_sets, label):
+                label_sets = [row for row in label_sets if row.get(label) not in duplicates]
+                matchers.append(one_of(label, {row.get(label, "") for row in label_sets}))
         return ", ".join(matchers)
 
     def _reject_mixed_environments(self, selector: str, rows: Sequence[dict[str, str]], series: Series) -> None:
@@ -150,7 +152,10 @@ class Matching:
         return rows_by_name
 
     def program_of(self, target: Mapping[str, str]) -> tuple[str, str]:
-        """Return the matchers and the name of a scraped program: those of its job, unless the job has several."""
+        """Return the matchers and name that identify a scrape target's program.
+
+        That is its job, plus a distinguishing label if the job scrapes several programs.
+        """
         job = target.get("job", "")
         for label, jobs in self._shared_jobs.items():
             if job in jobs and label in target:
@@ -240,8 +245,8 @@ class Matching:
     def is_matched(self, metric: str, row: Row) -> bool:
         """Return whether a component has matched this row of a metric, or the same instance under another job."""
         without_job = frozenset(pair for pair in row if pair[0] != "job")
-        is_copy = len(without_job) == 1 and any(label == "instance" for label, _ in without_job)
-        return any((without_job if is_copy else row) <= other for other in self._matched[metric])
+        has_only_instance = len(without_job) == 1 and any(label == "instance" for label, _ in without_job)
+        return any((without_job if has_only_instance else row) <= other for other in self._matched[metric])
 
 
 def constant_matchers(template: str) -> str:
@@ -268,6 +273,7 @@ def _shared_jobs(history: History, mapping: MetricMapping) -> dict[str, set[str]
 def _without_affixes(name: str, convention: Convention) -> str:
     """Return a name without the prefix or suffix of the convention: a proxy's backend `be_shop` gives `shop`."""
     for matcher in MATCHER.finditer(convention.service[0]):
+        # Use the unquoted pattern of a regex matcher to capture what `$name` stands for.
         if matcher[2] == "=~" and (match := re.fullmatch(matcher[3][1:-1].replace("$name", "(?P<name>.+?)"), name)):
             return match["name"]
     return name

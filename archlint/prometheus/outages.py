@@ -20,8 +20,9 @@ def uncounted_outages(
 ) -> list[TimeSpan]:
     """Return the times in which the service was not up, and none of the views counted its requests.
 
-    `own_traffic` is the traffic by its own metrics. `views` are all who count its requests.
+    `own_traffic` comes from its own metrics. `views` is its traffic as counted by itself, its proxies or its callers.
     """
+    # A service that scales to zero is expected to have no instances at times.
     if stated(service.spec, "replicas.min") == 0:
         return []
     history = matching.history
@@ -55,15 +56,15 @@ def _minutes_without_metrics(own_traffic: Traffic, instance_queries: Sequence[st
         missing -= history.minutes_with(f"{query} and count(count_over_time({first_selector(query)}[{rate.range}s]))")
     if not missing or len(history.rows(_TARGETS, matching.naming)) < 2:
         return missing
-    # Where all other programs are missing too, it was Prometheus that did not run.
+    # Ignore the minutes near a gap in all scrapes, because Prometheus itself was down then.
     scraped = history.minutes_with(f"count(count_over_time({_TARGETS}[{rate.range}s]))")
-    reach = (rate.range // MINUTE + 1) * MINUTE
+    margin = (rate.range // MINUTE + 1) * MINUTE
     start = history.window.start
     end = history.window.end
     return {
         minute
         for minute in missing
-        if all(near in scraped for near in range(minute - reach, minute + reach + 1, MINUTE) if start < near <= end)
+        if all(near in scraped for near in range(minute - margin, minute + margin + 1, MINUTE) if start < near <= end)
     }
 
 
@@ -83,10 +84,10 @@ def _covers_outage(view: Traffic, outage: TimeSpan, history: History) -> bool:
     margin = view.rate.range
     around = TimeSpan(outage.start - margin, min(outage.end + margin, history.window.end))
     failed = counted_in(view.failed, around, history)
-    during = counted_in(view.counted, around, history) * outage.seconds / around.seconds
-    if failed > during / 2:
+    requests_in_outage = counted_in(view.counted, around, history) * outage.seconds / around.seconds
+    if failed > requests_in_outage / 2:
         return True
     # A service may answer although its scrapes fail. It may still have run in the first minute.
     inside = TimeSpan(outage.start + MINUTE, outage.end)
-    usual = history.total(view.counted) / view.rate.covered * inside.seconds
-    return inside.seconds > 0 and counted_in(view.counted, inside, history) > usual / 2
+    typical_requests = history.total(view.counted) / view.rate.covered * inside.seconds
+    return inside.seconds > 0 and counted_in(view.counted, inside, history) > typical_requests / 2

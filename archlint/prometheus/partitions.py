@@ -22,25 +22,25 @@ _ENOUGH_MESSAGES = 500
 
 def hottest_key(topic: Element, rule: FieldMetricRule, history: History) -> MetricValue | None:
     """Return the measured share of a topic's hottest key, or None for one partition or too few messages."""
-    whole = history.rate(rule.per)
+    topic_rate = history.rate(rule.per)
     busiest = history.rate(f"max({rule.query})")
-    if whole is None or busiest is None or whole.peak <= 0:
+    if topic_rate is None or busiest is None or topic_rate.peak <= 0:
         return None
     counts = _counts_at_peak(rule.query, busiest, history)
     if len(counts) < 2 or sum(counts) < _ENOUGH_MESSAGES:
         return None
     # The checks multiply the share by the peak of the topic, which may be at another time.
-    share = min(max(counts) / sum(counts), busiest.peak / whole.peak)
+    share = min(max(counts) / sum(counts), busiest.peak / topic_rate.peak)
     margin = 1 + spread_of(sum(counts) / len(counts))
     # The field holds the share before a split.
     split = present(stated(topic.spec, "partition_key.split")) or 1
     low = key_share_at(share / margin, len(counts)) * split
     high = share * margin * split
     remark = f"the busiest of {len(counts)} partitions gets {_percent(share)}"
-    basis = basis_of(f"{busiest.query} / {whole.query}", busiest.covered, history, remark)
-    written = stated(topic.spec, rule.field)
-    # Even partitions do not show that no key repeats. Then, and without a key, the share is only reported.
-    if written == NONE or (written is None and low <= 0):
+    basis = basis_of(f"{busiest.query} / {topic_rate.query}", busiest.covered, history, remark)
+    declared = stated(topic.spec, rule.field)
+    # Only report the share if the topic has no key, or its partitions are too even to reveal a hot key.
+    if declared == NONE or (declared is None and low <= 0):
         return MetricValue(topic, rule.field, _percent(share), low, high, basis, "share of the busiest partition")
     return MetricValue(topic, rule.field, _percent(key_share_at(share, len(counts)) * split), min(low, 1), high, basis)
 

@@ -90,7 +90,7 @@ class RequestMeasurer:
         self.sources[component] = [source for source in sources if source.counted == traffic.sources[0].counted]
         convention = traffic.sources[0].convention
         is_called = any(isinstance(call.caller, Service) for call in component.incoming_calls)
-        # Calls from within do not pass a gateway, and messages are load too.
+        # Skip the load if the metrics miss part of it: internal calls that bypass the gateway, or messages.
         if (convention.counted_by != "gateway" or not is_called) and not consumes:
             self.served[component] = traffic
             yield from self._load(component, "load.", traffic)
@@ -112,8 +112,10 @@ class RequestMeasurer:
         traffics = list(filter(None, (traffic_of(sources, self._history) for sources in callers.values())))
         if not traffics:
             return
-        is_complete = not component.entered_by and all(call.caller.name in callers for call in component.incoming_calls)
-        if is_complete and (
+        has_all_callers = not component.entered_by and all(
+            call.caller.name in callers for call in component.incoming_calls
+        )
+        if has_all_callers and (
             isinstance(component, External) or (isinstance(component, Service) and not component.consumes)
         ):
             yield from self._load_by_callers(component, traffics)
@@ -213,20 +215,22 @@ class RequestMeasurer:
         history = self._history
         if component.entered_by or not calls:
             return 1, 1
-        failing = failure_share(traffics, history)
+        failure_rate = failure_share(traffics, history)
         attempts = min(attempts_of(call) or 1 for call in calls)
-        if failing > MANY_FAILURES:
-            call_without_retries = next((call for call in calls if attempts_of(call) is None), None)
-            if call_without_retries:
+        if failure_rate > MANY_FAILURES:
+            call_with_unset_retries = next((call for call in calls if attempts_of(call) is None), None)
+            if call_with_unset_retries:
                 self._matching.note(
-                    f"{failing:.0%} of calls to '{component.name}' fail, and its load includes every attempt. "
-                    f"Set `retries` on {name_element(call_without_retries)} (`none` if it doesn't retry)"
+                    f"{failure_rate:.0%} of calls to '{component.name}' fail, and its load includes every attempt. "
+                    f"Set `retries` on {name_element(call_with_unset_retries)} (`none` if it doesn't retry)"
                 )
         if attempts == 1:
             return 1, 1
         failed = sum(counted_at_peak(traffic.failed, traffic, history) for traffic in traffics)
-        at_peak = failed / max(1, sum(counted_at_peak(traffic.counted, traffic, history) for traffic in traffics))
-        return attempts_per_request(at_peak, attempts), attempts_per_request(failing, attempts)
+        peak_failure_rate = failed / max(
+            1, sum(counted_at_peak(traffic.counted, traffic, history) for traffic in traffics)
+        )
+        return attempts_per_request(peak_failure_rate, attempts), attempts_per_request(failure_rate, attempts)
 
     def growth(self, system: System) -> MetricValue | None:
         """Return the monthly growth of the load of all entry services together, or None with too little data.

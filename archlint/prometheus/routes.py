@@ -33,6 +33,7 @@ def note_probes(component: Component, source: Requests, matching: Matching) -> N
     label, routes = routes_of(source, matching.history)
     configured_labels = matching.series(component).setting("labels")
     has_no_route = all(map(_ONLY_METHOD.fullmatch, routes))
+    # A negative matcher (`!=` or `!~`) in the user's labels may already exclude the probes.
     if source.convention.routes and has_no_route and "!" not in configured_labels:
         matching.note_of(
             "the request metrics for {} have no route label, so probes count as load", f"'{component.name}'"
@@ -55,6 +56,7 @@ def note_probes(component: Component, source: Requests, matching: Matching) -> N
 def probes_of(source: Requests, history: History) -> list[str]:
     """Return the label values, such as routes, of the requests that are left out as probes."""
     matchers = source.probe_matchers()
+    # Invert each exclusion, such as `route!="/health"`, to select the requests that it removes.
     selectors = {matcher: with_matchers(source.without(matchers).counted, negate(matcher)) for matcher in matchers}
     return [
         route for key, selector in selectors.items() for route in history.values_of(key.partition("!")[0], selector)
@@ -87,7 +89,7 @@ def route_matcher(label: str, path: str) -> str:
 def is_misleading(
     overall: MetricValue, traffic: Traffic, served: Mapping[Element, Traffic], matching: Matching
 ) -> bool:
-    """Return whether a service's overall availability gives one of its flows the wrong verdict. If so, note it."""
+    """Return whether a service's overall availability would wrongly pass or fail a flow's SLO. If so, note it."""
     service = overall.element
     history = matching.history
     flows = _flows_through(service) if isinstance(service, Component) else []

@@ -117,7 +117,7 @@ class Spelling:
         return _METRIC_USE.sub(stored_expression, query) if self._forms else query
 
     def _query_names(self, name: str) -> Iterator[tuple[str, _StoredMetric]]:
-        """Yield each name under which queries use a stored metric, with the stored form. Nothing if it is the same."""
+        """Yield each name that queries use for a stored metric, with its stored form, if the two differ."""
         part = next((part for part in _HISTOGRAM_SUFFIXES if name.endswith(part)), "")
         stem = name.replace(".", "_").removesuffix(part)
         if stem in self._units:

@@ -41,8 +41,8 @@ class Spike:
         return abs(moved - expected) < _UNEXPLAINED * (counted - expected)
 
     def is_huge_step(self, points: Points, seconds: int) -> bool:
-        """Return whether one scrape, and no other, adds a huge count. A rate shows one scrape for `seconds`."""
-        # A batch looks the same, so smaller steps are peaks.
+        """Return whether a single scrape added a huge count. One scrape affects the rate for `seconds`."""
+        # A real batch of requests has the same shape, so treat smaller steps as real peaks.
         if self.last - self.first > seconds or self.peak * seconds < _HUGE_COUNT:
             return False
         others = (rate for timestamp, rate in points.items() if not self.first <= timestamp <= self.last)

@@ -55,7 +55,7 @@ def busiest_span(rate: Rate) -> TimeSpan:
 
 def _first_above_zero(queries: Sequence[str]) -> str:
     """Return a query that takes, at each time, the first of the queries that is above 0."""
-    # Near the end of its data, a series may count 0.
+    # A series may report 0 as its data ends. For two queries, this gives `(a) > 0 or b or a`.
     return first_of([*(f"({query}) > 0" for query in queries[:-1]), *queries[-1:], *queries[:-1]])
 
 
@@ -128,6 +128,7 @@ def _extend_traffic(traffic: Traffic, source: Requests, other_rate: Rate | None)
     if other_rate is None:
         return traffic
     span = TimeSpan(min(known_rate.span.start, other_rate.span.start), max(known_rate.span.end, other_rate.span.end))
+    # Estimate the seconds of data that the new source has outside the known span.
     added = other_rate.covered * min(1, (span.seconds - known_rate.span.seconds) / other_rate.span.seconds)
     if added < _MIN_ADDED_SHARE * known_rate.covered:
         return traffic
@@ -234,7 +235,7 @@ def percentiles(element: Element, source: Requests, traffic: Traffic, history: H
         if total * (1 - share) >= 1 and high < math.inf:
             unit, factor = ("s", 1) if low >= 1 else ("ms", 1000)
             value = f"{decimal(low * factor, 6)}..{decimal(high * factor, 6)}{unit}"
-            # The buckets of a native histogram are finer than what a percentile keeps from week to week.
+            # Widen the range, because native histogram buckets are narrower than the normal weekly variation.
             margin = (1 + TOLERANCE) ** 2
             yield MetricValue(
                 element, f"latency.{name}", value, min(low, high / margin), max(high, low * margin), basis
@@ -249,5 +250,5 @@ def _float_or_nan(text: str) -> float:
 
 
 def _basis_at_peak(query: str, traffic: Traffic, history: History) -> MeasurementBasis:
-    """Return the basis of a measurement that is measured in the busiest span of the traffic."""
+    """Return the query and time coverage for a value that is measured in the traffic's busiest span."""
     return basis_of(increase_over(query, traffic.busiest.seconds), traffic.rate.covered, history, "at peak")

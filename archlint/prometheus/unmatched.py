@@ -31,19 +31,21 @@ def note_unmatched(components: Sequence[Component], unmeasured: Sequence[Compone
             matching.note_of(f"load and size for {{}} are only measured as part of '{server.name}'", f"'{store.name}'")
     unmeasured = [component for component in unmeasured if not server_of(component)]
     known = {normal(matching.series(component).setting("name") or component.name) for component in components}
-    names = [
+    unmatched_names = [
         name
         for name, rows in sorted(matching.servers().items())
         if normal(name) not in known and not any(matching.is_matched(metric, row) for metric, row in rows)
     ]
     services = [component for component in unmeasured if isinstance(component, Service)]
     unscraped = [service.name for service in services if not matching.found_by(service, "target", "up")]
-    owners = {similar: name for name in unscraped for similar in get_close_matches(name, names, 1, 0.5)}
-    for name in sorted(names, key=lambda name: name not in owners)[:MAX_LISTED]:
-        line = setting_line(owners.get(name, "NAME"), "name", name)
+    likely_components = {
+        similar: name for name in unscraped for similar in get_close_matches(name, unmatched_names, 1, 0.5)
+    }
+    for name in sorted(unmatched_names, key=lambda name: name not in likely_components)[:MAX_LISTED]:
+        line = setting_line(likely_components.get(name, "NAME"), "name", name)
         matching.note(f"the request metrics for `{name}` don't match any component. To map them, set: {line}")
-    if len(names) > MAX_LISTED:
-        matching.note(f"{len(names) - MAX_LISTED} more services don't match any component")
+    if len(unmatched_names) > MAX_LISTED:
+        matching.note(f"{len(unmatched_names) - MAX_LISTED} more services don't match any component")
     for note in islice(_unmatched_exporter_notes(unmeasured, matching), MAX_LISTED):
         matching.note(note)
     _note_shared_jobs(components, unmeasured, matching)
@@ -62,16 +64,18 @@ def _unmatched_exporter_notes(unmeasured: Sequence[Component], matching: Matchin
     unmatched = [scraped for scraped in matching.exporters() if scraped.unmatched]
     for scraped in unmatched:
         exporter = scraped.exporter
-        choices = {scraped.name: scraped.matchers}
+        matchers_by_place = {scraped.name: scraped.matchers}
         candidates = [component for component in unmeasured if runs(component, *exporter.runs)]
         if len(scraped.instances) > 1 and (len(candidates) > 1 or scraped.unmatched != scraped.instances):
-            choices = {
+            matchers_by_place = {
                 instance: f"{scraped.matchers}, {one_of('instance', [instance])}" for instance in scraped.unmatched
             }
-        is_only = len(choices) == sum(other.exporter is exporter for other in unmatched) == 1
-        for place, matchers in choices.items():
-            by_name = [store.name for store in candidates if (is_only and len(candidates) == 1) or store.name in place]
-            databases = databases_of(exporter, matchers, matching) if is_only else []
+        is_only_exporter = len(matchers_by_place) == sum(other.exporter is exporter for other in unmatched) == 1
+        for place, matchers in matchers_by_place.items():
+            by_name = [
+                store.name for store in candidates if (is_only_exporter and len(candidates) == 1) or store.name in place
+            ]
+            databases = databases_of(exporter, matchers, matching) if is_only_exporter else []
             by_database = [store.name for store in candidates if database_of(store, databases)]
             for name in by_database or (by_name if len(by_name) == 1 else ["NAME"]):
                 line = setting_line(name, "exporter", matchers)
@@ -86,7 +90,7 @@ def _note_shared_jobs(components: Sequence[Component], unmeasured: Sequence[Comp
         for service in components
         if isinstance(service, Service)
     }
-    is_for_all = len(set(targets.values()) - {""}) == 1
+    one_template_fits_all = len(set(targets.values()) - {""}) == 1
     for component in components:
         series = matching.series(component)
         template = ""
@@ -94,10 +98,10 @@ def _note_shared_jobs(components: Sequence[Component], unmeasured: Sequence[Comp
         if series.exporter and not series.takes_only_exporter():
             template = matching.found_by(component, "exporter", series.exporter.metric)
             keys = (*keys[:2], "exporter")
-        elif is_for_all or component not in unmeasured:  # otherwise `note_own_metrics` suggests it
+        elif one_template_fits_all or component not in unmeasured:  # otherwise `note_own_metrics` suggests it
             template = targets.get(component.name, "")
         if template in matching.in_shared_jobs:
-            line = toml_line(["target"] if is_for_all and component.name in targets else keys, template)
+            line = toml_line(["target"] if one_template_fits_all and component.name in targets else keys, template)
             matching.note_of(
                 f"found {{}} in a shared scrape job. For alerts to work, set: {line}", f"'{component.name}'"
             )
@@ -133,25 +137,27 @@ def own_metrics(target: str, matching: Matching) -> dict[str, str]:
         name for name in names if re.search("request|response|http", name) and not _NOT_INCOMING_REQUESTS.search(name)
     ]
     # A native histogram has no suffix, and its name ends with the unit.
-    timed = [
+    histograms = [
         name
         for name in names
         if unit_of(name)
         and (name.endswith("_count") or (unit_of(name.rpartition("_")[2]) and not name.endswith("_total")))
     ]
     counters = [name for name in names if name.endswith("_total") and not unit_of(name) and "bytes" not in name]
-    labels = {name: history.labels_of(name + target) for name in (*timed, *counters)[:_MAX_METRICS]}
+    labels = {name: history.labels_of(name + target) for name in (*histograms, *counters)[:_MAX_METRICS]}
     # The one with the most labels tells routes and failures apart.
-    ordered = sorted(labels, key=lambda name: (name not in timed, -len(labels[name])))
-    failed = {name: next(_failure_matchers(name + target, labels[name], history), "") for name in ordered}
-    if not ordered or (ordered[0] not in timed and not any(failed.values())):
+    ordered = sorted(labels, key=lambda name: (name not in histograms, -len(labels[name])))
+    failure_matchers = {name: next(_failure_matchers(name + target, labels[name], history), "") for name in ordered}
+    if not ordered or (ordered[0] not in histograms and not any(failure_matchers.values())):
         return {}
-    counted = next((name for name in ordered if failed[name]), ordered[0])
+    request_metric = next((name for name in ordered if failure_matchers[name]), ordered[0])
     settings = {
-        "histogram": next((name.removesuffix("_count") for name in (counted, *ordered) if name in timed), ""),
-        "requests": "" if counted in timed else counted,
-        "failed": failed[counted],
-        "labels": ", ".join(_probe_exclusions(counted + target, labels[counted], matching)),
+        "histogram": next(
+            (name.removesuffix("_count") for name in (request_metric, *ordered) if name in histograms), ""
+        ),
+        "requests": "" if request_metric in histograms else request_metric,
+        "failed": failure_matchers[request_metric],
+        "labels": ", ".join(_probe_exclusions(request_metric + target, labels[request_metric], matching)),
     }
     return {key: value for key, value in settings.items() if value}
 

@@ -105,6 +105,7 @@ def _bare_key_name(measurement: MetricValue, system: System) -> str | None:
 
 def _origin_path(measurement: MetricValue, system: System) -> Path:
     """Return the path of the manifest entry that holds the origin of a measurement."""
+    # Origins are stored under `system`, or under a top-level entry such as `services.api`.
     holder = measurement.path[: 1 if measurement.element is system else 2]
     return (*holder, ORIGINS, format_route(measurement.path[len(holder) :], value_at(system.document.data, holder)))
 
@@ -118,6 +119,7 @@ def _may_write(measurement: MetricValue, system: System) -> bool:
     path = measurement.path
     value = value_at(data, path)
     if value is not ABSENT:
+        # An existing value is only replaced if it is still the one that archlint measured last time.
         earlier = earlier_measurement(str(value_at(data, _origin_path(measurement, system))))
         return earlier is not None and earlier.value == str(value)
     if _bare_key_name(measurement, system):

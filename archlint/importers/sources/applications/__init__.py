@@ -92,6 +92,7 @@ def state_applications(draft: Draft, repositories: Sequence[Repository]) -> None
             if store and store.section in _STORES and _is_in_repository(program.origin.file, repository):
                 state_version(store, program, repository)
                 state_verdicts(store, unread_by_image(program, draft.production.programs))
+        # Each program is read once, in the first repository that contains its file.
         waiting_files = {program.origin.file for program in waiting}
         files_inside = {file for file in waiting_files if _is_in_repository(file, repository)}
         programs_here = [program for program in waiting if program.origin.file in files_inside]
@@ -121,7 +122,7 @@ def _state_sidecars(component: Component, program: Program, folders: Folders, fi
 
 
 def _state_ineffective_settings(component: Component, application: Application) -> None:
-    """Set the variables and commands that have no effect, and drop those variables from the image's.
+    """Record the variables and commands that have no effect, and remove those variables from `of_image`.
 
     Call this before the image's variables are added to the draft.
     """
@@ -129,6 +130,7 @@ def _state_ineffective_settings(component: Component, application: Application) 
     for verdict in unread_by_program(application.words, application.environment):
         state_verdicts(component, [verdict])
         application.of_image.pop(verdict.name, None)
+        # Read the memory settings again, without the ineffective variable.
         state_memory(
             component, (), {key: (value.text, value.origin) for key, value in variables if key != verdict.name}
         )

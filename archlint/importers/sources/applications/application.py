@@ -135,6 +135,7 @@ class Application:
     def _file_from_mount(self, mount: Mount, path: str) -> Text | None:
         """Return the file that a mount provides at a container path, or None."""
         target = posixpath.normpath(mount.target)
+        # The source is either inline content, such as a ConfigMap entry, or a path in the repository.
         if not isinstance(mount.source, str):
             text = Text.inside(path, mount.source)
             if path == target:
@@ -153,11 +154,11 @@ class Application:
     def _file_from_copy(self, context: str, source: str, target: str, path: str) -> Text | None:
         """Return the repository file that a `COPY source target` puts at a container path, or None."""
         target = posixpath.normpath(target)
-        is_named = path in (target, posixpath.join(target, posixpath.basename(source)))
-        if is_named and (file := self._files.at(context, source)):
+        may_be_single_file = path in (target, posixpath.join(target, posixpath.basename(source)))
+        if may_be_single_file and (file := self._files.at(context, source)):
             return file
-        is_below = path.startswith(f"{target.rstrip('/')}/")
-        return self._files.at(context, f"{source}/{path.removeprefix(target)}") if is_below else None
+        is_inside_target = path.startswith(f"{target.rstrip('/')}/")
+        return self._files.at(context, f"{source}/{path.removeprefix(target)}") if is_inside_target else None
 
     @cached_property
     def brought(self) -> Mapping[str, Text]:
@@ -175,7 +176,10 @@ class Application:
         return {path: text for path in paths if (text := self.file(path))}
 
     def _container_paths(self, folder: str, source: str, target: str, *, into_folder: bool = False) -> list[str]:
-        """Return the container paths of the files that a mount or copy brings. A very large folder gives none."""
+        """Return the container paths of the files that a mount or `COPY` adds, or none for a very large folder.
+
+        `source` is relative to `folder`. With `into_folder`, a single file goes inside a `target` such as `conf.d`.
+        """
         disk = self._files.folder
         path = disk.resolve(folder, source)
         if path is None or path == folder:

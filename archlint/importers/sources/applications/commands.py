@@ -73,6 +73,7 @@ def _runs_its_arguments(command: Command) -> bool:
 def _may_forward_signals(command: Command) -> bool:
     """Return whether a command may pass a signal past a shell: a trap, or an init that signals the process group."""
     names = [posixpath.basename(word.text) for word in command.words]
+    # tini only signals the whole process group on request, but dumb-init does so by default.
     for_group = "-g" in names or "TINI_KILL_PROCESS_GROUP" in command.environment.variables
     return (
         names[:1] == ["trap"] or "dumb-init" in names or (for_group and any(name.startswith("tini") for name in names))
@@ -142,7 +143,7 @@ class StartupTrace:
         return candidates[-1]
 
     def behind_shell(self, main: Command) -> Origin | None:
-        """Return the place of the shell that keeps the stop signal from a command, or None if the signal may arrive."""
+        """Return where a shell starts `main` without forwarding the stop signal, or None if the signal may arrive."""
         last = next(
             (command for command in reversed(self.commands) if program_name(command.words) not in _AFTER_THE_SERVER),
             None,
@@ -174,6 +175,7 @@ class StartupTrace:
             return
         self._scripts += 1
         text, arguments = script
+        # A script without a name is inline (`sh -c`). Shells other than dash exec its last command.
         shell = Script(
             command.environment, arguments, self._find, execs_last=not text.name and name not in self._dashes
         )
@@ -195,7 +197,7 @@ class StartupTrace:
         if name in _SHELLS and operands:
             index = words.index(operands[0])
             if words[index - 1].text.startswith("-") and words[index - 1].text.endswith("c"):
-                # With `"$0" "$@"`, the first argument is not lost as the name of the shell.
+                # The word after the script becomes `$0`, so it is only passed on if the script has `"$0" "$@"`.
                 script, uses_name = _NAME_AND_ARGUMENTS.subn('"$@"', operands[0].text)
                 first_argument = index + 1 if uses_name else index + 2
                 return Text.inside("", replace(operands[0], text=script)), words[first_argument:]
@@ -218,6 +220,7 @@ class StartupTrace:
             else ("supervisord.conf", "/etc/supervisor/conf.d/supervisord.conf")
         )
         file = next(filter(None, map(self._find, paths)), None)
+        # These options change what runs, and aren't modelled.
         if file is None or re.search(r"(?m)^(?:numprocs|environment|autostart\W{1,3}false)", file.code):
             return None
         lines = [(offset, line) for offset, line in file.lines() if re.match(r"command\s{0,9}=", line)]

@@ -146,5 +146,6 @@ def _release_line(constraint: str) -> str | None:
     if match is None:
         return None
     parts = match[2].split(".")
+    # `^` pins the major version and `~` the minor. `~=` and `~>` pin all but the last part.
     fixed_parts = {"^": 1, "~": 2, "~=": len(parts) - 1, "~>": len(parts) - 1}.get(match[1] or "", len(parts))
     return ".".join(parts[: max(1, fixed_parts)])

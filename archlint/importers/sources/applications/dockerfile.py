@@ -59,36 +59,38 @@ def read_image(text: Text, target: str | None, build_arguments: Mapping[str, Val
     arguments: dict[str, Value] = {}
     image = Image()
     for instruction in _INSTRUCTION.finditer(text.code):
-        word = instruction[1].upper()
+        keyword = instruction[1].upper()
         rest = _CONTINUED.sub(" ", instruction[2]).strip()
         origin = text.origin(*instruction.span(1))
-        if word == "ENTRYPOINT":
+        if keyword == "ENTRYPOINT":
             image.entrypoint = _parse_command(rest, origin, image.shell)
-        elif word == "CMD":
+        elif keyword == "CMD":
             image.command = _parse_command(rest, origin, image.shell)
-        elif word == "HEALTHCHECK":
+        elif keyword == "HEALTHCHECK":
             command = _PROBE_COMMAND.sub("", rest)
             image.probe = Value(" ".join(_parse_json_list(command) or [command]), origin)
-        elif word == "SHELL" and "bash" in rest:
+        elif keyword == "SHELL" and "bash" in rest:
             image.shell = "bash"
-        elif word in ("FROM", "ARG", "ENV", "WORKDIR", "COPY", "ADD"):
+        elif keyword in ("FROM", "ARG", "ENV", "WORKDIR", "COPY", "ADD"):
             words = _parse_json_list(rest) or words_of(
                 [expand(rest, Environment(arguments | image.variables), origin).text]
             )
             operands = [part for part in words if not part.startswith("--")] or [""]
-            if word == "FROM":
+            if keyword == "FROM":
                 base_image = Image(operands[0], Value(rest, text.origin(*instruction.span(2))))
                 parent = stages.get(operands[0].lower(), base_image)
                 image = replace(parent, variables=dict(parent.variables))
+                # The last operand is the name after `AS`, or the base image if the stage has no name.
                 stages[operands[-1].lower()] = image
-            elif word == "ARG":
+            elif keyword == "ARG":
                 declared = list(_parse_assignments(words, text, instruction))
                 arguments |= {name: default for name, default in declared if default.text}
                 arguments |= {name: build_arguments[name] for name, _ in declared if name in build_arguments}
-            elif word == "ENV":
+            elif keyword == "ENV":
+                # Convert the legacy form `ENV NAME value` to `NAME=value`.
                 pairs = words if "=" in operands[0] else [f"{operands[0]}={' '.join(words[1:])}"]
                 image.variables |= _parse_assignments(pairs, text, instruction)
-            elif word == "WORKDIR":
+            elif keyword == "WORKDIR":
                 image.folder = posixpath.join(image.folder, operands[0])
             elif not any(part.startswith("--from") for part in words):
                 image.copies += tuple((source, posixpath.join(image.folder, operands[-1])) for source in operands[:-1])
@@ -96,9 +98,9 @@ def read_image(text: Text, target: str | None, build_arguments: Mapping[str, Val
 
 
 def _production_stage(stages: dict[str, Image]) -> Image | None:
-    """Return the stage to use if the last runnable stage is for development or tests, or else None.
+    """Return the stage that production probably uses if the last runnable one is for development or tests.
 
-    A pipeline then builds another stage. Without such a stage, return an empty image.
+    Return None if the last stage can be used, and an empty image if all runnable stages are for development or tests.
     """
     runnable = [name for name, image in reversed(stages.items()) if image.command or image.entrypoint]
     if not runnable:

@@ -171,6 +171,7 @@ class LibraryValues:
         is_call_read = library.calls == "python-sites" or (
             library.calls == "store" and setting.gives == "calls.timeout"
         )
+        # A wrapper or deadline may add a timeout, so "no timeout" is only certain for a driver or a call that was read.
         if defaults == ("none",) and setting.gives in _WAIT_FIELDS and not is_call_read:
             return Doubt("no setting was found")
         if veto := self._why_code_may_change(setting):
@@ -187,6 +188,7 @@ class LibraryValues:
         return (
             code is not None
             and bool(own_producers)
+            # The empty folder name selects the whole repository.
             and set(own_producers) >= set(code.files.code("", code.language).having(words))
         )
 
@@ -197,11 +199,13 @@ class LibraryValues:
         if code is None or not _OUTSIDE_CODE.issuperset(library.reads):
             return ""
         texts = code.having((*library.veto_words, *setting.veto_words))
+        # With `@ConfigurationProperties`, Spring still applies the file's settings to the object.
         return next((text.name for text in texts if _BINDS not in text.code), "")
 
     def _why_code_may_change(self, setting: Setting) -> Doubt | None:
         """Return why the source code may change a setting, or None if it cannot."""
         code = self.use.application.code
+        # Veto words are identifiers whose presence in the source suggests that code overrides the setting.
         words = (*self.use.library.veto_words, *setting.veto_words)
         if (words or "source" in self.use.library.reads) and (code is None or code.sources is None):
             return Doubt("the source code wasn't read")
@@ -270,7 +274,8 @@ def _to_manifest_value(text: str, setting: Setting) -> Plain | None:
 
 
 def _parse_duration(text: str, unit: str) -> str | None:
-    """Return a timeout as a duration of the manifest. Of a connect and a read timeout, take the second."""
+    """Convert a timeout to a manifest duration, or return None. `unit` applies to a bare number."""
+    # Take the read timeout from a "connect read" pair, and drop the ISO 8601 prefix, as in `PT5S`.
     text = text.rpartition(" ")[2].lower().removeprefix("pt")
     if text == "none":
         return text

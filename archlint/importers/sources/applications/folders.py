@@ -119,7 +119,7 @@ class Folders:
         return None
 
     def _named_source(self, program: Program) -> Source | None:
-        """Return the source that a file builds into a program's image, or the folder of its name, or None."""
+        """Return the source from a build file that names the image, or else from a folder with its name, or None."""
         if self._has_its_own_tag(program):
             return None
         name = image_name(program.image)
@@ -153,7 +153,10 @@ class Folders:
         return self.of(program)
 
     def _has_its_own_tag(self, program: Program) -> bool:
-        """Return whether a tag prefix marks a separate image, as `shop:docs-1.2` of `shop-docs` next to `shop:1.2`."""
+        """Return whether the program's image differs from another one by a tag prefix that matches its name.
+
+        For example, 'shop-docs' runs `shop:docs-1.2`, which is a different build from `shop:1.2`.
+        """
         path, _, tag = program.image.rpartition(":")
         for sibling in self._team_programs:
             sibling_path, _, sibling_tag = sibling.image.rpartition(":")
@@ -197,8 +200,13 @@ class Folders:
         return candidates[0] if len(candidates) == 1 else None
 
     def _has_dependency_file(self, folder: str) -> bool:
-        lists = self._repository.files_in(posixpath.join(folder, "requirements"))
-        return any(map(dependencies.language_of, (*self._repository.files_in(folder, *dependencies.PATTERNS), *lists)))
+        requirements_files = self._repository.files_in(posixpath.join(folder, "requirements"))
+        return any(
+            map(
+                dependencies.language_of,
+                (*self._repository.files_in(folder, *dependencies.PATTERNS), *requirements_files),
+            )
+        )
 
     def _production_files(self, *patterns: str) -> list[str]:
         """Return the files with these names, except those that serve another purpose, such as tests and examples."""
@@ -326,6 +334,7 @@ class Folders:
         return names or {normal(posixpath.basename(self._repository.folder or self._repository.root))}
 
     def _has_its_own_dockerfile(self, name: str) -> bool:
+        """Return whether a folder named after the image's last word, such as `api` for `shop-api`, has a Dockerfile."""
         return any(path.lower().endswith(f"/{_last_word(name).lower()}/dockerfile") for path in self._dockerfiles)
 
     def _dockerfiles_of(self, name: str) -> list[str]:

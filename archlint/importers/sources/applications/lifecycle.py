@@ -17,7 +17,10 @@ from archlint.records import replace
 
 
 def state_lifecycle(application: Application, component: Component) -> None:
-    """Set a blocked stop signal, a missing health check and a slow boot. Retract `deep` where it is turned off."""
+    """Record a blocked stop signal, a missing health check and a slow boot.
+
+    Also remove `deep` from the probes if the application's health check skips the database.
+    """
     program = application.program
     shell = application.behind_shell
     if shell is not None and not program.has_stop_hook and _shuts_down_gracefully(application):

@@ -36,5 +36,6 @@ def only_link(links: Sequence[DeclaredLink]) -> DeclaredLink | None:
 
 
 def _stem(name: str) -> str:
+    """Return a name without its generic words: `LEDGER_API_URL` gives `ledger`."""
     words = words_of_name(name)
     return "".join(word for word in words if word not in _GENERIC_WORDS)

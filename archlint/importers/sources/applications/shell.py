@@ -172,6 +172,7 @@ class Script:
             if is_pattern and self._blocks[-1].runs is False and len(names) == 1:
                 self._enter_case_branch(names[0], line, waiting)
             elif (line.ends == "(" and len(names) == 1 and "=" not in names[0]) or names[:1] == ["function"]:
+                # A function definition: `name() {` or `function name {`.
                 function_name = names[-2] if names[-1] == "{" else names[-1]
                 self._functions[function_name] = text, _function_body(names, waiting)
             elif names:
@@ -221,6 +222,7 @@ class Script:
         elif first in ("[", "[[", "test") or line.words[-1][1] == "]]":
             self._status = self._combine_status(line.after, self._evaluate_test(self._expand_words(text, line.words)))
         else:
+            # A command after `&&` only runs on success, and one after `||` on failure.
             needed_status = {"&&": True, "||": False}.get(line.after)
             runs: bool | None = True
             if needed_status is not None:
@@ -279,6 +281,7 @@ class Script:
         return words
 
     def _expand_word(self, word: str, origin: Origin) -> Value:
+        """Remove a word's quotes, and expand its variables except inside single quotes."""
         pieces = [
             Value(literal, origin) if literal else expand(quoted or bare, self._environment, origin, self._arguments)
             for literal, quoted, bare in _PIECE.findall(word)
@@ -294,12 +297,12 @@ class Script:
             offset, word = raw_words.pop(0)
             value = self._expand_word(word[assignment.end() :], text.origin(offset, offset + len(word)))
             # The value is unknown in an uncertain branch, after `+=`, and for a non-empty array.
-            is_plain = (
+            is_known = (
                 self._is_branch_taken
                 and not assignment[2]
                 and (line.ends != "(" or text.text.startswith("()", offset + len(word)))
             )
-            assigned[assignment[1]] = value if is_plain else Value(UNKNOWN_TEXT, value.origin)
+            assigned[assignment[1]] = value if is_known else Value(UNKNOWN_TEXT, value.origin)
         # `: ${NAME:=default}` assigns a default.
         if len(raw_words) == 2 and raw_words[0][1] == ":" and (name := _VARIABLE.search(raw_words[1][1])) and name[1]:
             assigned[name[1]] = (
@@ -309,6 +312,7 @@ class Script:
             )
             raw_words = []
         words = self._expand_words(text, raw_words)
+        # The last block is this command's own, so the one before it is the enclosing branch.
         self._status = None if self._blocks[:-1] and self._blocks[-2].runs and not words else True
         if not words:
             self._variables |= assigned
@@ -317,8 +321,8 @@ class Script:
                 self._execs_last
                 or next((part.text for part in words if part.text not in ("eval", "command")), "") == "exec"
             )
-            offset, first = raw_words[0]
-            shell = None if execs and line.ends not in ("|", "&") else text.origin(offset, offset + len(first))
+            offset, program = raw_words[0]
+            shell = None if execs and line.ends not in ("|", "&") else text.origin(offset, offset + len(program))
             environment = Environment(self._variables | assigned, self._hidden)
             self.commands.append(Command(tuple(words), environment, bool(self._is_branch_taken), shell))
             if words[0].text in ("exec", "exit") and words[-1].text != "exec" and self._is_branch_taken:
@@ -330,10 +334,10 @@ class Script:
         rest = words[1:]
         if name in self._functions:
             self._steps += 100  # so that recursion soon reaches the step limit
-            outer = self._arguments
+            caller_arguments = self._arguments
             self._arguments = tuple(rest)
             self.run(*self._functions[name])
-            self._arguments = outer
+            self._arguments = caller_arguments
         elif name in (".", "source") and rest:
             self._steps += 100
             if (file := self._source(rest[0].text)) is not None:
@@ -342,8 +346,8 @@ class Script:
                 # An unread file may set any variable, unless it only activates a virtual environment.
                 self._hidden = "secret"
         elif name == "shift" or (name == "set" and rest[:1] and rest[0].text == "--"):
-            moved = self._arguments[1:] if name == "shift" else tuple(rest[1:])
-            self._arguments = moved if self._is_branch_taken else (Value(UNKNOWN_TEXT, words[0].origin),)
+            new_arguments = self._arguments[1:] if name == "shift" else tuple(rest[1:])
+            self._arguments = new_arguments if self._is_branch_taken else (Value(UNKNOWN_TEXT, words[0].origin),)
         else:
             return False
         return True

@@ -31,8 +31,8 @@ def fill_properties(value: Value, properties: Properties) -> Value:
     """Return a value with each `${key:default}` replaced by its property or default."""
 
     def property_text(match: re.Match[str]) -> str:
-        stated = properties.get(match[1])
-        return stated.text if stated else match[2] or UNKNOWN_TEXT
+        configured = properties.get(match[1])
+        return configured.text if configured else match[2] or UNKNOWN_TEXT
 
     return Value(_PLACEHOLDER.sub(property_text, value.text), value.origin)
 
@@ -42,6 +42,7 @@ def _annotations(text: Text, word: str, properties: Properties) -> Iterator[tupl
     for match in re.finditer(rf"{re.escape(word)}\b\s{{0,4}}(\()?", text.code):
         origin = text.origin(match.start(), match.start() + len(word))
         end = expression_end(text.code, match.end(), "") if match[1] else match.end()
+        # Groups 1 and 2 match a name with a quoted value, and groups 3 and 4 a name with a bare one.
         arguments = {
             argument[1] or argument[3] or "value": argument[2] or argument[4]
             for argument in _ANNOTATION_ARGUMENT.finditer(text.code, match.end(), end)
@@ -70,7 +71,7 @@ def feign(use: LibraryUse) -> Iterator[LibraryUse]:
 
 
 def _retryer(use: LibraryUse, configuration: Value | None) -> dict[str, Value]:
-    """Return the attempts of the `Retryer` bean in a client's configuration, or else in a global one, by key."""
+    """Return `{"retryer": attempts}` from the client's own `Retryer` bean or a global one, or {} if unknown."""
     texts = use.application.code.having(("Retryer",)) if use.application.code else []
     class_line = f"class {configuration.text.partition('.')[0]}" if configuration else None
     of_client = [text for text in texts if class_line and class_line in text.code]

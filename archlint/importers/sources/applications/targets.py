@@ -62,7 +62,7 @@ class Targets:
         return None if component is None or component.name == application.program.component else component
 
     def outside(self, route: LibraryUse) -> Component | None:
-        """Return the target of a route that no file deploys, added as an external if it is new, or None.
+        """Return the component for a route whose target no file deploys, or None. A new one is added as an external.
 
         It is named after its host, or else after the variable or client that leads to it.
         """
@@ -225,7 +225,7 @@ class Targets:
         )
 
     def _store_for_secret_address(self, use: LibraryUse, technologies: set[str]) -> Component | None:
-        """Return the store for an address that is a secret: the only one that nothing uses, or a new one, or None."""
+        """Guess the database behind a secret address, adding one if no file deploys any. Return None if ambiguous."""
         assert use.application.source is not None
         folder = use.application.source.folder
         if store := self._guessed_store(use, technologies):
@@ -253,6 +253,7 @@ class Targets:
         return stores[0] if len(stores) == 1 and stores[0].name not in self._needed else None
 
     def _unclaimed_stores(self, technologies: set[str]) -> list[Component]:
+        """Return the compatible datastores that aren't yet assigned to an application folder."""
         claimed = self._store_by_folder.values()
         stores = (part for part in self._draft if part.section == "datastores" and part not in claimed)
         return [store for store in stores if self.speaks(store, technologies)]
@@ -286,7 +287,10 @@ def job_stores_of(use: LibraryUse) -> frozenset[str]:
 
 
 def _technologies(use: LibraryUse, settings: LibraryValues) -> set[str]:
-    """Return the store technologies of a use: the library's, or else the configured one, or else its drivers'."""
+    """Return the datastore technologies that a library may connect to.
+
+    An ORM supports several, so use the one it is configured for, or else those whose drivers are installed.
+    """
     if use.library.stores:
         return set(use.library.stores)
     configured = settings.by_field.get("store")

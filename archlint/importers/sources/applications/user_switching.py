@@ -122,8 +122,8 @@ def _inner_words(arguments: _Arguments, switcher: _Switcher) -> tuple[Value, ...
 def _passed_environment(environment: Environment, arguments: _Arguments, switcher: _Switcher) -> Environment:
     """Return the environment of the inner command."""
     is_cleared = not switcher.clearing_options.isdisjoint((_ALWAYS, *arguments.options))
-    listed = arguments.option(_KEPT_VARIABLES_OPTIONS)
-    kept_names = listed.text.split(",") if listed is not None and listed.text else []
+    preserve_option = arguments.option(_KEPT_VARIABLES_OPTIONS)
+    kept_names = preserve_option.text.split(",") if preserve_option is not None and preserve_option.text else []
     keeps_all = not kept_names and not switcher.keeping_options.isdisjoint(arguments.options)
     if not is_cleared or keeps_all:
         return environment

@@ -52,6 +52,7 @@ def _evidence_of_use(application: Application, library: Library) -> Origin | Non
     if code is not None and code.package(library.unless):
         return None
     if library.commands and not any(starts(words, command) for command in library.commands):
+        # The command doesn't start it, but the base image may.
         image = application.image.base.rpartition("/")[2]
         is_its_image = any(fnmatchcase(image if ":" in image else f"{image}:", pattern) for pattern in library.images)
         return application.program.origin if is_its_image else None
@@ -90,7 +91,7 @@ def _route_finder(
     read: Callable[[LibraryUse], Iterator[proxies.Route]],
 ) -> Callable[[LibraryUse], Iterator[LibraryUse]]:
     """Wrap a reader of proxy routes in a function that yields one use for each route."""
-    return lambda use: (replace(use, origin=host.origin, address=host, stated=stated) for host, stated in read(use))
+    return lambda use: (replace(use, origin=host.origin, address=host, stated=settings) for host, settings in read(use))
 
 
 def _python_call_sites(use: LibraryUse) -> Iterator[LibraryUse]:
@@ -200,8 +201,8 @@ def _grpc_clients(use: LibraryUse) -> Iterator[LibraryUse]:
         code.files.text(path) for path in code.paths if any(fnmatchcase(path, pattern) for pattern in use.library.files)
     ]
     for text in dict.fromkeys((*code.having(("methodConfig",)), *files)):
-        for offset, services, stated in grpc.method_configs(text):
-            client = replace(use, origin=text.origin(offset), stated=stated)
+        for offset, services, settings in grpc.method_configs(text):
+            client = replace(use, origin=text.origin(offset), stated=settings)
             # A config names a service as `shop.Cart`.
             names = [service.rpartition(".")[2].lower() for service in services]
             hosts = (host for name in names for host in (name, name.removesuffix("service"), f"{name}service"))

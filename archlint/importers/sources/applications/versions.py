@@ -40,12 +40,13 @@ def state_runtime_of(service: Component, application: Application, repository: R
     program = application.program
     source = application.source
     code = application.code
-    line = application.image.base_line
-    if line is not None:
+    from_line = application.image.base_line
+    if from_line is not None:
         build_arguments = program.build.arguments if program.build else {}
-        unset_arguments = [name for name in _ARGUMENT.findall(line.text) if name not in build_arguments]
+        unset_arguments = [name for name in _ARGUMENT.findall(from_line.text) if name not in build_arguments]
+        # If a build may override an argument in `FROM`, its default doesn't show the version.
         if not any(_may_be_set(name, repository) for name in unset_arguments):
-            state_runtime(service, application.image.base, line.origin)
+            state_runtime(service, application.image.base, from_line.origin)
     elif program.build is None:
         state_runtime(service, program.image, program.origin)
     elif (

@@ -165,7 +165,7 @@ class AsyncApiDrafter:
             consumed.state("dead_letter", self._brokers.topic(server, name, origin)[0], origin)
 
     def _draft_exchange_route(self, channel: Channel, component: Component, server: Server) -> None:
-        """If the channel is an AMQP exchange that routes to another channel, set a publish to that channel too."""
+        """If the channel is an AMQP exchange that routes to another channel, add a publish to that channel too."""
         binding = self._binding_for_server(self._references.resolve(channel.part["bindings"], "note"), server)
         if server.family == "amqp" and (target := binding["channel"]):
             part = self._references.resolve(target, "note")

@@ -103,7 +103,7 @@ class BackstageDrafter:
         return (f"{reference.namespace}-{name}" if reference.namespace != "default" else name) or None
 
     def _state_teams(self) -> None:
-        """Set a team for each group that owns an entity."""
+        """Add a team for each group that owns an entity."""
         owners = {
             parse_reference(entity.spec["owner"].text() or "", "group", entity.reference.namespace)
             for entity in self._entities.values()

@@ -145,6 +145,7 @@ def _merge_grants(allowed: list[tuple[Grant, Resource]]) -> list[tuple[Grant, Re
     for grant, target in allowed:
         first, _ = merged.setdefault(target.id, (grant, target))
         if first is not grant:
+            # A grant with unknown actions may allow anything.
             actions = (first.actions or ("*",)) + (grant.actions or ("*",))
             merged[target.id] = Grant(actions, first.on, is_shared=first.is_shared and grant.is_shared), target
     return list(merged.values())
@@ -235,7 +236,7 @@ def _grants_of_sam_policies(policies: Value) -> Iterator[Grant]:
 
 
 def relate_by_grant(resource: Resource, component: Component, grant: Grant, cloud: Cloud) -> None:
-    """Add the edges from the component that a grant allows. What it may do with a resource is assumed to be done."""
+    """Add an edge to each resource in a grant, assuming that the component uses every permission it has."""
     for target in _targets_of_grant(grant, cloud):
         if target.component is not None and target is not resource:
             _add_edge_for_actions(component, target, target.component, grant, cloud)
@@ -258,6 +259,7 @@ def _add_edge_for_actions(
             component.item("publishes", topic_of(target), origin)
         if _has_action(actions, _CONSUMES):
             _add_consume(component, target, callee, origin, cloud)
+        # Unknown or wildcard actions show that it uses the topic, but not how.
         if not actions or any(action.endswith("*") for action in actions):
             add_edge_if_missing(component, target, callee, origin, cloud)
     elif _has_action(actions, _CONSUMES):
@@ -284,6 +286,7 @@ def _add_call(component: Component, callee: Component, grant: Grant, cloud: Clou
     call = component.call(callee.name, grant.origin, access=_access_of_grant(component, grant, cloud))
     if _only_starts_workflow(grant):
         call.state("async", True, grant.origin.noted("StartExecution returns immediately"))
+    # If its only writes are deletes, repeating them is harmless.
     if _has_action(grant.actions, _DELETES) and all(
         _has_action((action,), (*_DELETES, *_READ_ONLY)) for action in grant.actions
     ):
@@ -297,7 +300,7 @@ def _only_starts_workflow(grant: Grant) -> bool:
 
 
 def _access_of_grant(holder: Component, grant: Grant, cloud: Cloud) -> str | None:
-    """Return "read" or "write" for the actions of a grant, or None if they leave it open."""
+    """Return "read" or "write" for a grant's actions, or None if they don't show which one the holder does."""
     if any(action.rpartition(":")[2].startswith("*") for action in grant.actions):
         return None
     reads = _has_action(grant.actions, _READS)

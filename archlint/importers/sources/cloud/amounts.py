@@ -23,7 +23,7 @@ def is_set(value: Value) -> bool:
 def state_ceiling(
     holder: Statement, key: str, values: list[Value], combine: Callable[[list[float]], float] = math.fsum
 ) -> None:
-    """Set the setting `key` to the combination of the values that are set: their sum by default.
+    """Combine the positive `values` into the setting `key`. By default, they are added up.
 
     Its origin is the value that is nearest to the result. One hidden value makes the setting unknown.
     """

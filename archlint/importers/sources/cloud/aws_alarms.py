@@ -180,13 +180,14 @@ def _identifier_form(value: Value, cloud: Cloud) -> str:
         if "${" in text:
             return "unknown"
         return "path" if "/" in text else "name"
+    # The value is a reference: `${resource.attribute}`, or `${resource}` for CloudFormation's `Ref`.
     resource = cloud.resource(match[1])
     attribute = (match[2] or "id").lower()
     if attribute.endswith(("arn", "url")):
         return attribute[-3:]
     if resource is None or attribute != "id":
         return "unknown"
-    if resource.type == "aws_db_instance":  # version 5 of the provider changed it
+    if resource.type == "aws_db_instance":  # since version 5 of the AWS provider, `id` is no longer its name
         return "id" if resource.aws_major >= 5 else "unknown"
     return "arn" if match[2] and resource.type == "aws_ecs_cluster" else _ID_FORMS.get(resource.type, "unknown")
 

@@ -122,7 +122,11 @@ def relate_destinations(cloud: Cloud) -> None:
 
 
 def _add_failure_destination(component: Component, target: Resource, value: Value, cloud: Cloud) -> None:
-    """Make `target` the dead letter queue of what SNS or EventBridge push to a function, or else add an edge to it."""
+    """Record `target` as the destination for a function's failed events.
+
+    It becomes the dead letter queue of the function's SNS and EventBridge consumers. Without such consumers, or if it
+    isn't a queue or topic, the function gets an edge to it instead.
+    """
     # Topics and buses invoke the function asynchronously. Other callers may do so too.
     pushed = [(name, item) for name, item in component.items("consumes") if _is_pushed(name, cloud)]
     if pushed and is_topic(target):
@@ -207,9 +211,9 @@ def _has_scaling_policy(target: Resource, service: Resource, cloud: Cloud) -> bo
 
 
 def _leaves_count_fixed(target: Resource, desired: Value, cloud: Cloud) -> bool:
-    """Return whether `desired` is within the bounds of a scalable target that no policy or schedule moves.
+    """Return whether an ECS service stays at its `desired` count despite having a scalable target.
 
-    It must be above the minimum.
+    That is so if the count is above the minimum, at most the maximum, and no policy or schedule changes it.
     """
     minimum = target.get("min_capacity").integer()
     count = desired.integer()
@@ -271,10 +275,10 @@ def _state_autoscaling_group(resource: Resource, component: Component, cloud: Cl
 def _state_spot_group(group: Resource, component: Component, launches: list[Resource]) -> None:
     """Set `spot: only` if an Auto Scaling group has no on-demand instances."""
     mix = group.at("mixed_instances_policy", "instances_distribution")
-    base = mix.get("on_demand_base_capacity")
-    above = mix.get("on_demand_percentage_above_base_capacity")
-    if above.integer() == 0 and (not base or base.integer() == 0):
-        component.state("spot", "only", above.origin)
+    on_demand_base = mix.get("on_demand_base_capacity")
+    on_demand_percentage = mix.get("on_demand_percentage_above_base_capacity")
+    if on_demand_percentage.integer() == 0 and (not on_demand_base or on_demand_base.integer() == 0):
+        component.state("spot", "only", on_demand_percentage.origin)
     for launch in launches:
         _state_spot_machine(component, launch.at("launch_template_data") or launch.body)
 

@@ -77,6 +77,7 @@ def _merge_balanced_instances(cloud: Cloud) -> None:
         for other in others:
             first.others += [other.body, *other.others]
             cloud.stand_for(other.id, first.id)
+            # A resource with a count of 0 doesn't get its own component.
             other.count = 0
             first.is_counted &= other.is_counted
         if others:
@@ -356,6 +357,7 @@ def _add_to_target_group(target: Resource, group: Resource, origin: Origin, clou
     if target.component is None or target.component.section != "services":
         return
     probe = group.at("health_check")
+    # CloudFormation puts the health check's settings directly on the target group.
     if not probe and group.get("health_check_interval_seconds", "health_check_timeout_seconds", "health_check_path"):
         probe = group.body
     if probe:
@@ -374,7 +376,10 @@ def _add_to_target_group(target: Resource, group: Resource, origin: Origin, clou
 
 
 def route_by_modules(cloud: Cloud) -> None:
-    """Route a module's only network, if it has no known target, to the module's target groups and given targets."""
+    """Guess the targets of a load balancer, gateway or CDN that has no known route and is alone in its module.
+
+    It is assumed to route to the module's target groups, and to the resources that are passed to the module.
+    """
     modules: dict[str, list[Resource]] = {}
     for resource in cloud:
         if resource.scope and not resource.is_complete:
@@ -439,7 +444,7 @@ def _open_routes(network: Resource, cloud: Cloud, draft: Draft) -> None:
 
 
 def _is_standby(service: Resource, group: Value, cloud: Cloud) -> bool:
-    """Return whether the listeners skip the service's target group, and forward to another service with its image."""
+    """Return whether an ECS service gets no traffic while another with the same images does, as in blue-green."""
     listeners = cloud.of("aws_lb_listener", "aws_lb_listener_rule")
     forwarded_ids = {target.id for listener in listeners for target in _forwarded_groups(listener, cloud)}
     own_ids = {target.id for target in cloud.reached(group, "aws_lb_target_group")}

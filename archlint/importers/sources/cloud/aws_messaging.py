@@ -248,6 +248,7 @@ def consume_by_mapping(
             cloud,
         )
     else:
+        # An empty name stands for the source's only topic.
         for topic in topics.texts() or [""]:
             item = consume(consumer, source, mapping.origin, cloud, topic)
             if item is not None and source.component.section == "brokers":
@@ -257,7 +258,7 @@ def consume_by_mapping(
 def _consume_implied_stream(
     consumer: Component, owner: str, technology: str | None, mapping: Resource, draft: Draft
 ) -> Statement:
-    """Add a broker `<owner>-stream` for a stream that is no resource of these files, and return its consumer."""
+    """Add the broker `<owner>-stream` for a stream that these files don't define, and return the `consumes` entry."""
     name = f"{owner}-stream"
     origin = mapping.origin
     stream = draft.component("brokers", name, origin)
@@ -279,6 +280,7 @@ def source_of(consumer: Component, source_arn: Value, cloud: Cloud, draft: Draft
 def _state_polling(item: Statement, mapping: Resource, consumer: Component, source: Resource, cloud: Cloud) -> None:
     """Set the batching, concurrency and failure handling of a consumer from its event source mapping."""
     window = mapping.get("maximum_batching_window_in_seconds")
+    # Without a batching window, use the manifest's short form, `batch: N`.
     size_field = "batch.size" if (window.integer() or 0) > 0 else "batch"
     state_count(item, size_field, mapping.get("batch_size"), 1)
     if size_field != "batch":
@@ -303,10 +305,10 @@ def _state_stream_failures(item: Statement, mapping: Resource, consumer: Compone
     if (age.integer() or 0) > 0:
         state_setting(consumer, "MaximumRecordAgeInSeconds", age)
     # Don't set unlimited deliveries if there is a destination that the draft has no topic for.
-    is_known = has_no_destination or not mapping.is_complete or any(map(is_topic, cloud.reached(destination)))
+    can_set_unlimited = has_no_destination or not mapping.is_complete or any(map(is_topic, cloud.reached(destination)))
     if (count := retries.integer()) is not None and count >= 0:
         item.state("max_deliveries", count + 1, retries.origin.noted("including the first attempt"))
-    elif is_known and not age.is_hidden and (count == -1 or (mapping.is_complete and not retries)):
+    elif can_set_unlimited and not age.is_hidden and (count == -1 or (mapping.is_complete and not retries)):
         origin = retries.origin if retries else mapping.origin.noted("unlimited by default")
         item.state("max_deliveries", "unlimited", origin)
     if has_no_destination and item.stated("max_deliveries") is not None:
@@ -322,7 +324,10 @@ def _state_destination(item: Statement, mapping: Resource, cloud: Cloud) -> None
 
 
 def _state_repeats(item: Statement, mapping: Resource, size_field: str) -> None:
-    """Record whether a failure repeats one message or the whole batch; for a batch, also its default size."""
+    """Record whether a failure redelivers one message or the whole batch.
+
+    For a whole batch of unset size, also write Lambda's default size to `size_field`.
+    """
     response_types = mapping.get("function_response_types")
     if "ReportBatchItemFailures" in response_types.texts():
         item.state("repeats", "message", response_types.origin)
@@ -391,7 +396,7 @@ def _subscribe(topic: Resource, subscription: Value, origin: Origin, cloud: Clou
 
 
 def _state_blocked_delivery(item: Statement, queue: Resource, origin: Origin, cloud: Cloud) -> None:
-    """Set `refused_by` if SNS cannot deliver to a queue: it has the key that AWS manages, or has no policy."""
+    """Set `refused_by` if SNS can't deliver to a queue, because it uses the AWS-managed KMS key or has no policy."""
     queue_references = [policy.get("queue_url", "queues", "queue") for policy in cloud.of(*_POLICIES)]
     queues_with_policy = [
         cloud.single(name, "aws_sqs_queue") for names in queue_references for name in list(names.blocks()) or [names]

@@ -159,7 +159,7 @@ def _state_rds_backup(resource: Resource, component: Component, cloud: Cloud) ->
 
 
 def _state_unsafe_deletion(resource: Resource, component: Component, cloud: Cloud) -> None:
-    """Set `skip_final_snapshot` and `deletion_protection` if nothing is left when Terraform destroys a database."""
+    """Record the settings that let Terraform destroy a database without leaving a snapshot or backup."""
     skips_snapshot = resource.get("skip_final_snapshot")
     protected = resource.get("deletion_protection")
     is_unprotected = resource.prevents_destroy is False and (
@@ -179,7 +179,7 @@ def _state_unsafe_deletion(resource: Resource, component: Component, cloud: Clou
 
 
 def _state_unsafe_replacement(resource: Resource, component: Component) -> None:
-    """Set the stack's policies if it keeps a store on removal, but deletes it on replacement."""
+    """Record that CloudFormation would delete a datastore on replacement, although it retains it on removal."""
     policies = resource.policies
     if policies is None or policies.get("UpdateReplacePolicy") or not resource.is_unset("deletion_protection_enabled"):
         return
@@ -310,6 +310,7 @@ def _state_bucket(resource: Resource, component: Component, cloud: Cloud) -> Non
         is_off = {rule.get("status").text() for rule in rules.blocks()} == {"Disabled"}
         if not is_off:
             for _, replica in cloud.components(rules):
+                # With two-way replication, only record the first direction.
                 if replica is not component and component.stated("replica_of") != replica.name:
                     replica.state("replica_of", component.name, rules.origin)
         versioning = body.get("versioning", "versioning_configuration").block()

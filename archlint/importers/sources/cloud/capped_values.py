@@ -62,6 +62,7 @@ _PARENT_ATTRIBUTES = ("rest_api_id", "queue_url", "load_balancer_arn", "cluster"
 
 
 def state_capped_values(cloud: Cloud) -> None:
+    """Copy each attribute that exceeds a provider's hard limit to `settings`, so that a check reports it."""
     catalogue = Catalogue()
     for resource in cloud.of(*_KEYS):
         owner = resource if resource.component else cloud.single(resource.get(*_PARENT_ATTRIBUTES))

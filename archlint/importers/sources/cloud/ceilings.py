@@ -83,7 +83,7 @@ def _units_of_index(table: Resource, index: Value, kind: str, cloud: Cloud) -> V
 
 
 def _scaling_targets(table: Resource, dimension: str, cloud: Cloud) -> Iterator[Value]:
-    """Yield the targets that scale the table. One whose resource is not known may do so."""
+    """Yield the table's scalable targets for a `dimension` such as "table:Read", and those of unknown resources."""
     for resource in cloud.of("aws_appautoscaling_target"):
         for target in (resource.body, *resource.others):
             if target.get("scalable_dimension").text() not in (None, f"dynamodb:{dimension}CapacityUnits"):

@@ -48,7 +48,7 @@ class Endpoints:
             yield list(fitting.values())
 
     def resolve(self, resolve_nearby: Callable[[str], str | None], host: str) -> str | None:
-        """Return the name of the component at a host. What the workload's own source knows comes first."""
+        """Return the name of the component at a host, trying `resolve_nearby` before the cloud resources."""
         names = (fitting[0].component.name for fitting in self.candidates(host) if len(fitting) == 1)
         return resolve_nearby(host) or next(names, None)
 
@@ -70,7 +70,11 @@ class Endpoints:
 
 
 def _served_by(named: Resource, text: str, cloud: Cloud) -> list[Resource]:
-    """Return the resource itself, the cluster of an instance, or the databases of a server that the text may mean."""
+    """Return the resources that an address of `named` leads to.
+
+    That is the resource itself or its cluster. For a SQL server, it is the database in the connection string `text`, or
+    all its databases if none is named.
+    """
     resource = cloud.follow(named.id) or named
     if resource.component is not None:
         return [resource]

@@ -111,7 +111,7 @@ def state_machine_size(component: Statement, key: str, values: Iterable[Value]) 
 
 
 def state_tier(component: Statement, tier: str | None, origin: Origin) -> None:
-    """Set the setting `tier`, unless it is None."""
+    """Record `tier` in the component's settings, unless it is None."""
     if tier is not None:
         component.entry("settings", "tier", tier, origin)
 

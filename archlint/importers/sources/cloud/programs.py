@@ -52,7 +52,7 @@ def _scheduled_task_programs(cloud: Cloud) -> Iterator[Program]:
     for name, target in cloud.scheduled:
         definition = target.get("ecs_target", "ecs_parameters").block().get("task_definition_arn")
         for task in task_definitions(definition, cloud):
-            # An input overrides the command or the variables.
+            # Skip a target with an `input`, which may override the command or the variables.
             if not target.get("input"):
                 for container in list(containers(task))[:1]:
                     program = _ecs_program(name, task, container, cloud, is_fronted=False)
@@ -137,7 +137,7 @@ def _image_expressions(resource: Resource, all_containers: Iterable[values.Value
 
 
 def _written_expression(image: values.Value) -> ImageExpression:
-    """Return the source text of an image in a template. Each template has its own parameters."""
+    """Return an image's source text, prefixed with its file name because parameters differ between templates."""
     origin = image.part.value_origin
     code = "".join(origin.file.text[origin.start : origin.end].split())
     return ImageExpression(f"{origin.file.name} {code}", origin) if image and code else ImageExpression()

@@ -129,6 +129,7 @@ def _evaluate_get_att(argument: Any, scope: Scope, depth: int) -> Any:
 
 
 def _evaluate_sub(argument: Any, scope: Scope, depth: int) -> Any:
+    """Evaluate `Fn::Sub`, whose argument is either a text or `[text, variables]`."""
     variables: Mapping[str, Any] = {}
     if isinstance(argument, list) and argument:
         if len(argument) > 1 and isinstance(argument[1], Fields):
@@ -213,6 +214,7 @@ def _evaluate_join(argument: Any, scope: Scope, depth: int) -> Any:
 
 
 def _evaluate_select(argument: Any, scope: Scope, depth: int) -> Any:
+    """Evaluate `Fn::Select: [index, list]`. An item of an unresolved list keeps the list's resource references."""
     if not isinstance(argument, list) or len(argument) != 2:
         return UNKNOWN
     index = resolve(argument[0], scope, depth)
@@ -248,6 +250,7 @@ def _evaluate_if(argument: Any, scope: Scope, depth: int) -> Any:
 
 
 def _evaluate_find_in_map(argument: Any, scope: Scope, depth: int) -> Any:
+    """Evaluate `Fn::FindInMap: [map, key, subkey]`, with an optional fourth item that has a `DefaultValue`."""
     if not isinstance(argument, list) or len(argument) < 3:
         return UNKNOWN
     keys = [resolve(key, scope, depth) for key in argument[:3]]

@@ -85,9 +85,9 @@ def _parameters_in(document: Part | None) -> Parameters:
     """Return the parameters in a document in the format of the AWS CLI, CodePipeline or SAM, or in a plain mapping."""
     if document is None:
         return {}
-    stated = document.first("Parameters", "parameters") or document
-    parameters = {name: part for name, part in stated.items() if not part.is_mapping}
-    for item in stated.each():
+    section = document.first("Parameters", "parameters") or document
+    parameters = {name: part for name, part in section.items() if not part.is_mapping}
+    for item in section.each():
         if name := item["ParameterKey"].text():
             parameters[name] = item["ParameterValue"]
         parameters |= _parse_assignments(item, [item.text() or ""])

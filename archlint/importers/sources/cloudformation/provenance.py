@@ -72,7 +72,7 @@ def _condition_and_branches(argument: Part, template: Template) -> tuple[list[Pa
 
 
 def inputs_of(parts: Iterable[Part], template: Template) -> Iterator[Part]:
-    """Yield the scalars and function names in unresolved parts, and in all that these refer to, depth first."""
+    """Yield the literals and function names that the parts are computed from, following references depth first."""
     waiting = [(part, template) for part in parts][::-1]
     seen = set()
     while waiting:

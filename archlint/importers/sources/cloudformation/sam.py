@@ -202,15 +202,16 @@ def _draft_polled_event(event: _Event) -> None:
 
 
 def _draft_sns_event(event: _Event) -> None:
+    """Subscribe the function to an SNS topic, directly or through the queue in `SqsSubscription`."""
     topic = aws_messaging.source_of(event.component, event.properties.get("Topic"), event.cloud, event.draft)
-    queued = event.properties.get("SqsSubscription")
-    queue = event.cloud.single(queued.get("QueueArn"), "aws_sqs_queue")
+    sqs_subscription = event.properties.get("SqsSubscription")
+    queue = event.cloud.single(sqs_subscription.get("QueueArn"), "aws_sqs_queue")
     if queue is not None and queue.component is not None:
-        if (item := topics.consume(event.component, queue, queued.origin, event.cloud)) is not None:
-            state_count(item, "batch", queued.get("BatchSize"), 1)
-    elif queued and queued.flag() is not False:
+        if (item := topics.consume(event.component, queue, sqs_subscription.origin, event.cloud)) is not None:
+            state_count(item, "batch", sqs_subscription.get("BatchSize"), 1)
+    elif sqs_subscription and sqs_subscription.flag() is not False:
         message = f"ignored the queue that SAM creates in front of '{event.component.name}'"
-        event.draft.note(message, queued.origin, kind="implicit-queue", subjects=[event.component.name])
+        event.draft.note(message, sqs_subscription.origin, kind="implicit-queue", subjects=[event.component.name])
     subscriber = (queue and queue.component) or event.component
     item = topics.consume(subscriber, topic, event.origin, event.cloud) if topic is not None else None
     policy = event.properties.get("RedrivePolicy")

@@ -27,7 +27,7 @@ _PSEUDO = "AWS::"
 class Template:
     """A template, with the lookup of its names.
 
-    `chosen` are the parameters of a `Deployed` template, and `given` those that a parent template passes. `nested_as`
+    `chosen` are the parameters of a `DeployedTemplate`, and `given` those that a parent template passes. `nested_as`
     is the name under which `parent` nests it. `is_copy` is true for each further use of a nested template.
     """
 
@@ -38,7 +38,7 @@ class Template:
         self._chosen = chosen
         self.given: dict[str, Any] = {}
         self.variable_inputs: Mapping[Origin, Sequence[Part]] = {}
-        """As in `Deployed`."""
+        """As in `DeployedTemplate`."""
         self.parent: Template | None = None
         self.nested_as = ""
         self.is_copy = False
@@ -127,6 +127,7 @@ class Template:
         return None
 
     def _parameter_value(self, name: str) -> Any:
+        """Return a parameter's value from the parent stack, the deployment or its default, or `UNKNOWN`."""
         parameter = self.part["Parameters"][name]
         if name in self.given:
             return self.given[name]

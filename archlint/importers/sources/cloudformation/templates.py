@@ -96,6 +96,7 @@ def _template_at_url(location: Part, parent: Template, templates: list[Template]
     if not isinstance(text, str) or "://" not in text:
         return None
     words = text.replace(UNKNOWN.text, "-").partition("?")[0].split("/")
+    # Compare the last three path segments first, and then fewer.
     for count in (3, 2, 1):
         ending = "/".join(words[-count:])
         fitting = [

@@ -50,8 +50,8 @@ def _can_form_cluster(kind: Kind) -> bool:
 
 def _is_single_node(service: Service) -> bool:
     """Return whether a service has `discovery.type: single-node`, so Elasticsearch or OpenSearch joins no cluster."""
-    stated = service.environment.get("discovery.type")
-    return stated is not None and stated.text is not None and stated.text.known == "single-node"
+    discovery_type = service.environment.get("discovery.type")
+    return discovery_type is not None and discovery_type.text is not None and discovery_type.text.known == "single-node"
 
 
 def _slug(kind: Kind) -> str | None:
@@ -73,10 +73,10 @@ def _candidate_pairs(
     """Yield pairs of services that may be in one cluster: one has the other's address, or both share a cluster id."""
     for key in kinds:
         yield from ((key, reach.to) for reach in reaches.get(key, ()))
-    first: dict[tuple[str | None, str], str] = {}
+    first_member_by_id: dict[tuple[str | None, str], str] = {}
     for key, kind in kinds.items():
         for cluster_id in _cluster_ids(services[key]):
-            yield first.setdefault((_slug(kind), cluster_id), key), key
+            yield first_member_by_id.setdefault((_slug(kind), cluster_id), key), key
 
 
 def _cluster_ids(service: Service) -> Iterator[str]:

@@ -172,6 +172,7 @@ def _technology(address: Address) -> str | None:
 
 
 def _reaches_in_arguments(service: Service, directory: HostDirectory) -> Iterator[ServiceConnection]:
+    """Yield the services that the command line names, as `--flag=address`, `--flag address` or a bare address."""
     previous = ""
     for part, word in service.arguments:
         flag, equals, value = word.partition("=")
@@ -212,7 +213,7 @@ def is_about_telemetry(origin: Origin) -> bool:
 
 
 def _hinted_name(words: list[str]) -> str:
-    """Join the words of a variable's name without the last, and expand short forms such as `mongo`."""
+    """Return the service or technology that a variable's words suggest: `MONGO_URL` gives `mongodb`."""
     stem = "".join(words[:-1])
     return {"postgres": "postgresql", "mongo": "mongodb", "rabbit": "rabbitmq", "es": "elasticsearch"}.get(stem, stem)
 

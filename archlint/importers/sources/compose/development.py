@@ -23,8 +23,8 @@ _CONFIGURATION = re.compile(r"/(?:etc|conf|config|conf\.d|docker-entrypoint[\w.-
 
 def services_in(documents: Sequence[Part]) -> dict[str, Layers]:
     """Return the services of layered documents by name. Variables have only the defaults that are written there."""
-    stated = Layers((document["services"] for document in documents), Scope())
-    return dict(stated.items())
+    services = Layers((document["services"] for document in documents), Scope())
+    return dict(services.items())
 
 
 def is_restarted(service: Layers) -> bool:

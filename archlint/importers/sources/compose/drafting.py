@@ -78,8 +78,8 @@ class ComposeDrafter:
         self._dependency_pairs: dict[tuple[str, str], None] = {}
         folder = posixpath.dirname(sources.path_of(project.files[0])) if project.files else ""
         self._scope = project.section("name").known() or folder
-        stated = project.services()
-        self._services = {key: Service(key, spec, sources, draft) for key, spec in stated.items() if spec.parts}
+        specs = project.services()
+        self._services = {key: Service(key, spec, sources, draft) for key, spec in specs.items() if spec.parts}
         spans_hosts = any(
             network["driver"].known() == "overlay" for _, network in self._project.section("networks").items()
         )
@@ -327,6 +327,7 @@ class ComposeDrafter:
         has_several_profiles = (
             self._is_split_by_profiles and len(_known_texts(self._services[key].spec["profiles"])) > 1
         )
+        # The default of one container says nothing if another source deploys it, or several hosts may start it.
         if not (is_default and (self._is_deployed_elsewhere or has_several_profiles)):
             component.state(INSTANCES, sum(count for count, *_ in known), origin, default=is_default)
 
@@ -385,6 +386,7 @@ class ComposeDrafter:
         runs_to_completion = dependency["condition"].known() == _COMPLETED or kind.section == "jobs"
         slug = self._slug(name)
         if name not in reaches and not runs_to_completion:
+            # A name such as `REDIS_URL` only identifies the dependency if it is the only one of that technology.
             hint = hint_for(connections.hints, name, slug if connections.technologies[slug] == 1 else None)
             if hint is not None:
                 reaches[name] = ServiceConnection(name, hint, is_about_telemetry(hint))

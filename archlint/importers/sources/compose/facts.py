@@ -37,10 +37,10 @@ def instances_of(service: Service) -> tuple[int, Origin, bool] | None:
     mode = service.spec.at("deploy", "mode").known()
     if mode is not None and mode.startswith("global"):
         return None
-    for stated in (service.spec.at("deploy", "replicas"), service.spec["scale"]):
-        if stated and stated.origin is not None:
-            count = stated.integer()
-            return (count, stated.origin, True) if count is not None and count >= 0 else None
+    for replicas in (service.spec.at("deploy", "replicas"), service.spec["scale"]):
+        if replicas and replicas.origin is not None:
+            count = replicas.integer()
+            return (count, replicas.origin, True) if count is not None and count >= 0 else None
     if service.is_layer:
         return None
     return 1, service.origin.noted("Compose starts one container by default"), False
@@ -95,11 +95,11 @@ _RESTARTS = {
 def _state_restart(service: Service, component: Component) -> None:
     """Set `restart` from the service's restart policy."""
     policy = service.spec.at("deploy", "restart_policy", "condition")
-    stated = policy if policy else service.spec["restart"]
-    if stated and stated.origin is not None:
-        policy_name = _RESTARTS.get((stated.known() or "").partition(":")[0].strip().lower())
+    restart = policy if policy else service.spec["restart"]
+    if restart and restart.origin is not None:
+        policy_name = _RESTARTS.get((restart.known() or "").partition(":")[0].strip().lower())
         if policy_name is not None:
-            component.state("restart", policy_name, stated.origin)
+            component.state("restart", policy_name, restart.origin)
 
 
 def state_absences(service: Service, component: Component, *, in_swarm: bool) -> None:
@@ -157,7 +157,7 @@ def _persistent_mounts(service: Service) -> list[Part]:
 
 
 def _unmounted_data_folder(service: Service, targets: list[str | None]) -> str | None:
-    """Return the data folder of an official image if no named volume holds it and nothing can have moved it.
+    """Return an official image's default data folder if it is certainly in use and on no named volume, or None.
 
     An anonymous volume keeps nothing: after `docker compose down` the next container gets a new one. These images
     declare such a volume, which also hides a mount of a parent folder.
@@ -211,10 +211,10 @@ def _state_duration(stated: Layers, statement: Statement, field: str) -> None:
 
 def _state_memory(spec: Layers, statement: Statement) -> None:
     """Set the memory limit from `deploy.resources` or `mem_limit`."""
-    for stated in (spec.at("deploy", "resources", "limits", "memory"), spec["mem_limit"]):
-        size = bytes_of(stated.known() or "")
-        if size and stated.origin is not None:
-            statement.state("memory.limit", quantities.size(size), stated.origin)
+    for limit in (spec.at("deploy", "resources", "limits", "memory"), spec["mem_limit"]):
+        size = bytes_of(limit.known() or "")
+        if size and limit.origin is not None:
+            statement.state("memory.limit", quantities.size(size), limit.origin)
             return
 
 

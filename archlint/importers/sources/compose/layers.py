@@ -87,8 +87,8 @@ class Layers:
     @property
     def last(self) -> Part | None:
         """Return the value of the highest layer that has one, or None. Use it for values that are not merged."""
-        stated = [part for part in self.parts if part.value is not None]
-        return stated[-1] if stated else None
+        with_value = [part for part in self.parts if part.value is not None]
+        return with_value[-1] if with_value else None
 
     @property
     def origin(self) -> Origin | None:

@@ -29,16 +29,16 @@ def starting_services(
 
     If none would start, each profile is a way to run the system, so all start that are not switched off.
     """
-    first = [key for key, names in profiles.items() if not names or "*" in active or not active.isdisjoint(names)]
-    if not first:
-        first = [
+    enabled = [key for key, names in profiles.items() if not names or "*" in active or not active.isdisjoint(names)]
+    if not enabled:
+        enabled = [
             key for key, names in profiles.items() if any(_DISABLING_WORDS.isdisjoint(words_of(name)) for name in names)
         ]
-    waiting = list(first)
-    starting = dict.fromkeys(first)
+    waiting = list(enabled)
+    starting = dict.fromkeys(enabled)
     while waiting:
-        for name, stated in services[waiting.pop()].dependencies.items():
-            if name in profiles and name not in starting and stated["required"].flag() is not False:
+        for name, dependency in services[waiting.pop()].dependencies.items():
+            if name in profiles and name not in starting and dependency["required"].flag() is not False:
                 starting[name] = None
                 waiting.append(name)
     return starting

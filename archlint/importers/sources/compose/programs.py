@@ -41,7 +41,7 @@ def program_of(service: Service, name: str, configs: Layers, resolve: Callable[[
 
 
 def _image_expression(service: Service) -> ImageExpression:
-    """Return the variables without a value in the service's image. Projects in other folders have their own."""
+    """Identify an unknown image by its unset variables, and by its folder because each project has its own."""
     if service.image is None or not service.image.missing:
         return ImageExpression()
     return ImageExpression(" ".join((posixpath.dirname(service.origin.file.name), *service.image.missing)))
@@ -57,7 +57,7 @@ def _ports(service: Service) -> Iterator[int]:
 
 
 def _program_text(text: Text | None) -> str:
-    """Return a Compose text with the marker for unknown parts that programs use; only that marker for None."""
+    """Convert a Compose text to a string in which `UNKNOWN_TEXT` marks the unknown parts. None is wholly unknown."""
     return UNKNOWN_TEXT if text is None else text.value.replace(UNKNOWN, UNKNOWN_TEXT)
 
 

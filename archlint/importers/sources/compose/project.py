@@ -56,8 +56,8 @@ def included_by(file: SourceFile) -> Iterator[str]:
     """
     for document in file.documents:
         for item in document["include"].each():
-            stated = item["path"] if item.is_mapping else item
-            yield from (with_slashes(text) for part in (stated, *stated.each()) if (text := part.text()))
+            paths = item["path"] if item.is_mapping else item
+            yield from (with_slashes(text) for part in (paths, *paths.each()) if (text := part.text()))
 
 
 def used_by(file: SourceFile) -> Iterator[str]:
@@ -226,8 +226,10 @@ class Project:
         self, item: Part, included: SourceFile, file: SourceFile, variables: Mapping[str, str]
     ) -> tuple[str, Mapping[str, str]]:
         """Return the project folder and the variables for an included file."""
-        stated = self.scope.known(item["project_directory"])
-        folder = os.path.join(_folder(file), with_slashes(stated)) if stated else _folder(included)
+        project_directory = self.scope.known(item["project_directory"])
+        folder = (
+            os.path.join(_folder(file), with_slashes(project_directory)) if project_directory else _folder(included)
+        )
         include_variables: dict[str, str] = {}
         env_files = [item["env_file"], *item["env_file"].each()]
         for part in env_files:

@@ -188,6 +188,7 @@ def _technology_by_health_check(service: Service) -> tuple[KnownTechnology, Orig
 
 def _technology_by_name(service: Service) -> tuple[KnownTechnology, Origin] | None:
     """Return the store or broker technology that the service is named after, unless its image contradicts that."""
+    # Drop a trailing number, as in `redis-1`.
     name = re.sub(r"(?:[-_.]|(?<!\d))\d+$", "", service.key.lower())
     technology = of_slug(name)
     if technology is None or technology.section not in HOLDS_DATA or is_namesake(name, service.container_ports()):
@@ -195,6 +196,7 @@ def _technology_by_name(service: Service) -> tuple[KnownTechnology, Origin] | No
     _, image = service.program
     if image and UNKNOWN not in service.image_text:
         words = set(re.split(r"[-_.]", image))
+        # The image must start like the service's name, and not be a companion such as `redis-exporter`.
         if not image.startswith(service.tokens[0][:5]) or words & _COMPANION_WORDS:
             return None
     return _technology_with_origin(technology.slug, service.origin.noted("inferred from its name"))

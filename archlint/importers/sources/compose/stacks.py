@@ -233,6 +233,7 @@ class Projects:
         undefined = self._undefined_services([path])
         folder = posixpath.dirname(path)
         bases = [other for other in self._bases if other != path and _is_above(other, folder)]
+        # Try the nearest folder first, and within it the files that are named as a base.
         bases.sort(key=lambda other: (-other.count("/"), _BASE_WORDS.isdisjoint(distinctive_words(other))))
         for base in bases:
             # A file that is named as a base, or has an override next to it, is meant to be shared by all environments.
@@ -295,10 +296,10 @@ class Projects:
 
     def _env_files(self, layers: Sequence[str]) -> list[SourceFile]:
         """Return the env files of a project: `.env`, unless it is for another environment, then the wanted one's."""
-        first = posixpath.dirname(layers[0])
-        last = posixpath.dirname(layers[-1])
-        environment_file = self._env_file_in(last) or self._env_file_in(first)
-        dotenv = first_existing(self._repository, first, (".env",))
+        base_folder = posixpath.dirname(layers[0])
+        top_folder = posixpath.dirname(layers[-1])
+        environment_file = self._env_file_in(top_folder) or self._env_file_in(base_folder)
+        dotenv = first_existing(self._repository, base_folder, (".env",))
         paths = []
         if dotenv and not self._is_for_other_environment(dotenv):
             paths.append(dotenv)

@@ -64,6 +64,7 @@ class UnreadInputs:
         return frozenset(lines)
 
     def _new_documents(self, reference: Part) -> Iterator[Part]:
+        """Yield the Compose documents that a reference may name, unless they were visited or the project reads them."""
         for repository, path in self._files_at(_paths_in(reference)):
             if path in self._visited or not path.endswith((".yaml", ".yml")) or posixpath.basename(path) in OVERRIDES:
                 continue

@@ -36,13 +36,13 @@ class Traces:
 
     def _names_without_namespace(self) -> dict[str, str]:
         """Return each service's name without its Istio namespace, where that short name is unique."""
-        services: dict[str, str | None] = {}
+        short_names: dict[str, str | None] = {}
         for span in self.spans:
             namespace = span.tags.get("istio.namespace")
-            is_long = namespace is not None and span.service.endswith(f".{namespace}")
-            services[span.service] = as_name(span.service.removesuffix(f".{namespace}")) if is_long else None
-        names = Counter(short or as_name(service) for service, short in services.items())
-        return {service: short for service, short in services.items() if short and names[short] == 1}
+            has_namespace = namespace is not None and span.service.endswith(f".{namespace}")
+            short_names[span.service] = as_name(span.service.removesuffix(f".{namespace}")) if has_namespace else None
+        name_counts = Counter(short or as_name(service) for service, short in short_names.items())
+        return {service: short for service, short in short_names.items() if short and name_counts[short] == 1}
 
     def parent(self, span: Span) -> Span | None:
         """Return the span that caused this one, or None. If client and server share an id, return the client's."""

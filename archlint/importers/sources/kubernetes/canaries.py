@@ -20,16 +20,21 @@ _REDUNDANT = 2
 
 
 def with_canary_weights(ingresses: Mapping[Object, list[Entry]], objects: Objects) -> dict[Object, list[Entry]]:
-    """Return the entries of each Ingress that requests depend on."""
+    """Return each Ingress's backends after applying canary weights.
+
+    A canary with all traffic replaces the main backend. One that requests don't depend on is removed.
+    """
     pods = _Pods(objects)
     result = {item: list(entries) for item, entries in ingresses.items()}
-    mains = {_rule_of(entry): (item, entry) for item in ingresses if not is_canary(item) for entry in ingresses[item]}
+    main_by_rule = {
+        _rule_of(entry): (item, entry) for item in ingresses if not is_canary(item) for entry in ingresses[item]
+    }
     for item in filter(is_canary, ingresses):
         share = _share_of(item)
         for canary in ingresses[item]:
-            if share is None or _rule_of(canary) not in mains:
+            if share is None or _rule_of(canary) not in main_by_rule:
                 continue
-            ingress, main = mains.pop(_rule_of(canary))  # a rule has at most one canary
+            ingress, main = main_by_rule.pop(_rule_of(canary))  # a rule has at most one canary
             if share >= 1 and pods.redundancy(canary):
                 position = result[ingress].index(main)
                 result[ingress][position : position + 1] = _after_switch(ingress, main, canary, pods)

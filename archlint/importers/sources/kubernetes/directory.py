@@ -227,7 +227,7 @@ def _single_pod(service: Object, pods: Labelled[Workload]) -> SinglePod | None:
 
 
 def _register_if_uncertain(service: Object, directory: Directory, pods: Labelled[Workload]) -> bool:
-    """Return whether a Service may select pods through unknown labels; if so, register the workload of its name."""
+    """Return whether unknown labels may make a Service select pods. Route it to such a workload if the names match."""
     selector = service.spec["selector"]
     possible = [
         pod
@@ -308,6 +308,7 @@ def _differ_by_a_typo(selector: Labels, labels: Labels) -> bool:
         return False
     expected, actual = wrong[0]
     if actual is None:
+        # The key is missing, so check whether its value appears under another key.
         return expected in labels.values()
     from difflib import SequenceMatcher
 

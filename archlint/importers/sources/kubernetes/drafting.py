@@ -159,7 +159,7 @@ def _without_toolboxes(workloads: list[Workload], draft: Draft) -> list[Workload
 
 
 def _group_versions(workloads: Sequence[Workload]) -> list[list[Workload]]:
-    """Return the workloads of each component, its first version first, and set the name that it asks for."""
+    """Group the workloads by component, with the representative first, and set that one's preferred name."""
     versions = {workload: [workload] for workload in workloads if workload.follows is None}
     for workload in workloads:
         if workload.follows is not None:
@@ -219,6 +219,7 @@ def _ineffective_settings(
         yield from unrequested(
             workload, (share for share in scaler.shares if defaults.get("requests", share[0]) is None)
         )
+    # Placement rules only matter if there can be several pods.
     if bounds is not None and bounds.most not in (0, 1):
         yield from strays.placement(workload)
 

@@ -219,8 +219,9 @@ def _state_selected(service: Object, workload: Workload) -> None:
 
 def _listens_without_readiness(workload: Workload) -> bool:
     """Return whether a workload may listen on a port and is known to have no readiness probe."""
-    has_probe = workload.at.holds("health_check", "readiness") or workload.at.stated("health_check") is None
-    return not has_probe and workload.may_listen  # some charts give a Service to each worker
+    # An unset `health_check` means that the probes are unknown.
+    may_have_probe = workload.at.holds("health_check", "readiness") or workload.at.stated("health_check") is None
+    return not may_have_probe and workload.may_listen  # some charts give a Service to each worker
 
 
 def _separate_alb(item: Object, objects: Objects, draft: Draft) -> Component | None:
@@ -370,21 +371,21 @@ def _state_rule(call: Statement, rule: Part) -> None:
     """Set the timeouts and retries of a Gateway API rule on the call."""
     timeouts = rule["timeouts"]
     retry = rule["retry"]
-    total, per_try = (seconds_of(timeouts[name].text() or "") for name in ("request", "backendRequest"))
-    if total:
-        call.state("timeout", duration(total), timeouts["request"].origin)
-    elif total == 0 and not per_try and is_certain(timeouts):  # a zero duration disables the timeout
+    total_timeout, attempt_timeout = (seconds_of(timeouts[name].text() or "") for name in ("request", "backendRequest"))
+    if total_timeout:
+        call.state("timeout", duration(total_timeout), timeouts["request"].origin)
+    elif total_timeout == 0 and not attempt_timeout and is_certain(timeouts):  # a zero duration disables the timeout
         call.state("timeout", "none", timeouts["request"].origin)
     # `attempts` of the Gateway API counts only the retries.
     attempts = retry["attempts"].integer()
     if attempts is not None and attempts >= 0:
         call.state("retries.attempts", attempts + 1, retry["attempts"].origin.noted("including the first attempt"))
-    if per_try and (total or attempts):
-        call.state("retries.per_try_timeout", duration(per_try), timeouts["backendRequest"].origin)
+    if attempt_timeout and (total_timeout or attempts):
+        call.state("retries.per_try_timeout", duration(attempt_timeout), timeouts["backendRequest"].origin)
     elif not (is_certain(timeouts) and is_certain(retry)):
         return
-    elif total and attempts:
+    elif total_timeout and attempts:
         origin = timeouts["request"].origin.noted("covers all attempts")
-        call.state("retries.per_try_timeout", duration(total), origin)
-    elif per_try:
-        call.state("timeout", duration(per_try), timeouts["backendRequest"].origin)
+        call.state("retries.per_try_timeout", duration(total_timeout), origin)
+    elif attempt_timeout:
+        call.state("timeout", duration(attempt_timeout), timeouts["backendRequest"].origin)

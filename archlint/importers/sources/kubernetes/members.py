@@ -58,7 +58,7 @@ def state_standalone(versions: Sequence[Workload], objects: Objects) -> None:
 
 
 def state_unreplicated(versions: Sequence[Workload], program: Program, objects: Objects) -> None:
-    """Record that the pods of a store do not replicate, unless another container or workload may see to that."""
+    """Record that a datastore's pods don't replicate, unless another container or workload may set up replication."""
     first, *others = versions
     if others or not first.is_store or first.is_partial or not first.shows_all_containers:
         return
@@ -70,7 +70,7 @@ def state_unreplicated(versions: Sequence[Workload], program: Program, objects: 
         for container in containers
         if container is not first.main and not collects_telemetry("", container["image"].text() or "")
     ]
-    if all(helper["command"] for helper in helpers):  # else its image decides what it does
+    if all(helper["command"] for helper in helpers):  # without a command, it is unknown what a helper does
         programs = [program_of_helper(helper, first, objects) for helper in helpers]
         state_lone_copies(first.at, program, programs)
 
@@ -100,15 +100,17 @@ def state_chart_replication(workload: Workload) -> None:
 
 def state_voters(workloads: Sequence[Workload], objects: Objects) -> None:
     """Set the voters of a search cluster's data nodes to the number of masters, whose majority they depend on."""
-    search = [
+    search_nodes = [
         workload
         for workload in workloads
         if workload.runs and workload.runs.technology.slug in _SEARCH and workload.follows is None
     ]
-    followers = [workload for workload in search if not _is_master_eligible(workload, objects)]
+    followers = [workload for workload in search_nodes if not _is_master_eligible(workload, objects)]
     for follower in followers:
         masters = [
-            workload for workload in search if workload.namespace == follower.namespace and workload not in followers
+            workload
+            for workload in search_nodes
+            if workload.namespace == follower.namespace and workload not in followers
         ]
         if len(masters) == 1 and isinstance(voters := masters[0].at.stated(INSTANCES), int):
             follower.at.state("replication.voters", voters or None, masters[0].origin.noted("its masters"))

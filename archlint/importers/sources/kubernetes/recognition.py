@@ -135,7 +135,7 @@ def _technology_by_data_folder(main: Part) -> ContainerTechnology | None:
 
 
 def _mounted_data_folders(main: Part) -> list[tuple[str, Part]]:
-    """Return each mount path that is a server's data folder, after that server's technology."""
+    """Return (technology, mount path) for each mount at or below a known data folder, such as `/var/lib/mysql`."""
     paths = [mount["mountPath"] for mount in main["volumeMounts"].each()]
     return [
         (slug, path)

@@ -245,6 +245,7 @@ def _scalers(objects: Objects) -> Iterator[tuple[Object, Scaler]]:
         spec = item.spec
         minimum = spec["minReplicaCount"]
         maximum = spec["maxReplicaCount"]
+        # KEDA's defaults are 0 and 100 replicas.
         bounds = _count(minimum, 0), _count(maximum, 100)
         yield item, Scaler(*bounds, item.origin, *_bound_origins(item, minimum, maximum), tuple(_triggers(spec)))
 
@@ -274,16 +275,17 @@ def _knative_scaler(workload: Workload) -> Scaler | None:
     if workload.kind != KNATIVE:
         return None
     annotations = workload.template["metadata"]["annotations"]
-    least, most = (
+    min_scale, max_scale = (
         annotations.first(f"autoscaling.knative.dev/{word}-scale", f"autoscaling.knative.dev/{word}Scale")
         for word in ("min", "max")
     )
-    greatest = most.integer() or None
-    declared_bound = least or most
+    # A maximum of 0 means unlimited.
+    max_replicas = max_scale.integer() or None
+    declared_bound = min_scale or max_scale
     origin = declared_bound.origin if declared_bound else workload.origin.noted("Knative scales it to zero")
     concurrency = workload.pod["containerConcurrency"]
     metrics = (Metric("concurrency", None, concurrency.origin),) if concurrency.integer() else ()
-    return Scaler(_count(least, 0), greatest, origin, origin, most.origin.also_at(origin), metrics)
+    return Scaler(_count(min_scale, 0), max_replicas, origin, origin, max_scale.origin.also_at(origin), metrics)
 
 
 def _metrics(spec: Part) -> Iterator[Metric]:
@@ -388,7 +390,7 @@ def _has_no_budget(workload: Workload) -> bool:
 
 
 def _state_stray(stray: tuple[Workload, NoEffect] | None) -> bool:
-    """Mark a safeguard as without effect on the workload that it is meant for. Return whether there is one."""
+    """Report a mistargeted autoscaler or budget on the workload it was meant for. Return False if `stray` is None."""
     if stray is None:
         return False
     workload, verdict = stray

@@ -22,22 +22,24 @@ _QUEUE_NAME_KEYS = {"kafka": "topic", "apache-kafka": "topic", "rabbitmq": "queu
 
 def state_consumers(objects: Objects, workloads: Sequence[Workload], directory: Directory, draft: Draft) -> None:
     """Add a consumer for each KEDA queue trigger whose broker is in the files, and a note for the others."""
-    scaled = {(workload.namespace, workload.item.plain_kind, workload.item.name): workload for workload in workloads}
+    workloads_by_key = {
+        (workload.namespace, workload.item.plain_kind, workload.item.name): workload for workload in workloads
+    }
     for scaled_object in objects.of(SCALED_OBJECT):
         target = scaled_object.spec["scaleTargetRef"]
         key = scaled_object.namespace, target["kind"].text() or "Deployment", target["name"].text() or ""
-        workload = scaled.get(key)
+        workload = workloads_by_key.get(key)
         if workload is None or workload.section != "services":
             continue
         for trigger in scaled_object.spec["triggers"].each():
             metadata = trigger["metadata"]
             queue = metadata[_QUEUE_NAME_KEYS.get(trigger["type"].text() or "", "")]
             name = as_name(queue.text() or "")
-            hosts = (
+            broker_names = (
                 directory.component(host, scaled_object.namespace)
                 for host in _broker_hosts(metadata, workload, objects)
             )
-            broker = draft.find(next((host for host in hosts if host is not None), ""))
+            broker = draft.find(next((host for host in broker_names if host is not None), ""))
             group = metadata["consumerGroup"]
             declared = [link for link in links_from(workload.at, "consumes", draft) if link.topic == name]
             if name and broker is not None and broker.section == "brokers":

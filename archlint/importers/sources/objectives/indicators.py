@@ -160,6 +160,7 @@ def _compares_with_limit(queries: str) -> bool:
 
 
 def _selects_only_successes(queries: str) -> bool:
+    """Return whether the queries filter by status, and every such filter selects successes, as in `code=~"2.."`."""
     outcomes = [(operator, text[1:-1]) for operator, text in _OUTCOME.findall(queries)]
     return bool(outcomes) and all(
         operator[0] == "=" and all(map(_SUCCESS.fullmatch, text.strip("()").split("|"))) for operator, text in outcomes

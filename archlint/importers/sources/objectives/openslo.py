@@ -58,13 +58,13 @@ def _draft_slo(part: Part, indicators: Mapping[str, Part], draft: Draft) -> None
     flow = flow_of(draft, spec.first("service", "serviceRef").text() or "", name.text() or "", name.origin)
     if flow is None:
         return
-    is_stated = False
+    has_imported_goal = False
     for goal in spec["objectives"].each():
         target = goal.first("target", "targetPercent")
         share = percent_as_share(target) if target.name == "targetPercent" else target.number()
         holder = goal if goal.first(*_INLINE, *_REFERENCES) else spec
-        is_stated |= state_goal(draft, flow, target, share, _classify_indicator(part, goal, holder, indicators))
-    if is_stated:
+        has_imported_goal |= state_goal(draft, flow, target, share, _classify_indicator(part, goal, holder, indicators))
+    if has_imported_goal:
         _state_time_window(draft, flow, spec)
 
 

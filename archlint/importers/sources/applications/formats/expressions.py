@@ -132,6 +132,7 @@ def parse(text: str, mode: str = "exec") -> Any:
 
 def arithmetic(text: str) -> str:
     """Return the result of a shell's `$((...))` expression as a text, or `UNKNOWN_TEXT`."""
+    # Rewrite it as Python. The core marker becomes `*cpu_count()`, so remove the `*` where no factor precedes it.
     tree = parse(text.replace(CORES, "*cpu_count()").replace("/", "//").lstrip(" *").replace("* *", "*"), "eval")
     return Evaluator(Environment(), None).of(tree.body).text if tree else UNKNOWN_TEXT
 
@@ -206,7 +207,6 @@ class Evaluator:
         return Evaluated(node.value)
 
     def _name(self, node: ast.Name) -> Evaluated:
-        """Evaluate a plain name."""
         return self.named(node.id)
 
     def _attribute(self, node: ast.Attribute) -> Evaluated:
@@ -306,6 +306,7 @@ class Evaluator:
         scaled = next((value for value in values if isinstance(value, Cores | Seconds)), None)
         numbers = [value for value in values if isinstance(value, int | float) and abs(value) < _MAX_NUMBER]
         if isinstance(scaled, Cores) and numbers and sign in (ast.Mult, ast.Add, ast.Sub):
+            # An added constant is ignored, so `2 * cores + 1` counts as 2 per core.
             return Evaluated(Cores(scaled.factor * (numbers[0] if sign is ast.Mult else 1)), origin)
         if isinstance(scaled, Seconds) and numbers and sign is ast.Mult:
             return Evaluated(Seconds(scaled.amount * numbers[0]), origin)
@@ -320,12 +321,14 @@ class Evaluator:
         name = dotted.rpartition(".")[2]
         if arguments is None:
             return Evaluated()
+        # Positional arguments are keyed by their index.
         first = arguments.get("0", Evaluated())
         if dotted.startswith("dj_database_url.") or dotted in ("env.db", "env.db_url"):
             return self._database(dotted, arguments, node)
         if isinstance(first.value, str) and (
             _GETS_VARIABLE.fullmatch(dotted) or (first.value.isupper() and _HELPER.fullmatch(dotted))
         ):
+            # `os.getenv` returns None for an unset variable. What other getters do is unknown.
             absent = Evaluated(None if dotted.startswith("os.") else UNKNOWN_TEXT)
             variable = self._variable(first.value, arguments.get("default") or arguments.get("1") or absent, node)
             if name in _NUMBER_FUNCTIONS or name.lower().endswith("int"):
@@ -372,6 +375,7 @@ class Evaluator:
     def _database(self, dotted: str, arguments: dict[str, Evaluated], node: ast.Call) -> Evaluated:
         """Return the Django database settings that a helper such as `dj_database_url` makes from an address."""
         address = arguments.get("0", Evaluated("DATABASE_URL"))
+        # `parse` takes the URL itself, while the other helpers take a variable name.
         if not dotted.endswith("parse"):
             address = self._variable(arguments.get("env", address).text, Evaluated(UNKNOWN_TEXT), node)
         return Evaluated(
@@ -383,11 +387,12 @@ class Evaluator:
         origin = self.place(node)
         if origin is None or UNKNOWN_TEXT in name:
             return Evaluated()
-        stated = self.environment.get(name, origin)
-        if stated is None:
+        variable = self.environment.get(name, origin)
+        if variable is None:
             return Evaluated(default.value, self.environment.without(name, origin))
+        # `get` also returns a placeholder for a variable that an unread file may set.
         is_hidden = name not in self.environment.variables
-        return Evaluated() if is_hidden else Evaluated(stated.text, stated.origin)
+        return Evaluated() if is_hidden else Evaluated(variable.text, variable.origin)
 
 
 def _first_origin(parts: list[Evaluated]) -> Origin | None:

@@ -22,8 +22,9 @@ def method_configs(text: Text) -> Iterator[tuple[int, list[str], dict[str, Value
         while start >= 0:
             entry_end = expression_end(code, start + 1, "")
             pairs = list(_PAIR.finditer(code, start, entry_end))
-            stated = {pair[1]: Value(re.sub(r"[^\w.]+", " ", pair[2]), text.origin(*pair.span(1))) for pair in pairs}
+            settings = {pair[1]: Value(re.sub(r"[^\w.]+", " ", pair[2]), text.origin(*pair.span(1))) for pair in pairs}
+            # Here `maxAttempts` counts hedged requests, not retries.
             if "hedgingPolicy" in code[start:entry_end]:
-                stated.pop("maxAttempts", None)
-            yield start, [pair[2] for pair in pairs if pair[1] == "service"], stated
+                settings.pop("maxAttempts", None)
+            yield start, [pair[2] for pair in pairs if pair[1] == "service"], settings
             start = code.find("{", entry_end, end)

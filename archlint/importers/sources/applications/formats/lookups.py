@@ -87,5 +87,5 @@ def rails_environment(use: LibraryUse) -> str:
     """Return the Rails environment that the deployment names, or else `production`."""
     variables = use.application.environment.variables
     flag = flag_value(use.application.words, ("-e", "--environment"))
-    stated = (flag, variables.get("RAILS_ENV"), variables.get("RACK_ENV"))
-    return next((value.text for value in stated if value is not None and value.is_known), "production")
+    candidates = (flag, variables.get("RAILS_ENV"), variables.get("RACK_ENV"))
+    return next((value.text for value in candidates if value is not None and value.is_known), "production")

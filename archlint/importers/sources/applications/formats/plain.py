@@ -80,8 +80,9 @@ def visible_address(use: LibraryUse) -> Lookup:
     """Return a lookup of settings in the options of the connection string. It never reads a password."""
     address = use.address
     text = address.text if address else ""
+    # Options are separated by `&` in a URL, by `;` in .NET, and by spaces in libpq's format.
     pairs = (part.partition("=") for part in _OPTIONS.split(text if ";" in text else text.replace(" ", "&")))
-    options = {_normalise_key(key): stated.strip() for key, _, stated in pairs}
+    options = {_normalise_key(key): option_value.strip() for key, _, option_value in pairs}
 
     def look_up(setting: Setting) -> Value | None:
         values = [options[key] for key in map(_normalise_key, setting.keys) if key in options]

@@ -89,11 +89,13 @@ class Properties:
         """Return the active profiles, or None if the files do not show them."""
         code = self._application.code
         default_profile = "prod" if code and code.package(("quarkus-*",)) else "default"
-        stated = (
+        configured = (
             self.get("spring.profiles.active") or self.get("quarkus.profile") or self.get("spring.profiles.default")
         )
-        is_given_elsewhere = stated is None and self._application.environment.hidden == "file"
-        active = self.texts("spring.profiles.include") + (stated.text.split(",") if stated else [default_profile])
+        is_given_elsewhere = configured is None and self._application.environment.hidden == "file"
+        active = self.texts("spring.profiles.include") + (
+            configured.text.split(",") if configured else [default_profile]
+        )
         active = [
             profile.strip() for name in active for profile in (name, *self.texts(f"spring.profiles.group.{name}"))
         ]
@@ -120,6 +122,7 @@ class Properties:
         """Return the value of a property with its placeholders filled in, or None. A list is joined with commas."""
         spelling = _normalise_key(key)
         for index, layer in enumerate(self._layers):
+            # An unread source may override the files, so only arguments and variables are reliable.
             if index == self._first_file_layer and self.is_open:
                 break
             if spelling in layer:
@@ -136,6 +139,7 @@ class Properties:
         return list({key: None for layer in self._layers[self._first_file_layer :] for key, _ in layer.values()})
 
     def _fill_placeholders(self, value: Value, depth: int) -> Value:
+        """Resolve the `${name:default}` placeholders in a value. `depth` limits references between properties."""
         origins = [value.origin]
         environment = self._application.environment
 
@@ -172,8 +176,8 @@ def appsettings_of(application: Application) -> dict[str, Value]:
     environment = application.environment
     if code is None or code.language != "dotnet" or environment.hidden != "nothing":
         return {}
-    stated = environment.variables.get("ASPNETCORE_ENVIRONMENT")
-    names = ("appsettings.json", f"appsettings.{stated.text if stated else 'Production'}.json")
+    environment_name = environment.variables.get("ASPNETCORE_ENVIRONMENT")
+    names = ("appsettings.json", f"appsettings.{environment_name.text if environment_name else 'Production'}.json")
     merged: Layer = {}
     for name in names:
         if text := code.files.at(code.folder, name):
@@ -243,6 +247,7 @@ def _profile_priority(profile: str, active: list[str] | None) -> int:
     if active is None:
         return 1
     ranks = [-1]
+    # An expression such as `prod & !eu | staging` applies if all the terms of one alternative hold.
     for choice in profile.replace("|", ",").split(","):
         names = [name.strip(" ()") for name in choice.split("&")]
         if all((name.lstrip("!") in active) != name.startswith("!") for name in names):
@@ -308,6 +313,6 @@ def flattened(document: Part, text: Text) -> dict[str, Value]:
         waiting += ((f"{key}.{name}".lstrip("."), inner) for name, inner in part.items() if len(key) < 300)
         waiting += ((f"{key}[{index}]", item) for index, item in enumerate(items) if len(key) < 300)
         if not part.is_mapping:
-            stated = ",".join(Value.of(item).text for item in items or [part])
-            pairs[key] = Value(stated, text.origin(part.origin.start, part.origin.end))
+            joined = ",".join(Value.of(item).text for item in items or [part])
+            pairs[key] = Value(joined, text.origin(part.origin.start, part.origin.end))
     return pairs

@@ -34,8 +34,9 @@ def _fill_variables(text: str, use: LibraryUse) -> str:
     """Return the text with the application's environment variables filled in, and without outer quotes."""
 
     def variable_value(match: re.Match[str]) -> str:
-        stated = use.application.variable(match[1] or match[2] or match[4])
-        return stated.text if stated else match[3] or UNKNOWN_TEXT
+        # The groups are the names in `${NAME}` (1), `{$NAME:default}` (2, with the default in 3) and `$NAME` (4).
+        variable = use.application.variable(match[1] or match[2] or match[4])
+        return variable.text if variable else match[3] or UNKNOWN_TEXT
 
     return _VARIABLE.sub(variable_value, text).strip("\"'")
 
@@ -44,6 +45,7 @@ def _parse_directives(text: Text, use: LibraryUse, terminator: str) -> list[_Dir
     """Parse a file into a tree of directives. `terminator` ends a directive that has no block."""
     open_blocks: list[list[_Directive]] = [[]]
     words: list[re.Match[str]] = []
+    # An extra terminator at the end completes the last directive.
     for token in (*_TOKEN.finditer(text.text), *_TOKEN.finditer(terminator)):
         if token[0] not in (terminator, "{", "}"):
             if not token[0].startswith(("#", ";", "\n")):
@@ -131,6 +133,7 @@ def _routes_in_block(
             servers = [entry.value for entry in upstream if entry.name == "server"] or [
                 Value(name, directive.value.origin)
             ]
+            # By default, nginx may try every server of the upstream.
             default_attempts = {"proxy_next_upstream_tries": Value(str(len(servers)), servers[0].origin)}
             yield from ((server, default_attempts | settings | upstream_settings) for server in servers)
 
@@ -151,6 +154,7 @@ def haproxy(use: LibraryUse) -> Iterator[Route]:
             elif words[0] in ("backend", "listen", "frontend", "global", "resolvers", "peers"):
                 section = dict(defaults)
             elif words[0] in ("server", "server-template") and len(words) > 2:
+                # The syntax is `server NAME ADDRESS` or `server-template PREFIX COUNT ADDRESS`.
                 address = words[3 if words[0] == "server-template" and len(words) > 3 else 2]
                 servers.append((words, Value(address, origin), section))
             elif "disable-l7-retry" in words:

@@ -170,6 +170,7 @@ class Module(Evaluator):
 
     def _call(self, node: ast.Call) -> Evaluated:
         """Evaluate a call, including the creation of a settings object or of a plain `requests.Session`."""
+        # A session that isn't customised behaves like the `requests` module itself.
         if self.called(node) == "requests.Session" and not _CHANGES_A_SESSION.search(self.text.code):
             return Evaluated(Name("requests"))
         settings = None if node.args or node.keywords else self._as_settings(node.func)
@@ -192,6 +193,7 @@ class Module(Evaluator):
     def _evaluate_settings_class(self, node: ast.ClassDef) -> Evaluated:
         """Evaluate the fields of a settings class. Variables override the defaults of pydantic's `BaseSettings`."""
         bases = [self._as_settings(base) for base in node.bases]
+        # Run the class body in a copy of the scope. The names that it binds are its fields.
         outer_names = self.names
         self.names = dict(self.names)
         self.run(node.body, is_certain=True)
@@ -223,6 +225,7 @@ class Module(Evaluator):
     def _pydantic_field(self, variable: str, default: Evaluated, node: ast.AST) -> Evaluated:
         """Return the value of a `BaseSettings` field: its environment variable, or else its default."""
         evaluated = self._variable(variable, default, node)
+        # Point at the field's default rather than at its class.
         if variable not in self.environment.variables and default.origin is not None:
             return Evaluated(evaluated.value, self.environment.without(variable, default.origin))
         return (
@@ -310,11 +313,11 @@ class Module(Evaluator):
             if isinstance(owner, dict) and arguments and arguments.keys() == {"0", "1"}:
                 owner.setdefault(arguments["0"].text, arguments["1"] if is_certain else Evaluated())
             return
-        first = (arguments or {}).pop("0", Evaluated({})).value
-        if arguments is None or not isinstance(first, dict):
+        new_entries = (arguments or {}).pop("0", Evaluated({})).value
+        if arguments is None or not isinstance(new_entries, dict):
             self._record_assignment(call.func.value, Evaluated())
             return
-        for key, evaluated in (arguments | first).items():
+        for key, evaluated in (arguments | new_entries).items():
             (owner if isinstance(owner, dict) else self.attributes)[key] = evaluated if is_certain else Evaluated()
 
     def calls(self, names: tuple[str, ...]) -> Iterator[tuple[ast.Call, Mapping[str, Evaluated] | None]]:
@@ -394,7 +397,7 @@ class Module(Evaluator):
         return getattr(node, "id", "")
 
     def _enter_function(self, function: Function) -> None:
-        """Add a function's local names to the scope. Only those that one of its statements assigns once are known."""
+        """Add a function's local names to the scope. Parameters and reassigned variables are unknown."""
         inner = list(ast.walk(function))
         self.names |= {node.arg: Evaluated() for node in inner if isinstance(node, ast.arg)}
         stored = [node.id for node in inner if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)]

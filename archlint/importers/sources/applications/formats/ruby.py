@@ -27,9 +27,9 @@ _BLOCK = re.compile(r"<%-?\s{0,4}(?:(if|unless|case)|end)\b")
 
 def _evaluator(use: LibraryUse) -> Evaluator:
     """Return an evaluator for the application's environment, with `RAILS_ENV` set."""
-    stated = use.application.environment
-    variables = {**stated.variables, "RAILS_ENV": Value(rails_environment(use), use.origin)}
-    return Evaluator(Environment(variables, stated.hidden), use.origin)
+    environment = use.application.environment
+    variables = {**environment.variables, "RAILS_ENV": Value(rails_environment(use), use.origin)}
+    return Evaluator(Environment(variables, environment.hidden), use.origin)
 
 
 def puma(use: LibraryUse) -> Lookup:
@@ -69,6 +69,7 @@ def _read_puma_directives(text: Text, evaluator: Evaluator) -> dict[str, Value]:
                 *blocks,
                 _branch_is_taken(modifier[0], modifier[1], evaluator) if modifier and not opens else True,
             ]
+            # The groups are the name, the `=` of an assignment, and the value or arguments.
             if False not in states and (match := _STATEMENT.fullmatch(statement)):
                 evaluated = Evaluated() if None in states or opens else evaluator.of_other(match[3])
                 last = evaluated.value[-1] if isinstance(evaluated.value, list) and evaluated.value else evaluated
@@ -116,7 +117,7 @@ def rails_yaml(use: LibraryUse) -> Lookup:
     if databases and not section["adapter"].text():
         section = section["primary"] if section["primary"].is_mapping else databases[0]
 
-    # Without a section for the environment, DATABASE_URL stands alone. Code may write one.
+    # Without a section for the environment, only DATABASE_URL applies, unless ERB code generates the section.
     is_complete = section or not use.library.calls or (top.is_mapping and not re.search(r"(?m)^<%", text.text))
 
     def value_of_key(key: str) -> Value | None:
@@ -136,6 +137,7 @@ def _string_or_symbol_entry(part: Part, key: str) -> Part:
 
 def _is_conditional(text: Text, offset: int) -> bool:
     """Return whether an offset is inside an ERB `if`, `unless` or `case` block."""
+    # Count the blocks that are still open: +1 for each opening keyword, -1 for each `end`.
     return sum(1 if match[1] else -1 for match in _BLOCK.finditer(text.text, 0, offset)) > 0
 
 
@@ -153,6 +155,7 @@ def _render_erb_value(part: Part, text: Text, evaluator: Evaluator) -> Value | N
     printed: list[Evaluated] = []
 
     def render_tag(tag: re.Match[str]) -> str:
+        """Return what an ERB tag prints. Only `<%= ... %>` is evaluated, so any other tag is unknown."""
         printed.append(evaluator.of_other(tag[2]) if tag[1] else Evaluated())
         return "" if printed[-1].value is None else printed[-1].text
 

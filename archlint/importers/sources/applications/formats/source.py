@@ -119,6 +119,7 @@ def _assigned_expressions(use: LibraryUse, text: Text, name: str) -> Iterator[st
             default = _TAGGED_DEFAULT.search(tags[0])
             yield f"env('{tags[1]}', '{default[1] if default else UNKNOWN_TEXT}')"
         elif match[1] and _applies_to_environment(use, text, match.start()):
+            # If the file loads more configuration, the value may only be a default. An empty expression is unknown.
             expression = "" if _LOADS_MORE.search(text.code) else _expression_at(text, match.end())
             if expression.strip() not in ("number", "string"):  # TypeScript types
                 yield expression
@@ -126,8 +127,8 @@ def _assigned_expressions(use: LibraryUse, text: Text, name: str) -> Iterator[st
 
 def _applies_to_environment(use: LibraryUse, text: Text, offset: int) -> bool:
     """Return whether an offset is outside all sections for other environments, such as those of a knexfile."""
-    stated = use.application.environment.variables.get("NODE_ENV")
-    environment = stated.text if stated is not None and stated.is_known else "production"
+    node_env = use.application.environment.variables.get("NODE_ENV")
+    environment = node_env.text if node_env is not None and node_env.is_known else "production"
     sections = _SECTION.finditer(text.code, max(0, offset - _MAX_LENGTH), offset)
     return all(
         section[1] == environment or expression_end(text.code, section.end(), "") < offset for section in sections
@@ -163,6 +164,7 @@ def _constructor_argument_spans(use: LibraryUse, texts: list[Text]) -> Iterator[
     for text in texts:
         for name in use.library.constructors:
             for match in re.finditer(rf"{re.escape(name)}(?![\w.])\s{{0,4}}([({{])?", text.code):
+                # Group 1 is the opening bracket. Only a `retry` call may omit it.
                 if (match[1] or name.endswith("retry")) and _applies_to_environment(use, text, match.start()):
                     end = expression_end(text.code, match.end(), "" if match[1] else "\n")
                     while not match[1] and end < len(text.code) and text.code[match.end() : end].rstrip().endswith(","):
@@ -207,11 +209,12 @@ def _value_in_arguments(use: LibraryUse, key: str, text: Text, start: int, end: 
     """Return a key's value in a constructor's arguments, or in the options object that they name, or None."""
     value = common_value(_values_of_key(use, text, key, start, end))
     arguments = text.code[start:end]
+    # The options are spread from another object, or passed as a variable.
     has_options_elsewhere = (
         "..." in arguments or "**" in arguments or (arguments.strip() and not {":", "{"} & set(arguments))
     )
-    is_plain = use.library.calls == "named" and "," not in arguments  # axiosRetry(client)
-    if value is None and has_options_elsewhere and not is_plain:
+    passes_only_client = use.library.calls == "named" and "," not in arguments  # axiosRetry(client)
+    if value is None and has_options_elsewhere and not passes_only_client:
         options = re.search(rf"\b{re.escape(arguments.strip(', '))}\b{_OPENS_OPTIONS}", text.code)
         if options is None:
             return Value(UNKNOWN_TEXT, text.origin(start))

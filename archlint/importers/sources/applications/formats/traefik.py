@@ -17,19 +17,23 @@ _ROUTER = re.compile(r"http\.routers\.([^.]{1,200})\.middlewares")
 
 def routes(use: LibraryUse) -> Iterator[Route]:
     """Yield the address and settings of each server that Traefik routes to."""
-    files, is_all_read = _read_configuration(use)
-    labelled = {
+    configured, is_all_read = _read_configuration(use)
+    labels_by_host = {
         host: {key.lower().removeprefix("traefik."): value for key, value in labels.items()}
         for host, labels in use.application.program.labelled.items()
     }
-    shared = files | {key: value for labels in labelled.values() for key, value in labels.items()}
-    unread = {} if is_all_read else {key: use.unknown for setting in use.library.settings for key in setting.keys}
-    for key, address in files.items():
+    all_keys = configured | {key: value for labels in labels_by_host.values() for key, value in labels.items()}
+    unknown_settings = (
+        {} if is_all_read else {key: use.unknown for setting in use.library.settings for key in setting.keys}
+    )
+    for key, address in configured.items():
         if server := _SERVER.fullmatch(key):
-            service_keys = {name: value for name, value in files.items() if _belongs_to_service(name, server[1], files)}
-            yield address, unread | _settings_of_service(service_keys, shared)
-    for host, labels in labelled.items():
-        yield Value(host, next(iter(labels.values())).origin), unread | _settings_of_service(labels, shared)
+            service_keys = {
+                name: value for name, value in configured.items() if _belongs_to_service(name, server[1], configured)
+            }
+            yield address, unknown_settings | _settings_of_service(service_keys, all_keys)
+    for host, labels in labels_by_host.items():
+        yield Value(host, next(iter(labels.values())).origin), unknown_settings | _settings_of_service(labels, all_keys)
 
 
 def _read_configuration(use: LibraryUse) -> tuple[dict[str, Value], bool]:
@@ -39,8 +43,8 @@ def _read_configuration(use: LibraryUse) -> tuple[dict[str, Value], bool]:
     variables = application.environment.variables
     pairs = {name.removeprefix("TRAEFIK_").replace("_", "."): value for name, value in variables.items()}
     for word in application.program.command or ():
-        name, _, stated = word.text.removeprefix("--").partition("=")
-        pairs[name] = Value(stated, word.origin)
+        name, _, flag_value = word.text.removeprefix("--").partition("=")
+        pairs[name] = Value(flag_value, word.origin)
     for _, text in application.container_files_matching(use.library.files):
         try:
             documents = text.file.documents if text.is_known else ()

@@ -24,7 +24,7 @@ class Payments:
         self._stated: set[Span] = set()
 
     def state(self, worker: Component, use: LibraryUse, *, retries_by_default: bool) -> None:
-        """Find the payments that the retried jobs of a worker repeat, and set each of them once."""
+        """Find the payments that the retried jobs of a worker repeat, and draft each of them once."""
         code = use.application.code
         if code is None or (code, use.library.id) in self._searched:
             return

@@ -20,6 +20,7 @@ def errors_after_payment(blocks: Iterable[Block], library: PaymentLibrary) -> se
 
     `blocks` enclose the payment, the innermost first.
     """
+    # The payment call itself may fail after the charge, if its response is lost.
     errors = {ANY_ERROR | {name, library.base_error} for name in library.lost_answer}
     for block in blocks:
         for statement in block.later:

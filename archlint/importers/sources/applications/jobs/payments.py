@@ -47,7 +47,7 @@ def repeated_payments(job: RetriedJob, library: PaymentLibrary) -> Iterator[Paym
 
 
 def _calls_of_libraries(entry: Function) -> Iterator[Chain]:
-    """Yield the shortest chain to each call that leads to no function of the application."""
+    """Yield the shortest call chain from `entry` to each call that leaves the application's own code."""
     waiting: list[tuple[Function, Chain]] = [(entry, ())]
     seen = {entry.span}
     for function, callers in waiting:
@@ -93,6 +93,7 @@ def _pays_the_balance(chain: Chain, keywords: Mapping[str, str], library: Paymen
     sources = [with_definitions(keywords.get("amount", ""), function)]
     # A caller may have read the balance, and passed it on.
     for caller, call in chain[:-1]:
+        # Remove the function's name, so that only the definitions of its arguments are followed.
         arguments = call.source().replace(call.name.rpartition(".")[2], "", 1)
         sources.append(with_definitions(arguments, caller))
     return any(word in source for word in library.balance for source in sources)
@@ -106,6 +107,7 @@ def _can_follow_payment(retry: Retry, chain: Chain, library: PaymentLibrary) -> 
         # No response is lost here, so a called function could detect the earlier payment. Only direct calls count.
         return len(chain) == 1 and any(step.start <= start < step.end for step in retry.follows)
     if retry.guarded is not None and not retry.guarded.start <= start < retry.guarded.end:
+        # The payment is outside the `try` block, so it is only repeated if it comes before it.
         return start < retry.guarded.start
     blocks = (block for _, call in reversed(chain) for block in call.blocks())
     errors = errors_after_payment(blocks, library)

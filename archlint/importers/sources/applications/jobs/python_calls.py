@@ -156,6 +156,7 @@ def _keywords_of(node: ast.AST, scope: Scope, depth: int) -> dict[str, str] | No
 
 def _as_keyword(key: ast.expr | None, value: ast.expr) -> ast.AST:
     """Turn a dict entry into a keyword node. A computed key gives a node whose keywords are unknown."""
+    # An entry without a key is `**other`.
     if key is None:
         return value
     return ast.keyword(str(key.value), value) if isinstance(key, ast.Constant) else ast.Pass()

@@ -58,6 +58,7 @@ def _tasks(code: Code, runner: str) -> Iterator[_Task]:
     """Yield all tasks that the code declares for this library, as decorated functions or as classes."""
     modules = PythonModules(code)
     base, _ = _CLASSES[runner]
+    # Only parse files that contain text such as `@task`, `.task` or `Task)`.
     decorators = [f"{start}{name}" for name in _DECORATORS[runner] for start in "@."]
     for text in code.having([f"{base})", *decorators]):
         module = modules.of(text)
@@ -86,7 +87,7 @@ def _tasks_of_class(task: Scope, parents: list[ast.expr], runner: str) -> Iterat
 
 
 def _decorator_options(function: Scope, decorator: ast.expr) -> Options | None:
-    """Return a decorator's options, over those of its `base` class, or None if `**options` hides some."""
+    """Return a decorator's options, with defaults from its `base` class, or None if `**options` hides some."""
     options: Options = {}
     if isinstance(decorator, ast.Call):
         for keyword in decorator.keywords:

@@ -122,6 +122,7 @@ class RubyMethod:
             return None
         if name not in self._assignments and (method := self.sibling(name)) is not None:
             body = method.node.child_by_field_name("body")
+            # A method returns its last expression, unless an explicit `return` leaves it earlier.
             if body is None or "return " in source_of(body):
                 return None
             return method, children_of(body)[-1] if body.type == "body_statement" else body
@@ -129,7 +130,10 @@ class RubyMethod:
         return (self, values[0]) if len(values) == 1 else None
 
     def path_of(self, node: Node | None, depth: int = 0) -> tuple[str, ...]:
-        """Return a call chain as a constant or `self` followed by method names, or () for anything else."""
+        """Return the names in a call chain, such as `("Stripe::Charge", "create")`.
+
+        The chain must start at a constant or `self`. Otherwise the result is empty.
+        """
         if node is None or node.type == "self":
             return ("self",)
         if depth > MAX_ALIASES:

@@ -45,7 +45,7 @@ class RubyJobs:
         self._adapters = self._configured_values(_ADAPTER, ("active_job.queue_adapter", "Base.queue_adapter"))
 
     def _configured_values(self, pattern: re.Pattern[str], words: tuple[str, ...]) -> list[str]:
-        """Return the values that production's files give a setting. The last one wins."""
+        """Return the values that `pattern` captures in production files with one of `words`. The last one applies."""
         texts = [text for text in self._code.having(words) if not _OTHER_ENVIRONMENT.search(text.name)]
         # `application.rb` comes first, so that the other files override it.
         texts.sort(key=lambda text: not text.name.endswith("application.rb"))

@@ -114,10 +114,13 @@ def _bill_autoscaling_group(resource: Resource, bill: Bill) -> None:
 
 def _pool_of_node_group(group: Resource, cloud: Cloud) -> MachinePool:
     """Return the machine type, sizes and disks of an EKS node group."""
-    launched = _launch_template_bodies(group.get("launch_template"), cloud)
+    launch_templates = _launch_template_bodies(group.get("launch_template"), cloud)
     scaling = group.at("scaling_config")
-    instance_types = [group.get("instance_types").block(), *(template.get("instance_type") for template in launched)]
-    is_type_unknown = group.get("instance_types").is_hidden or (group.get("launch_template") and not launched)
+    instance_types = [
+        group.get("instance_types").block(),
+        *(template.get("instance_type") for template in launch_templates),
+    ]
+    is_type_unknown = group.get("instance_types").is_hidden or (group.get("launch_template") and not launch_templates)
     machine = next(
         filter(None, (text(instance_type, "") for instance_type in instance_types)),
         "unknown" if is_type_unknown else "t3.medium",
@@ -127,13 +130,13 @@ def _pool_of_node_group(group: Resource, cloud: Cloud) -> MachinePool:
     if group.get("capacity_type").text() == "SPOT":
         machine += " spot"
     # A group keeps its desired size until something in the cluster scales it.
-    least = scaling.get("desired_size").number()
-    if least is None:
+    min_nodes = scaling.get("desired_size").number()
+    if min_nodes is None:
         default_size = None if group.get("scaling_config") else 2
-        least = number(scaling.get("min_size"), default_size)
-    disks = _items_per_machine(*launched, root=number(group.get("disk_size"), NODE_GB))
+        min_nodes = number(scaling.get("min_size"), default_size)
+    disks = _items_per_machine(*launch_templates, root=number(group.get("disk_size"), NODE_GB))
     return MachinePool(
-        machine, least if group.is_counted else None, number(scaling.get("max_size"), least), tuple(disks)
+        machine, min_nodes if group.is_counted else None, number(scaling.get("max_size"), min_nodes), tuple(disks)
     )
 
 
@@ -142,6 +145,7 @@ def _bill_eks_cluster(resource: Resource, bill: Bill) -> None:
         "instance_type",
         [_pool_of_node_group(group, bill.cloud) for group in bill.cloud.attached(resource, "aws_eks_node_group")],
     )
+    # With the STANDARD policy, AWS upgrades the cluster instead of charging for extended support.
     is_upgraded = resource.at("upgrade_policy").get("support_type").text() == "STANDARD"
     bill.add("extended support of EKS", int(needs_extended_support("eks", resource.get("version")) and not is_upgraded))
 
@@ -154,6 +158,7 @@ def _bill_lone_node_group(resource: Resource, bill: Bill) -> None:
 
 
 def _bill_ecs_service(resource: Resource, bill: Bill) -> None:
+    """Record what determines an ECS service's price: its launch type, public IP, task size and platform."""
     tasks = tasks_of(resource, bill.cloud)[:1]
     launch_types = {
         strategy.get("capacity_provider").text() for strategy in resource.get("capacity_provider_strategy").blocks()
@@ -206,9 +211,11 @@ def _bill_rds_instance(resource: Resource, bill: Bill) -> None:
         bill.setting("license_model", resource.get("license_model"), "license-included")
     kind = text(resource.get("storage_type"), "io1" if number(iops) else "gp2")
     bill.setting("storage_type", resource.get("storage_type"), "gp2", "gp3", "aurora")
+    # gp3 storage includes up to 12,000 IOPS and 500 MB/s, so only higher values are recorded.
     if kind in ("io1", "io2") or (number(iops) or 0) > 12_000:
         bill.set("storage_type", kind)
         bill.setting("iops", iops)
+        # A count of 0 adds nothing, and None adds an item with an unknown amount.
         bill.add("provisioned IOPS", 0 if iops or iops.is_hidden else None)
     if (number(resource.get("storage_throughput")) or 0) > 500:
         bill.setting("storage_throughput", resource.get("storage_throughput"))
@@ -285,9 +292,9 @@ def _bill_app_runner(resource: Resource, bill: Bill) -> None:
     if memory and memory >= 512:  # given in MB
         memory = memory / 1024
     scaling = bill.cloud.single(resource.get("auto_scaling_configuration_arn"))
-    least = number(scaling.get("min_size"), 1) if scaling else 1
+    min_instances = number(scaling.get("min_size"), 1) if scaling else 1
     # Memory is billed all the time, but CPU only while it is in use.
-    bill.add("App Runner memory", memory and least and least * memory)
+    bill.add("App Runner memory", memory and min_instances and min_instances * memory)
 
 
 def _bill_api_stage_cache(resource: Resource, bill: Bill) -> None:

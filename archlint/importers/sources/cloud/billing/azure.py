@@ -55,15 +55,15 @@ def _read_node_pool(pool: Value) -> MachinePool:
     """Return the machine type, sizes and disk of an AKS node pool."""
     machine = text(pool.get("vm_size"), "unknown")
     # An `s` in the size's name, as in `Standard_D2s_v3`, means that it supports premium storage.
-    kind = "Premium_LRS" if re.search(r"_[a-z]{1,2}\d{1,3}[a-z]{0,3}s|_ds", machine.lower()) else "Standard_LRS"
+    disk_type = "Premium_LRS" if re.search(r"_[a-z]{1,2}\d{1,3}[a-z]{0,3}s|_ds", machine.lower()) else "Standard_LRS"
     size = 0 if pool.get("os_disk_type").text() == "Ephemeral" else number(pool.get("os_disk_size_gb"), NODE_GB)
     if any(text(pool.get(name), "").startswith("Windows") for name in ("os_type", "os_sku")):
         machine += " windows"
     if pool.get("priority").text() == "Spot":
         machine += " spot"
-    most = number(pool.get("max_count"))
-    least = number(pool.get("min_count" if most else "node_count") or pool.get("min_count"), 1)
-    return MachinePool(machine, least, most or least, (_disk_item(kind, size),))
+    max_nodes = number(pool.get("max_count"))
+    min_nodes = number(pool.get("min_count" if max_nodes else "node_count") or pool.get("min_count"), 1)
+    return MachinePool(machine, min_nodes, max_nodes or min_nodes, (_disk_item(disk_type, size),))
 
 
 def _bill_aks_cluster(resource: Resource, bill: Bill) -> None:
@@ -127,6 +127,7 @@ def _bill_sql_database(resource: Resource, bill: Bill) -> None:
 
 
 def _bill_redis(resource: Resource, bill: Bill) -> None:
+    """Set the node type to a name such as `Standard_C1`, or to the SKU alone if its size is unknown."""
     parts = [resource.get(name).text() for name in ("sku_name", "family", "capacity")]
     bill.set("node_type", "{}_{}{}".format(*parts) if all(parts) else parts[0])
 
@@ -141,11 +142,15 @@ def _bill_cosmos_account(resource: Resource, bill: Bill) -> None:
     regions = max(1, len(list(resource.get("geo_location").blocks())))
     for part in bill.cloud:
         if part.type.startswith("azurerm_cosmosdb_") and bill.cloud.single(part.get("account_name")) is resource:
-            fixed = number(part.get("throughput"))
-            most = number(part.at("autoscale_settings").get("max_throughput"))
+            provisioned = number(part.get("throughput"))
+            autoscale_max = number(part.at("autoscale_settings").get("max_throughput"))
             # Autoscale costs 1.5 times as much, and bills at least a tenth of its maximum.
-            least = None if fixed is None or most is None else (0.15 * most or fixed) * regions
-            bill.add(_REQUEST_UNITS, least, 1.5 * (most or 0) * regions)
+            min_billed = (
+                None
+                if provisioned is None or autoscale_max is None
+                else (0.15 * autoscale_max or provisioned) * regions
+            )
+            bill.add(_REQUEST_UNITS, min_billed, 1.5 * (autoscale_max or 0) * regions)
 
 
 def _bill_event_hubs(resource: Resource, bill: Bill) -> None:
@@ -195,8 +200,8 @@ def _bill_container_group(resource: Resource, bill: Bill) -> None:
 
 
 def _bill_container_registry(resource: Resource, bill: Bill) -> None:
-    copies = 1 + len(list(resource.get("georeplications").blocks()))
-    bill.add(f"{resource.type} {text(resource.get('sku'), 'Basic')}", copies)
+    regions = 1 + len(list(resource.get("georeplications").blocks()))
+    bill.add(f"{resource.type} {text(resource.get('sku'), 'Basic')}", regions)
 
 
 def _biller_by_sku(default: str) -> Callable[[Resource, Bill], None]:

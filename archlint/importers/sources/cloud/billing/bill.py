@@ -103,7 +103,7 @@ class Bill:
             state_setting(self._statement, key, value)
 
     def set(self, key: str, value: str | float | None) -> None:
-        """Set a setting of the component, unless the value is empty or the setting exists."""
+        """Add an entry to the component's `settings`, unless the value is empty or the key exists."""
         if value and self.stated(f"settings.{key}") is None:
             self._statement.entry("settings", key, value, self._origin)
 
@@ -140,7 +140,7 @@ BillersByType = Mapping[str, Callable[[Resource, Bill], None]]
 
 
 def sold_as(product: str, **settings: str) -> Callable[[Resource, Bill], None]:
-    """Return a function that sets a resource's product, and settings from the properties that are named.
+    """Return a function that bills a resource as `product`. `settings` maps setting keys to its property names.
 
     It is for resources whose technology does not determine the product.
     """

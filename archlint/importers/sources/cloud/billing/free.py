@@ -49,6 +49,7 @@ _PAID = re.compile(
 
 
 def is_free(type: str) -> bool:
+    """Return whether a resource type costs nothing. Types outside AWS, Google Cloud and Azure count as free."""
     if not type.startswith(("aws_", "google_", "azurerm_", "AWS::", "Custom::")):
         return True
     if _PAID.search(type):
