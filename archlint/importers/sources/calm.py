@@ -149,6 +149,7 @@ class _Architecture:
         component.state("technology", technology, node["node-type"].origin)
 
     def _section_and_technology(self, node: Part, kind: str, bare_kind: str) -> tuple[Section, str | None]:
+        """Classify a node by its type and name. `kind` is a type such as `aws:s3`, and `bare_kind` is then `s3`."""
         if bare_kind in _CLOUD and kind != bare_kind:
             return _CLOUD[bare_kind]
         words = f"{node['name'].text() or ''} {bare_kind.replace('-', ' ')}"
@@ -202,10 +203,10 @@ class _Architecture:
 
 def _ends(relation: Part, kind: str) -> list[tuple[str, str]]:
     """Return the source and target ids of a relationship, or nothing if it is not of this kind."""
-    stated = relation["relationship-type"]
+    relationship_type = relation["relationship-type"]
     # Editors write relationships flat, with `source` and `destination` next to the kind.
-    is_flat = stated.text() == kind
-    fields = (relation["parties"] or relation) if is_flat else stated[kind]
+    is_flat = relationship_type.text() == kind
+    fields = (relation["parties"] or relation) if is_flat else relationship_type[kind]
     first = fields.first("source", "actor", "container")
     others = list(fields["nodes"].each()) or [fields["destination"]]
     if is_flat and kind == "deployed-in" and fields["source"]:

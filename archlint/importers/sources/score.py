@@ -123,11 +123,11 @@ def _draft_resource(component: Component, key: str, resource: Part, draft: Draft
         return None
     if type_.lower() in _OTHER_WORKLOAD:
         return _referenced_workload(resource, draft)
-    shared = as_name(resource["id"].text() or "")
+    shared_name = as_name(resource["id"].text() or "")
     resource_class = resource["class"].text() or "default"
-    if shared and resource_class != "default":
-        shared = as_name(f"{shared}-{resource_class}")
-    name = shared or as_name(f"{component.name}-{key}")
+    if shared_name and resource_class != "default":
+        shared_name = as_name(f"{shared_name}-{resource_class}")
+    name = shared_name or as_name(f"{component.name}-{key}")
     if not name:
         return None
     kind = kinds.kind_of_type(type_)

@@ -118,18 +118,18 @@ class _Workspace:
             for container in system["containers"].each()
             for part in (container, *container["components"].each())
         }
-        drafted = set()
-        coarse = {}
+        container_level = set()
+        system_level = {}
         system_ids = set(system_of.values())
         for relation in _all_relations(self._model):
             ends = [relation[end].text() for end in ("sourceId", "destinationId")]
             pair = tuple(system_of.get(id, id) for id in ends)
             if system_ids.isdisjoint(ends):
-                drafted.add(pair)
+                container_level.add(pair)
             else:
-                coarse[pair] = relation
-        for pair, relation in coarse.items():
-            if pair not in drafted:
+                system_level[pair] = relation
+        for pair, relation in system_level.items():
+            if pair not in container_level:
                 self._draft.note(
                     "ignored a relationship that refers to a whole system instead of one of its containers",
                     relation.origin,

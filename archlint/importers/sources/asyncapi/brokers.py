@@ -63,6 +63,7 @@ class Brokers:
         """
         broker = self.component(server)
         group = self._group_of_server(server)
+        # Addresses that differ only in their parameter names are the same topic.
         shape = _PARAMETER.sub("{}", address)
         if shape not in group.topics:
             group.topics[shape] = _unique_name(topic_name(address), group.names)

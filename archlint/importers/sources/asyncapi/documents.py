@@ -132,6 +132,7 @@ class _Version3Reader:
         return tuple(server for resolved in named if (server := self._by_id.get(id(resolved.value))) is not None)
 
     def _add_operation(self, sends: bool, part: Part, reference: Part, is_reply: bool = False) -> None:
+        """Add an operation on the channel at `reference`. If it lists no messages, it gets all of the channel's."""
         if not reference and is_reply:
             return
         channel = self._get_or_add_channel(

@@ -48,7 +48,7 @@ DIRECT = frozenset(
         "graphql", "ros2", "coap", "mercure",
     }
 )  # fmt: skip
-"""Protocols that are spoken without a broker."""
+"""Protocols that don't use a broker."""
 _LOCAL = re.compile(r"localhost|127\.|0\.0\.0\.0|host\.docker\.internal|\[?::1")
 _VARIABLE = re.compile(r"\{([^{}]*)\}")
 _NOT_LIVE = frozenset(
@@ -74,7 +74,7 @@ class Server:
 
     @property
     def family(self) -> str:
-        """Return the protocol family, such as `kafka` for `kafka-secure`, or "" if this is no known broker protocol."""
+        """Return the protocol family, such as `kafka` for `kafka-secure`, or "" if it isn't a known broker protocol."""
         return FAMILIES.get(self.protocol, "")
 
     @property

@@ -49,7 +49,7 @@ def is_entity(part: Part) -> bool:
 
 
 def parse_reference(text: str, kind: str, namespace: str = "default") -> Reference | None:
-    """Parse `[kind:][namespace/]name`, with the arguments as defaults. Return None if the text is no reference."""
+    """Parse `[kind:][namespace/]name`, with the arguments as defaults. Return None if the text is invalid."""
     match = _REFERENCE.fullmatch(text.strip())
     if match is None:
         return None
@@ -131,17 +131,17 @@ def _files_of_location(part: Part, sources: Sources, draft: Draft) -> Iterator[S
     if (part["kind"].text() or "").lower() != "location":
         return
     targets = [part["spec"]["target"], *part["spec"]["targets"].each()]
-    elsewhere = []
+    unsupported_targets = []
     for target in targets:
         path = target.text()
         if path is None:
             continue
         if "://" in path or "*" in path or (part["spec"]["type"].text() or "file") not in ("file", "url"):
-            elsewhere.append(target)
+            unsupported_targets.append(target)
             continue
         try:
             yield sources.beside(posixpath.normpath(path), part.file)
         except SourceError as error:
             draft.note(f"skipped the location `{path}` ({error})", target.origin, kind="unread-location")
-    if elsewhere:
-        draft.note("skipped locations that are remote or use wildcards", elsewhere[0].origin)
+    if unsupported_targets:
+        draft.note("skipped locations that are remote or use wildcards", unsupported_targets[0].origin)

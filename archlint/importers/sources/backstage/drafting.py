@@ -173,6 +173,7 @@ class BackstageDrafter:
         return kind.section, kind
 
     def _claim_unique_name(self, entity: Entity) -> str:
+        """Reserve and return a component name, adding the entity's kind and then its namespace if it is taken."""
         name = as_name(entity.part.at("metadata", "name").text() or "")
         namespace = entity.reference.namespace
         candidates = (name, f"{name}-{entity.reference.kind}", f"{namespace}-{name}-{entity.reference.kind}")
@@ -210,8 +211,8 @@ class BackstageDrafter:
 
     def _references(self, entity: Entity, field: str, kind: str) -> Iterator[tuple[Part, Reference]]:
         """Yield each entry of a field of `spec` with the reference that it holds. `kind` is the default kind."""
-        stated = entity.spec[field]
-        for part in (stated, *stated.each()):
+        entries = entity.spec[field]
+        for part in (entries, *entries.each()):
             reference = parse_reference(part.text() or "", kind, entity.reference.namespace)
             if reference is not None:
                 yield part, reference

@@ -129,7 +129,7 @@ def state_task(component: Component, task: Resource) -> None:
 
 
 def _state_startup(component: Component, container: Value) -> None:
-    """Record what a container's command and variables say about its start and shutdown, and its time to stop."""
+    """Set the startup and shutdown behaviour from a container's command, variables and stop timeout."""
     argument_lists = (container.get("entry_point", "entryPoint"), container.get("command"))
     variables = {
         name: (text, variable.origin)

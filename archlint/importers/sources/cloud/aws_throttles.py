@@ -1,4 +1,4 @@
-"""The throttles of an API Gateway: of its stages, routes and usage plans."""
+"""Reads the throttles of an API Gateway's stages, routes and usage plans."""
 
 from __future__ import annotations
 

@@ -47,7 +47,7 @@ PLAN_TYPES = ("azurerm_service_plan", "azurerm_app_service_plan")
 
 
 def prepare(cloud: Cloud) -> None:
-    """Route Azure balancers to their targets, and attach child resources, such as queues, to their parents."""
+    """Route Azure load balancers to their targets, and attach child resources, such as queues, to their parents."""
     _route_balancers(cloud)
     for setting in cloud.of(_AUTOSCALE):
         for scaled in cloud.reached(setting.get("target_resource_id")):
@@ -126,7 +126,7 @@ def _state_balancer(resource: Resource, component: Component, cloud: Cloud) -> N
 def _state_longest_time(
     component: Component, field: str, blocks: Iterable[Resource | Value], key: str, unit: float = 1
 ) -> None:
-    """Set `field` to the largest value of `key` among the blocks. `unit` is the seconds of one unit."""
+    """Set `field` to the largest value of `key` among the blocks. `unit` converts the value to seconds."""
     if values := [block.get(key) for block in blocks]:
         state_seconds(component, field, max(values, key=lambda value: value.number() or 0), unit)
 
@@ -337,7 +337,7 @@ def _state_citus_cluster(resource: Resource, component: Component, cloud: Cloud)
 
 
 def _state_shards(component: Component, shards: int | None, origin: Origin, *, has_standby: bool) -> None:
-    """Set the shards, nodes and failover of a store in which each shard is one node, or two with a standby."""
+    """Set the shards, nodes and failover of a datastore in which each shard is one node, or two with a standby."""
     if shards is None or shards < 1:
         return
     component.state(INSTANCES, 2 * shards if has_standby else shards, origin)

@@ -105,8 +105,8 @@ def _state_standby(component: Component, server: Resource) -> None:
 
 def _state_spread(component: Component, origin: Origin) -> None:
     """Set one zone per instance, up to three. Set nothing for a single instance, which other checks cover."""
-    fewest = component.stated(f"{INSTANCES}.min") or component.stated(INSTANCES)
-    zones = _ZONES[:fewest] if isinstance(fewest, int) else _ZONES
+    min_instances = component.stated(f"{INSTANCES}.min") or component.stated(INSTANCES)
+    zones = _ZONES[:min_instances] if isinstance(min_instances, int) else _ZONES
     if len(zones) > 1:
         component.state("zones", list(zones), origin)
 

@@ -1,4 +1,4 @@
-"""Finds the stores that a plan of AWS Backup, or of Google's Backup and DR, may save."""
+"""Finds the datastores that an AWS Backup plan or a Google Backup and DR plan may cover."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _PLACEHOLDER = re.compile(r"\$\{[^{}]*\}")
 
 
 def may_be_in_plan(store: Resource, cloud: Cloud) -> bool:
-    """Return whether a backup plan may save the store. A selection whose names are not known may name any store."""
+    """Return whether a backup plan may cover the datastore. A selection with unknown names may cover any."""
     if store.type.startswith("google_"):
         return any(_may_name(link.get("resource"), store, cloud) for link in cloud.of(_ASSOCIATION))
     selections = (selection.get("backup_selection") or selection.body for selection in cloud.of(*_SELECTIONS))
@@ -24,7 +24,7 @@ def may_be_in_plan(store: Resource, cloud: Cloud) -> bool:
 
 
 def _may_select(selection: Value, store: Resource, cloud: Cloud) -> bool:
-    """Return whether a selection of AWS Backup may include the store, by name or by tag."""
+    """Return whether an AWS Backup selection may include the datastore, by name or by tag."""
     if store in cloud.reached(selection.get("not_resources")):
         return False
     resources = selection.get("resources")
@@ -41,7 +41,7 @@ def _may_select(selection: Value, store: Resource, cloud: Cloud) -> bool:
 
 
 def _may_name(name: Value, store: Resource, cloud: Cloud) -> bool:
-    """Return whether `name` may mean the store, as a reference or as an ARN with or without wildcards."""
+    """Return whether `name` may mean the datastore, as a reference or as an ARN with or without wildcards."""
     if referenced := cloud.reached(name):
         return store in referenced
     pattern = _PLACEHOLDER.sub("*", name.template() or "*")
@@ -60,7 +60,7 @@ def _may_name(name: Value, store: Resource, cloud: Cloud) -> bool:
 
 
 def _may_have_tag(store: Resource, condition: Value, cloud: Cloud) -> bool:
-    """Return whether the store may have the tag that a condition of a selection asks for."""
+    """Return whether the datastore may have the tag that a selection's condition requires."""
     key = (condition.get("key", "condition_key").text() or "").removeprefix("aws:ResourceTag/")
     value = condition.get("value", "condition_value").text()
     if not key or value is None:

@@ -78,7 +78,7 @@ def block_defaults_of_hidden_fields(draft: Draft) -> None:
     """
     catalogue = Catalogue()
     for (name, field), origin in draft.hidden_fields.items():
-        # A balancer has the defaults for the probes of its targets.
+        # A load balancer has the defaults for the probes of its targets.
         names = (name, *(_networks_before(name, draft) if field.startswith("health_check.") else ()))
         for owner in filter(None, map(draft.find, names)):
             technology = catalogue.technology(str(owner.stated("technology")).partition("@")[0])
@@ -179,7 +179,7 @@ def state_function_runtime(component: Component, host: str, runtime: Value) -> N
 
 
 def state_managed_by(component: Component, service: str, origin: Origin) -> None:
-    """Set the managed service that runs the component's engine. Its limits, defaults and dates then count."""
+    """Set the managed service that runs the component's engine. Its limits, defaults and dates then apply."""
     component.entry("settings", "managed_by", service, origin)
 
 

@@ -115,8 +115,8 @@ def _state_cloud_sql(resource: Resource, component: Component, cloud: Cloud) -> 
 
 def _has_no_backups(settings: Value) -> bool:
     """Return whether the settings of a Cloud SQL instance certainly have no `backup_configuration`."""
-    stated = settings.part["backup_configuration"]
-    return is_certain(stated) and not stated.value
+    configuration = settings.part["backup_configuration"]
+    return is_certain(configuration) and not configuration.value
 
 
 def _state_sql_backup(backup: Value, component: Component) -> None:
@@ -360,8 +360,8 @@ def _state_cloud_run_service(resource: Resource, component: Component, cloud: Cl
     state_tier(component, "services", resource.origin)
     scaling = template.at("scaling")
     annotations = template.at("metadata").at("annotations")
-    least = scaling.get("min_instance_count") or annotations.get("autoscaling.knative.dev/minScale")
-    most = scaling.get("max_instance_count") or annotations.get("autoscaling.knative.dev/maxScale")
+    revision_min = scaling.get("min_instance_count") or annotations.get("autoscaling.knative.dev/minScale")
+    revision_max = scaling.get("max_instance_count") or annotations.get("autoscaling.knative.dev/maxScale")
     # Service-level scaling applies across all revisions, in addition to each revision's own bounds.
     service_scaling = resource.at("scaling")
     fixed = service_scaling.get("manual_instance_count")
@@ -370,8 +370,8 @@ def _state_cloud_run_service(resource: Resource, component: Component, cloud: Cl
     else:
         _state_scaling(
             component,
-            [service_scaling.get("min_instance_count"), least],
-            [service_scaling.get("max_instance_count"), most],
+            [service_scaling.get("min_instance_count"), revision_min],
+            [service_scaling.get("max_instance_count"), revision_max],
         )
     state_count(
         component, "capacity.concurrency", spec.get("container_concurrency", "max_instance_request_concurrency"), 1
@@ -438,9 +438,9 @@ def _state_memory_limit(component: Component, value: Value) -> None:
 def _state_function(resource: Resource, component: Component, cloud: Cloud) -> None:
     """Set the instance bounds, concurrency, memory, timeout and runtime of a Cloud Function."""
     config = resource.at("service_config") if resource.get("service_config") else resource.body
-    least = config.get("min_instance_count", "min_instances")
-    most = config.get("max_instance_count", "max_instances")
-    _state_scaling(component, [least], [most])
+    minimum = config.get("min_instance_count", "min_instances")
+    maximum = config.get("max_instance_count", "max_instances")
+    _state_scaling(component, [minimum], [maximum])
     state_count(component, "capacity.concurrency", config.get("max_instance_request_concurrency"), 2)
     state_size(component, "memory.limit", config.get("available_memory_mb"), MIB)
     _state_memory_limit(component, config.get("available_memory"))
@@ -504,9 +504,9 @@ def nodes_of(pool: Value, zones: int, is_default: bool) -> tuple[int, int] | Non
     if scaling.is_hidden or any(value.is_hidden for key, value in scaling.items() if key.endswith("node_count")):
         return None
     # The counts are for each zone, except those whose names start with `total_`.
-    for prefix, times in (("total_", 1), ("", zones)):
-        if most := scaling.get(f"{prefix}max_node_count").integer():
-            return (scaling.get(f"{prefix}min_node_count").integer() or 0) * times, most * times
+    for prefix, multiplier in (("total_", 1), ("", zones)):
+        if maximum := scaling.get(f"{prefix}max_node_count").integer():
+            return (scaling.get(f"{prefix}min_node_count").integer() or 0) * multiplier, maximum * multiplier
     count = pool.get("node_count", "initial_node_count").integer()
     return None if count is None else (count * zones, count * zones)
 

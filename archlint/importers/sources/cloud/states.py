@@ -98,13 +98,15 @@ def _state_retries(call: Statement, task: Value, seconds: int) -> None:
     for retrier in chosen:
         max_attempts = retrier.get("MaxAttempts")
         # `MaxAttempts` counts retries, and is 3 by default.
-        attempts = max_attempts.integer() if max_attempts else 3
-        if attempts is None or attempts < 0:
+        retries = max_attempts.integer() if max_attempts else 3
+        if retries is None or retries < 0:
             continue
-        fitting = _retries_within(seconds, attempts, retrier)
-        note = "including the first attempt" if fitting == attempts else "as many as fit into one execution"
-        call.state("retries.attempts", fitting + 1, (max_attempts if max_attempts else retrier).origin.noted(note))
-        if attempts == 0:
+        retries_in_time = _retries_within(seconds, retries, retrier)
+        note = "including the first attempt" if retries_in_time == retries else "as many as fit into one execution"
+        call.state(
+            "retries.attempts", retries_in_time + 1, (max_attempts if max_attempts else retrier).origin.noted(note)
+        )
+        if retries == 0:
             continue
         interval = retrier.get("IntervalSeconds")
         rate = retrier.get("BackoffRate").number()

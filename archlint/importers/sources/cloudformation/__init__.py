@@ -92,9 +92,9 @@ def _resources_of_other_environments(template: Template, sources: Sources) -> li
 
     def tags(name: str) -> Iterator[tuple[str, str]]:
         """Yield the keys and values of a resource's tags, whether they are a mapping or a list."""
-        stated = template.resolved(resources[name]["Properties"]["Tags"])
-        yield from ((key, value.text() or "") for key, value in stated.items())
-        yield from ((tag["Key"].text() or "", tag["Value"].text() or "") for tag in stated.each())
+        declared = template.resolved(resources[name]["Properties"]["Tags"])
+        yield from ((key, value.text() or "") for key, value in declared.items())
+        yield from ((tag["Key"].text() or "", tag["Value"].text() or "") for tag in declared.each())
 
     def member(name: str, path: str) -> Member:
         """Describe a resource for the choice of an environment: its name, type and tags."""
@@ -138,6 +138,7 @@ def _leave_out_helpers(cloud: Cloud, draft: Draft) -> None:
     }
     for function in cloud.of("aws_lambda_function"):
         if function.id in helpers - used:
+            # A resource with a count of 0 doesn't get a component.
             function.count = 0
             message = f"ignored '{function.label}' because it only backs CloudFormation custom resources or macros"
             draft.note(message, function.origin, kind="custom-resource-function", label=function.label)

@@ -41,23 +41,25 @@ def _state_timeout_and_retries(call: Statement, route: Part, virtual_host: Part 
     if not policy and virtual_host is not None:
         policy = field_at(virtual_host, "retry_policy")
     retries, retry_on, per_try = (field_at(policy, name) for name in ("num_retries", "retry_on", "per_try_timeout"))
-    count = (retries["value"] or retries).integer() if retries else 1
+    retry_count = (retries["value"] or retries).integer() if retries else 1
     # Without `retry_on` no failure is retried, and the only attempt ends with `per_try_timeout`.
-    is_single = bool(policy) and (count == 0 or not retry_on)
+    has_single_attempt = bool(policy) and (retry_count == 0 or not retry_on)
     total_seconds, timeout_origin = _route_timeout(route, draft)
-    if is_single and total_seconds is not None:
+    if has_single_attempt and total_seconds is not None:
         attempt_seconds = seconds_in(per_try)
         if attempt_seconds and (total_seconds == 0 or attempt_seconds < total_seconds):
             total_seconds = attempt_seconds
             timeout_origin = per_try.origin
     if total_seconds is not None:
         call.state("timeout", duration(total_seconds) if total_seconds else "none", timeout_origin)
-    if is_single:
-        call.state("retries", "none", retries.origin if count == 0 else policy.origin.noted("no `retry_on`"))
-    if is_single or not policy:
+    if has_single_attempt:
+        call.state("retries", "none", retries.origin if retry_count == 0 else policy.origin.noted("no `retry_on`"))
+    if has_single_attempt or not policy:
         return
     note = "including the first attempt" if retries else "Envoy's default, including the first attempt"
-    call.state("retries.attempts", None if count is None else count + 1, (retries or policy).origin.noted(note))
+    call.state(
+        "retries.attempts", None if retry_count is None else retry_count + 1, (retries or policy).origin.noted(note)
+    )
     call.state("retries.on", retried_on(retry_conditions(policy)) or None, retry_on.origin)
     call.state("retries.per_try_timeout", duration_of(per_try), per_try.origin)
     if not per_try and total_seconds:  # the route's timeout covers all attempts

@@ -66,6 +66,7 @@ def uses_of(listener: Part) -> Iterator[ClusterUse]:
         for http_filter in field_at(settings, "http_filters").each():
             filter_settings = settings_of(http_filter)
             required = not field_at(filter_settings, "failure_mode_allow").flag()
+            # Unlike other filters, the rate limiter lets requests through by default if its service fails.
             if field_at(filter_settings, "rate_limit_service"):
                 required = bool(field_at(filter_settings, "failure_mode_deny").flag())
             is_off = field_at(filter_settings, "filter_enabled", "default_value", "numerator").integer() == 0

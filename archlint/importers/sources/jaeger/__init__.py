@@ -49,7 +49,7 @@ def _dependency_list(part: Part) -> Part:
 
 
 def _has_dependencies(part: Part) -> bool:
-    """Return whether a document lists parents, children and call counts. An empty list could be of any tool."""
+    """Return whether a document lists parents, children and call counts. An empty list could come from any tool."""
     listed = _dependency_list(part)
     first = [listed[index] for index in range(_SAMPLE_SIZE) if listed[index]]
     return bool(first) and all(

@@ -75,6 +75,7 @@ def _read_jaeger_span(span: Part, service: str) -> Span:
         for reference in span["references"].each()
     ]
     parent = next((key for kind, key in references if kind == "CHILD_OF"), None)
+    # Without a CHILD_OF reference, the span follows asynchronously from its first reference.
     follows = parent is None and bool(references)
     if follows:
         parent = references[0][1]

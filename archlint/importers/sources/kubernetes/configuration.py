@@ -66,7 +66,7 @@ class GivenAddress:
 
 
 def recognise_stores(workloads: Sequence[Workload], objects: Objects) -> None:
-    """Mark a workload as a store if it has a volume and others address it like one, as in `mongodb://...`."""
+    """Mark a workload as a datastore if it has a volume and others address it like one, as in `mongodb://...`."""
     unrecognised = [
         candidate
         for candidate in workloads
@@ -102,7 +102,7 @@ def _has_volume(workload: Workload) -> bool:
 def state_calls(workload: Workload, directory: Directory, objects: Objects, operated: Set[str], draft: Draft) -> None:
     """Add the calls and start-up dependencies of a workload. Record the settings whose hosts are not in the cluster.
 
-    `operated` are the names of tools for operators: no request waits for them.
+    `operated` has the names of operations tools, which no request waits for.
     """
     component = workload.at
     draft.given_settings.setdefault(component.name, []).append(_settings_of_pod(workload, objects))
@@ -219,7 +219,7 @@ def _addresses_of_init_containers(workload: Workload, objects: Objects) -> Itera
 def _expanded_environment(
     container: Part, namespace: str, objects: Objects
 ) -> tuple[dict[str, str], dict[str, Origin]]:
-    """Return the texts and the origins of a container's variables. `env` replaces what `envFrom` brings."""
+    """Return the texts and the origins of a container's variables. `env` overrides `envFrom`."""
     variables: dict[str, str] = {}
     origins: dict[str, Origin] = {}
     for name, value, origin in environment(container, namespace, objects):

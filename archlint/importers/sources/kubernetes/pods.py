@@ -99,7 +99,7 @@ def _state_probe_target(probe: Statement, definition: Part, container: Part) -> 
         probe.state("takes_slot", True, http_get.origin.noted("the probe uses the only port"))
 
 
-# Processor and memory
+# CPU and memory
 
 
 class LimitRangeDefaults:
@@ -128,7 +128,7 @@ def _state_compute(component: Component, workload: Workload, defaults: LimitRang
     main_has = {section: _state_sums(component, workload, section, defaults) for section in ("requests", "limits")}
     main_limit, origin = _container_resource(workload.main, "limits", "memory", defaults)
     is_summed = workload.section == "services" and component.stated("scheduling.limits.memory") is not None
-    # Settings that size memory are those of the main container, whatever its sidecars have.
+    # Memory settings belong to the main container, so this limit excludes sidecars.
     if main_limit is not None and (is_summed or (len(workload.containers) > 1 and component.stated("settings"))):
         component.state("memory.limit", size(int(main_limit)), origin)
     absence_origin = workload.main.origin
@@ -174,7 +174,7 @@ def _container_resource(
     """Return a container's request or limit of a resource, or the namespace's default or None, with its origin."""
     part = container["resources"][section][resource]
     quantity = amount(part)
-    # A container's own limit stands for its request, before any default of the namespace.
+    # A container's request defaults to its own limit, which takes precedence over the namespace's default.
     is_limited = section == "requests" and bool(container["resources"]["limits"][resource])
     is_absent = quantity is None and is_certain(part) and not is_no_quantity(part)
     if is_absent and not is_limited and (default := defaults.get(section, resource)) is not None:

@@ -162,6 +162,7 @@ def _fill_variables(part: Part, variables: Mapping[str, Part]) -> Part:
     if whole := _VARIABLE.fullmatch(part.value.strip()):
         return variables.get(whole[1], part.with_value(UNKNOWN))
     texts = {name: variables[name].text() for name in _VARIABLE.findall(part.value) if name in variables}
+    # Give up if the substituted text could become very large.
     if part.value.count("((") * max((len(text or "") for text in texts.values()), default=0) > _MAX_TEXT:
         return part.with_value(UNKNOWN)
     return part.with_value(_VARIABLE.sub(lambda match: texts.get(match[1]) or UNKNOWN_TEXT, part.value))

@@ -125,9 +125,9 @@ def _state_services(component: Component, services: list[Part], draft: Draft) ->
     if component.section == "services":
         for service in services[:1]:
             # More machines may be stopped and ready, so a minimum of 0 or 1 does not show that there is only one.
-            least = service["min_machines_running"]
-            if service["auto_stop_machines"].text() in ("true", "stop", "suspend") and (least.integer() or 0) > 1:
-                component.state(f"{INSTANCES}.min", least.integer(), least.origin)
+            min_running = service["min_machines_running"]
+            if service["auto_stop_machines"].text() in ("true", "stop", "suspend") and (min_running.integer() or 0) > 1:
+                component.state(f"{INSTANCES}.min", min_running.integer(), min_running.origin)
             limit = service.at("concurrency", "hard_limit")
             if service.at("concurrency", "type").text() == "requests" and (limit.integer() or 0) > 0:
                 component.state("capacity.concurrency", limit.integer(), limit.origin)

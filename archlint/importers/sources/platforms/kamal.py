@@ -132,8 +132,8 @@ def _host_names(role: Part) -> list[str]:
 
 
 def _hosts_of_accessory(accessory: Part, config: Part) -> list[str]:
-    if stated := accessory.first("host", "hosts"):
-        return _host_names(stated)
+    if declared_hosts := accessory.first("host", "hosts"):
+        return _host_names(declared_hosts)
     roles = {item.text() for item in as_list(accessory.first("role", "roles"))}
     tags = {item.text() for item in as_list(accessory.first("tag", "tags"))}
     hosts = [
@@ -238,7 +238,7 @@ def _draft_accessory(config: Part, name: str, section: Part, hosts: dict[str, st
     """Draft an accessory as a component, add its addresses to `hosts`, and return it."""
     component = component_of(draft, name, section["image"], section.origin)
     places = _hosts_of_accessory(section, config)
-    # On several hosts each container of a store has data of its own: they are no copies of each other.
+    # A datastore's containers on different hosts each have their own data, so they aren't replicas.
     if len(places) == 1 or component.section == "services":
         _state_hosts(component, places, section.first("host", "hosts", "role", "roles", "tag", "tags"), draft)
     _state_options(component, section)
@@ -259,8 +259,8 @@ def _draft_accessory(config: Part, name: str, section: Part, hosts: dict[str, st
 
 def _mounts(accessory: Part) -> list[Part]:
     options = accessory["options"]
-    stated = (accessory["directories"], accessory["volumes"], options["volume"], options["mount"])
-    return [mount for mounts in stated for mount in as_list(mounts)]
+    mount_lists = (accessory["directories"], accessory["volumes"], options["volume"], options["mount"])
+    return [mount for mounts in mount_lists for mount in as_list(mounts)]
 
 
 def _program_of_store(store: Component, section: Part, hosts: dict[str, str]) -> Program:

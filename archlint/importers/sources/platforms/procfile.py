@@ -141,6 +141,7 @@ def _processes_to_draft(file: SourceFile, sources: Sources, draft: Draft) -> dic
 
 
 def _draft_process(name: str, line: re.Match[str], file: SourceFile, draft: Draft) -> None:
+    """Draft a Procfile line as a service. The groups of `line` are the process name and its command."""
     origin = Origin(file, *line.span(1))
     command = Value(line[2], Origin(file, line.start(2), line.start(2)))
     service = draft.component("services", name, origin)

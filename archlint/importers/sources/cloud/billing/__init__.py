@@ -56,7 +56,7 @@ def _bill_component(resource: Resource, bill: Bill) -> None:
 
 
 def _bill_other_resource(resource: Resource, bill: Bill) -> None:
-    """Add a resource that is no component to the system's bill, unless it is free."""
+    """Add a resource that isn't a component to the system's bill, unless it is free."""
     if resource.type in _OTHER_READERS:
         _OTHER_READERS[resource.type](resource, bill)
     elif not is_free(resource.type):

@@ -1,6 +1,6 @@
 """Drafts the disruption budgets of operators that keep a single instance from being evicted.
 
-Three operators make one with `minAvailable: 1` unasked: CloudNativePG (`BuildPrimaryPodDisruptionBudget`), Zalando's
+Three operators make one with `minAvailable: 1` by default: CloudNativePG (`BuildPrimaryPodDisruptionBudget`), Zalando's
 (`enable_pod_disruption_budget`) and Spotahome's (`ensurePodDisruptionBudget`). The others make none for a single
 instance, or let one pod go, unless the resource declares a budget. Strimzi's `maxUnavailable: 0` is meant for its Drain
 Cleaner, which moves the pods.
@@ -42,7 +42,7 @@ _OFF_FOR_ZALANDO = re.compile(r"enable_pod_disruption_budget\W{1,9}false", re.IG
 
 
 def state_blocking_budget(resource: Resource, component: Component, around: DraftContext) -> None:
-    """Set the disruption budget of a single-instance store if the budget blocks the eviction of that instance."""
+    """Set the disruption budget of a single-instance component if it blocks that instance's eviction."""
     kind = resource.item.kind
     instances = component.leaf(INSTANCES)
     if instances is None or instances.value != 1 or resource.role:
@@ -59,7 +59,7 @@ def _state_if_blocking(component: Component, budget: Part) -> None:
     if budget.name == "pdb" and not budget.first("enable", "enabled").flag():
         return
     min_available = budget["minAvailable"]
-    # Kubernetes rounds a share up, so any share keeps the one instance.
+    # Kubernetes rounds percentages up, so any percentage protects the only instance.
     if re.fullmatch(r"[1-9]\d*%?", min_available.text() or ""):
         component.state(
             f"{_BUDGET}.min_available", min_available.integer() or min_available.text(), min_available.origin

@@ -1,4 +1,4 @@
-"""Drafts the stores and brokers of operators whose resources set little more than counts and sizes."""
+"""Drafts the datastores and brokers of operators whose resources set little more than counts and sizes."""
 
 from __future__ import annotations
 
@@ -329,6 +329,7 @@ def _values_at(part: Part, path: KeyPath) -> Iterator[Part]:
 
 def _first_value_at(part: Part, path: KeyPath) -> Part:
     """Return the first value that is set at a path, or an absent value."""
+    # No resource has the key "-", so looking it up gives an absent value.
     return next((candidate for candidate in _values_at(part, path) if candidate), part["-"])
 
 

@@ -130,7 +130,7 @@ def _state_nodes(component: Component, instances: Part, operator: str) -> None:
 def _state_synchronous(component: Component, spec: Part) -> None:
     """Set the replication mode of a CloudNativePG cluster if it has synchronous replicas."""
     synchronous = spec["postgresql"]["synchronous"]
-    least = spec["minSyncReplicas"]
+    min_sync_replicas = spec["minSyncReplicas"]
     method = synchronous["method"].text()
     durability = synchronous["dataDurability"]
     if durability.text() == "preferred":  # the operator stops waiting for lost standbys
@@ -142,8 +142,8 @@ def _state_synchronous(component: Component, spec: Part) -> None:
         if method in _SYNCHRONOUS and is_certain(synchronous) and not has_other_standbys:
             names = f"{method.upper()} {count(synchronous['number'], 1)} (*)"
             component.entry("settings", "synchronous_standby_names", names, synchronous["method"].origin)
-    elif (count(least) or 0) > 0:
-        component.state("replication.mode", "quorum", least.origin)
+    elif (count(min_sync_replicas) or 0) > 0:
+        component.state("replication.mode", "quorum", min_sync_replicas.origin)
 
 
 def _state_backup(resource: Resource, component: Component) -> None:
@@ -199,8 +199,8 @@ def service_behind(pooler: Resource) -> str:
     """Return the name of the Service to which a pooler passes connections."""
     if pooler.item.kind == ZALANDO:
         return pooler.item.name
-    word = "ro" if pooler.spec["type"].text() == "ro" else "rw"
-    return f"{pooler.spec['cluster']['name'].text()}-{word}"
+    suffix = "ro" if pooler.spec["type"].text() == "ro" else "rw"
+    return f"{pooler.spec['cluster']['name'].text()}-{suffix}"
 
 
 def _depend_on_database(resource: Resource, component: Component, reference: Part, around: DraftContext) -> None:

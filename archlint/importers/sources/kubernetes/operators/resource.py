@@ -99,7 +99,7 @@ def state_memory(component: Component, resources: Part) -> None:
 def state_resources(component: Component, resources: Part) -> None:
     """Set the CPU and memory requests and limits of one instance under `scheduling`.
 
-    Use it only for operators of which it is known what else they do for pods.
+    Only use this for operators whose other scheduling defaults are known.
     """
     for section in ("requests", "limits"):
         for name in ("cpu", "memory"):

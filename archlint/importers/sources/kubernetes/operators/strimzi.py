@@ -159,8 +159,8 @@ def _state_placement(component: Component, kafka: Part, origin: Origin) -> None:
     if component.stated("scheduling") is None:
         return
     budget = kafka["template"]["podDisruptionBudget"]["maxUnavailable"]
-    stated_count = count(budget)
-    budget_origin = budget.origin if stated_count is not None else origin.noted("Strimzi's default")
+    declared_count = count(budget)
+    budget_origin = budget.origin if declared_count is not None else origin.noted("Strimzi's default")
     component.state("scheduling.disruption_budget.max_unavailable", count(budget, 1), budget_origin)
     for kind in ("liveness", "readiness"):
         component.item("health_check", kind, origin.noted("Strimzi probes brokers"))
@@ -202,8 +202,8 @@ def _state_topic(broker: Component, name: str, item: Object) -> None:
     topic = broker.topic(name, item.origin)
     config = item.spec["config"]
     for field, key in (("partitions", "partitions"), ("replication_factor", "replicas")):
-        if stated_count := count(item.spec[key]):
-            topic.state(field, stated_count, item.spec[key].origin)
+        if declared_count := count(item.spec[key]):
+            topic.state(field, declared_count, item.spec[key].origin)
     min_insync, retention_ms, cleanup = (
         config[key] for key in ("min.insync.replicas", "retention.ms", "cleanup.policy")
     )
@@ -218,7 +218,7 @@ def _state_topic(broker: Component, name: str, item: Object) -> None:
             topic.entry("settings", key, value.value, value.origin)
 
 
-# What works with clusters
+# Kafka clients
 
 
 def _state_client(resource: Resource, component: Component, around: DraftContext) -> None:
