@@ -35,7 +35,10 @@ def without_name(text: str, name: str) -> str:
 
 
 def may_act_on_name(production: Production, name: str) -> bool:
-    """Return whether the name of a production may decide which code a draft reads, or what that code does."""
+    """Return whether a production's name appears in a workload's name, image, command, mounts or variables.
+
+    The name may then decide which code the draft reads, or what that code does.
+    """
     for program in production.programs:
         words = (*(program.entrypoint or ()), *(program.command or ()))
         texts = [program.component, program.image, *(word.text for word in words)]
@@ -60,9 +63,9 @@ def spell_values(files: Iterable[SourceFile], production: Production) -> Iterato
 def spell_without_name(
     files: Sequence[SourceFile], productions: Sequence[Production], contents: Contents, name: str
 ) -> tuple[str, ...]:
-    """Return the files, objects and values of a production with their positions, to compare two productions.
+    """Serialise a production's files, objects and values with their positions, to compare it with another.
 
-    Its name is blanked. The texts of the files are there too, because their comments can accept a finding.
+    Its name is blanked out. The file texts are included, because their comments can suppress a finding.
     """
     file_numbers = {file: number for number, file in enumerate(files)}
     expanded = [file for file in files if isinstance(file, ExpandedFile)]
@@ -109,10 +112,13 @@ def _shape(value: object) -> object:
 
 
 def _spell_chart(chart: RenderedChart) -> str:
-    """Return which keys a chart reads, and which it is given. An unread key counts even where it is overridden."""
-    stated = [(value.origin.file.name, value.path, value.read) for value in chart.stated_values()]
-    unread = [layer.at(*path).value for _, path, read in stated if read == "nothing" for layer in chart.layers]
-    return repr((sorted(chart.read), sorted(chart.passed_on), stated, unread))
+    """Serialise the values keys that a chart reads, and those that its values files set.
+
+    For a key that nothing reads, include its value in every layer, even where it is overridden.
+    """
+    set_keys = [(value.origin.file.name, value.path, value.read) for value in chart.stated_values()]
+    unread_values = [layer.at(*path).value for _, path, read in set_keys if read == "nothing" for layer in chart.layers]
+    return repr((sorted(chart.read), sorted(chart.passed_on), set_keys, unread_values))
 
 
 def _spell_target(target: Target, name: str) -> str:

@@ -57,9 +57,10 @@ class Survey:
         self._opened = Files(None, Recording(tree), imported.memory, imported.files)
 
     def of(self, name: str, names: Sequence[str], rendered_files: Set[str]) -> Surveyed:
-        """Return what the releases, overlays and root modules of one of the productions read and install.
+        """Return what the releases, overlays and root modules of the production `name` read and install.
 
-        A release is rendered only if it may deploy others, or reads one of the `rendered_files`.
+        `names` are all productions. A release is only rendered if it may deploy others, or reads one of
+        `rendered_files`.
         """
         deployed: list[str] = []
         has_other_formats = False

@@ -145,7 +145,10 @@ def _addresses_in_urls(text: str) -> Iterator[Address]:
 
 
 def _hosts_of_url(rest: str, is_web: bool) -> str:
-    """Return the host part of a URL without its scheme, whatever its password contains, or "" if uncertain."""
+    """Return the comma-separated hosts and ports of a URL, or "" if a password makes them ambiguous.
+
+    `rest` is the text after `://`. It may start with credentials that contain `@` or `/`.
+    """
     authority, _, tail = _split_at_path(rest)
     if "@" not in tail or ("@" not in authority and _HOST_LIST.fullmatch(authority)):
         return authority.rpartition("@")[2]

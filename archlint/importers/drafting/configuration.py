@@ -133,14 +133,15 @@ def settings_in_arguments(slug: str, words: Sequence[str]) -> Iterator[tuple[int
         is_joined = slug == "postgresql" and word.startswith("-c") and "=" in word  # as in `-ckey=value`
         argument = word[2:] if is_joined else _SHORT_FLAGS.get((slug, word), word)
         name, equals, value = argument.partition("=")
-        bare = name if name in keys else name.lstrip("-")
+        option_name = name if name in keys else name.lstrip("-")
         if not equals:
             if not word.startswith("-"):
                 continue
             value = words[index + 1] if index + 1 < len(words) else ""
+        # Without a dash, `key=value` is only a setting after a flag such as `-c`.
         elif not word.startswith("-") and (index == 0 or words[index - 1] not in ("-c", "--set", "-O", "-E")):
             continue
-        key = keys.get(bare if bare in keys else _normalise_key(bare))
+        key = keys.get(option_name if option_name in keys else _normalise_key(option_name))
         if key == "save" and value.isdigit():  # Redis takes pairs of seconds and changes
             following = words[index + 1 :] if equals else words[index + 2 :]
             yield index, key, " ".join([value, *takewhile(str.isdigit, following)])
@@ -156,6 +157,7 @@ def settings_in_file(slug: str, text: str) -> Iterator[tuple[int, str, str | int
     for line in text.split("\n"):
         words = words_of([line.partition("#")[0].replace("=", " ", 1)])
         if words:
+            # Parse the line as if it were the flag `--key value`.
             for _, key, value in settings_in_arguments(slug, [f"--{words[0]}", *words[1:]]):
                 yield offset, key, value
         offset += len(line) + 1

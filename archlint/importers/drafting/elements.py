@@ -59,7 +59,7 @@ class Elements:
         return f"component-{len(used_names) + 1}"
 
     def lift(self, id: str, parent_id: str) -> None:
-        """Let the component of `parent_id` also represent the element `id`, as a container does its parts."""
+        """Map the element `id` to its parent's component, so that its relations count as the parent's."""
         if parent_id in self._components:
             self._components[id] = self._components[parent_id]
 
@@ -83,16 +83,16 @@ class Elements:
         """Draft a call for each recorded relation. Call this after all relations are recorded."""
         called = {callee for callees in self._relations.values() for callee in callees}
         # A network in front of several components doesn't depend on them. Its callers call them `through` it.
-        passing = {
+        pass_through_networks = {
             caller
             for caller, callees in self._relations.items()
             if caller.section == "networks" and caller in called and self._leads_to_several(caller)
         }
         for caller, callees in self._relations.items():
-            if caller in passing:
+            if caller in pass_through_networks:
                 continue
             for callee, relations in callees.items():
-                for target, through in self._targets_behind(callee, passing):
+                for target, through in self._targets_behind(callee, pass_through_networks):
                     if target is not caller and not caller.holds("calls", target.name):
                         caller.call(
                             target.name, relations[0].origin, through=through or None, **_merge_relations(relations)

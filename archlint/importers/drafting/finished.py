@@ -109,14 +109,14 @@ def _fit_to_section(draft: Draft, component: Component) -> None:
     _turn_invalid_calls_into_dependencies(draft, component, valid_fields)
     for name in [name for name in fields if name not in valid_fields]:
         del fields[name]
-    for name, naming in _REFERENCES.items():
-        _drop_dangling(draft, component, name, naming)
+    for name, name_field in _REFERENCES.items():
+        _drop_dangling(draft, component, name, name_field)
     for name in _NAMED_LISTS:
         leaf = fields.get(name)
         if isinstance(leaf, Leaf):
-            kept = [target for target in leaf.value if draft.find(target) is not None]
-            fields[name] = Leaf(kept, leaf.origin)
-            if not kept:
+            existing_targets = [target for target in leaf.value if draft.find(target) is not None]
+            fields[name] = Leaf(existing_targets, leaf.origin)
+            if not existing_targets:
                 del fields[name]
 
 

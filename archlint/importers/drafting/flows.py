@@ -51,7 +51,11 @@ def state_flows(draft: Draft, objective: str | None, is_live: bool = False, give
 
 
 def _choose_entries(draft: Draft, *, may_guess: bool) -> dict[str, _Entry]:
-    """Return the entries by name, and record in the draft whether they are a guess."""
+    """Return the components at which flows start, by name, and record in the draft whether they are a guess.
+
+    Operator tools and proxy backends are dropped, unless nothing else remains. If nothing is public and `may_guess` is
+    set, fall back to the uncalled services.
+    """
     public: dict[str, _Entry] = {}
     for candidate in _public_entries(draft):
         if candidate.name not in draft.controllers:

@@ -110,8 +110,8 @@ class Search:
         for error in filter(None, self._named_file_errors.values()):
             self._record_error(error, is_error=True)
         repositories = self._repositories.values()
-        left_out = tuple(dict.fromkeys(line for repository in repositories for line in repository.left_out))
-        for line in left_out:
+        outside_link_notes = tuple(dict.fromkeys(line for repository in repositories for line in repository.left_out))
+        for line in outside_link_notes:
             self._draft.note(line)
         for repository in repositories:
             for error in repository.closed:
@@ -132,7 +132,7 @@ class Search:
             message = f"{first}. Skipped this file{more}"
             subjects = first_subjects([error.file for error in broken], 1)
             self._draft.note(message, file=first.file, place=first.place, kind="broken-files", subjects=subjects)
-        return left_out
+        return outside_link_notes
 
     def contents(self, has_deployment: bool) -> Contents:
         """Return the inventory of the searched files. Call this after the draft is made."""
@@ -171,6 +171,7 @@ class Search:
         """Yield the expanded and plain files of a repository that an importer should draft."""
         for files in repository.expanded.values():
             yield from (file for file in files if self._recognises(importer, file))
+        # `importer.find` only applies when the folder is read for this source alone.
         find = None if repository.chooses else importer.find
         paths = repository.named(*importer.reads) if find is None else find(repository)
         recognised = {}

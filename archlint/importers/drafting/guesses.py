@@ -14,12 +14,12 @@ def guess_shared_addresses(draft: Draft) -> None:
     own files may confirm the call later.
     """
     images = {program.component: program.image for program in reversed(draft.production.programs) if program.image}
-    readers: dict[tuple[str, str, int], set[str]] = defaultdict(set)
+    programs_by_place: dict[tuple[str, str, int], set[str]] = defaultdict(set)
     for (caller, target), places in draft.given_addresses.items():
         for place in places:
-            readers[target, place.file.name, place.start].add(images.get(caller, caller))
+            programs_by_place[target, place.file.name, place.start].add(images.get(caller, caller))
     for (caller, target), places in draft.given_addresses.items():
-        is_shared = all(len(readers[target, place.file.name, place.start]) > 1 for place in places)
+        is_shared = all(len(programs_by_place[target, place.file.name, place.start]) > 1 for place in places)
         if is_shared and (component := draft.find(caller)) is not None:
             for field in ("calls", "depends_on"):
                 if any(name == target and item.origin in places for name, item in component.items(field)):

@@ -39,6 +39,7 @@ def state_lone_copies(store: Component, program: Program, helpers: Sequence[Prog
 
 
 def _may_replicate(program: Program) -> bool:
+    """Return whether a container's configuration mentions replication, or has an unknown part that might."""
     if runs_a_script(program):
         return True
     texts = (*_variables(program), *_arguments(program), *_files(program))

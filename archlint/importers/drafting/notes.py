@@ -32,6 +32,7 @@ def fold_notes(remarks: Iterable[Remark], components: Collection[str]) -> list[R
 
 
 def _fold_key(remark: Remark, components: Collection[str]) -> object:
+    """Return the key by which similar notes are grouped. Each error is a group of its own."""
     if remark.level == "error":
         return remark
     is_plain_word = remark.label not in components and not _IDENTIFIER.search(remark.label)

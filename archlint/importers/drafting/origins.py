@@ -32,14 +32,18 @@ def origins_by_holder(origins: Mapping[Path, Origin], data: dict[str, Any]) -> d
 
 
 def _derived_fields(origins: Mapping[Path, Origin], data: dict[str, Any]) -> Iterator[tuple[Path, Path, Origin]]:
-    """Yield the holder's path, the field's path and the origin of each default, measured or estimated value."""
+    """Yield each default, measured or estimated value as (owner's path, path within the owner, origin).
+
+    The owner is the system, or an entry of a section such as `services.api`.
+    """
     for path, origin in origins.items():
         value = value_at(data, path) if origin.basis else ABSENT
-        depth = 1 if path[0] == "system" else 2
-        is_name = path[-1] in ("to", "from", "on") and isinstance(value, str)
-        is_name = is_name and not ValueOrigin(path, origin.basis).is_guess
+        owner_depth = 1 if path[0] == "system" else 2
+        # A link's target is only listed if the link itself is a guess.
+        is_known_target = path[-1] in ("to", "from", "on") and isinstance(value, str)
+        is_known_target = is_known_target and not ValueOrigin(path, origin.basis).is_guess
         is_container = isinstance(value, dict) or (isinstance(value, list) and path[-1] not in ("on", "zones"))
-        if value is ABSENT or is_container or len(path) <= depth or is_name:
+        if value is ABSENT or is_container or len(path) <= owner_depth or is_known_target:
             continue
         if ORIGINS in fields_of(str(path[0])):
-            yield path[:depth], path[depth:], origin
+            yield path[:owner_depth], path[owner_depth:], origin

@@ -50,6 +50,7 @@ class References:
     def _follow(self, reference: Part, level: Level) -> Part:
         """Load the target of a `$ref` value, or report it and return an empty part."""
         path, _, pointer = reference.value.partition("#")
+        # A JSON Pointer escapes `/` as `~1`, and `~` as `~0`.
         steps = [unquote(step).replace("~1", "/").replace("~0", "~") for step in pointer.split("/")[1:]]
         if _REMOTE.match(path):
             message = f"skipped `{path}` because remote references aren't fetched"

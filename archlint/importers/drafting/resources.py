@@ -109,6 +109,7 @@ class Cloud:
         normalised_keys = {key.replace("_", "").lower() for key in body.part.value} if body.part.is_mapping else ()
         for name in _IDENTIFYING_ATTRIBUTES:
             text = body.get(name).text() if name.replace("_", "") in normalised_keys else None
+            # Apart from `arn` and `id`, only values that resemble an ARN, URL or host name are indexed.
             if text and len(text) > 3 and (":" in text or "." in text or name in ("arn", "id")):
                 table = self._components_by_identifier if resource.type in KINDS else self._others_by_identifier
                 _register_identifier(table, text.strip(), resource.id)
@@ -181,7 +182,7 @@ class Cloud:
 
     def follow(self, id: str) -> Resource | None:
         """Return the resource that an id leads to, through aliases, or None."""
-        for _ in range(10):
+        for _ in range(10):  # bounded, in case aliases form a cycle
             if id not in self._stands_for:
                 break
             id = self._stands_for[id]
@@ -197,7 +198,7 @@ class Cloud:
         return list(resources.values())
 
     def called(self, name: Value, type: str) -> list[Resource]:
-        """Return the only resource of a type with this `name` attribute in a list, or else an empty list.
+        """Return the resource with this type and `name` attribute as a one-item list, or [] unless it is unique.
 
         A Terraform state has names where a plan has references.
         """

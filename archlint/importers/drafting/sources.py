@@ -35,9 +35,10 @@ class Sources:
     searched: list[Repository] = field(default_factory=list)
 
     def others_in(self, things: Iterable[tuple[SourceFile, T]], member_of: Callable[[T, str], Member]) -> list[T]:
-        """Return those of the things, each given with its file, that belong to another environment.
+        """Return the resources or objects that belong to another environment.
 
-        Things in files that the user named are never left out.
+        `things` pairs each with its file, and `member_of` describes one for the selection rules. Anything in a file
+        that the user named is never excluded.
         """
         excluded: list[T] = []
         things = [(file, thing) for file, thing in things if file.path and file not in self.named]

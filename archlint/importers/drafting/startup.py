@@ -168,6 +168,7 @@ def state_memory(component: Component, commands: Sequence[Command], variables: M
             component.retract(f"settings.{key}")
     if heaps:
         component.entry("settings", "-Xmx", *min(heaps, key=lambda heap: size(heap[0]) or 0))
+    # Without a fixed heap size, use the lowest `-XX:MaxRAMPercentage`.
     shares = (
         (int(match[1]), command.origin)
         for command in (*commands, *options)
@@ -302,13 +303,17 @@ def state_probe_depth(probe: Statement, arguments: Iterable[Text]) -> None:
     for command in commands_of(arguments):
         if any(word.rstrip("/").endswith(paths) for word in command.words):
             probe.state("deep", True, command.origin.based_on("default of its framework"))
+        # A search command only mentions the program, without starting it.
         is_run = command.words[0].rpartition("/")[2] not in _SEARCHES
         if is_run and any(command.runs(slow.split()) for language in all_languages for slow in language.slow_commands):
             probe.state("boots", True, command.origin)
 
 
 def state_withdrawn_image(component: Component, image: str | None, origin: Origin) -> None:
-    """Set a workload's first withdrawn image. No check depends on other images, so a draft leaves them out."""
+    """Set `settings.image` to a workload's first image that its publisher has withdrawn.
+
+    No check depends on other images, so a draft leaves them out.
+    """
     if image and withdrawal_of(image) and not component.stated("settings.image"):
         component.entry("settings", "image", image, origin)
 
@@ -336,6 +341,7 @@ def state_moving_tag(component: Component, image: str | None, origin: Origin, *,
     `pulls`: each start pulls the image; otherwise only a new host does. A service without a tag gets one from the tool
     that deploys it.
     """
+    # A digest pins the image, and a variable may hide its tag.
     if not image or "@" in image or "$" in image or UNKNOWN_TEXT in image:
         return
     name, colon, tag = image.rpartition("/")[2].partition(":")

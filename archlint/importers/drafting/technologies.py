@@ -60,7 +60,10 @@ def of_image(image: str, ports: Iterable[int | None] = ()) -> KnownTechnology | 
 
 
 def is_namesake(path: str, ports: Iterable[int | None]) -> bool:
-    """Return whether an image has an ambiguous name such as `artemis`, without that product's publisher or port."""
+    """Return whether an image merely shares its name with a known product, as a team's own `artemis` does.
+
+    It counts as the product only if it has that product's publisher or port.
+    """
     *publishers, name = path.removeprefix("docker.io/").split("/")
     if name not in _AMBIGUOUS_IMAGES:
         return False
@@ -82,7 +85,10 @@ _CONFLUENT = {"8": "4", "7": "3", "6": "2", "5": "2"}
 
 
 def _version_inside(name: str, image: str, version: str | None) -> str | None:
-    """Return the version of the technology in an image, where it differs from the tag's `version`, or None."""
+    """Return the version of the technology that an image runs, or None if it is unknown.
+
+    For most images this is `version`, the start of the tag. Some have their own numbering.
+    """
     if (numbered := _NUMBER_IN_NAME.match(name)) is not None:
         return numbered[1]
     if name in ("strimzi/kafka", "wurstmeister/kafka", "timescaledb-ha", "pgvector", "pgvector/pgvector"):

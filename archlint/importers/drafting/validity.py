@@ -41,6 +41,7 @@ def _drop_field(path: Path, reason: str, finished: FinishedDraft, draft: Draft) 
             holder = holder[step]
         else:
             holder = holder.get(step) if isinstance(holder, dict) else None
+    # A component's field has at least three steps: section, component and field.
     if len(path) < 3 or not isinstance(holder, dict) or path[-1] not in holder:
         return
     route = format_route(path, finished.data)

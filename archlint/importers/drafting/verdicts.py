@@ -61,14 +61,15 @@ def _origin_of_dimension(broken: BrokenAlarm, dimension: str) -> Origin:
 
 
 def _state_alarm(alarms: Statement, name: str, broken: BrokenAlarm) -> None:
+    """Draft a broken alarm under `name`, with each field of the manifest's `AlarmSpec` and its origin."""
     series = broken.series
     for field, *_ in MODELS["AlarmSpec"][0]:
-        value = series.values.get(field)
-        fact = getattr(series.spec, field)
-        origin = value.origin if value else broken.resource.origin
-        if field == "dimensions" and fact is not None:
+        source_value = series.values.get(field)
+        spec_value = getattr(series.spec, field)
+        origin = source_value.origin if source_value else broken.resource.origin
+        if field == "dimensions" and spec_value is not None:
             entry = alarms.mapping(name, field, origin)
-            for dimension, form in fact.items():
+            for dimension, form in spec_value.items():
                 entry.state(dimension, form, _origin_of_dimension(broken, dimension))
         else:
-            alarms.state(f"{name}.{field}", fact, origin)
+            alarms.state(f"{name}.{field}", spec_value, origin)

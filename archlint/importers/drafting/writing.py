@@ -58,6 +58,7 @@ def _field_lines(name: str, value: Any, path: Path, origins: _Origins, indent: s
     key = scalar(name)
     origin = origins.at.get(path)
     if isinstance(value, dict) and value and not _fits_one_line(value, path, origins):
+        # A mapping only gets a comment of its own if it is an entry of a section, such as `services.api`.
         yield f"{indent}{key}:{origin_comment(origin if len(path) == 2 else None)}"
         for inner, part in value.items():
             yield from _field_lines(inner, part, (*path, inner), origins, indent + step, step)

@@ -53,6 +53,7 @@ def extent_of_declaration(origin: Origin) -> Extent:
     """Return the lines of the declaration around an origin: a list item, outermost HCL block or YAML document."""
     lines = origin.file.read_with(_lines_without_comments)
     start = _line_index(origin)
+    # Climb to the enclosing list item or top-level line.
     for above in reversed(range(start)):
         if _is_list_item(lines[start]) or _indentation(lines[start]) == 0:
             break
@@ -60,6 +61,7 @@ def extent_of_declaration(origin: Origin) -> Extent:
             start = above
     if _is_list_item(lines[start]) or lines[start].endswith("{"):
         return _extent(origin.file, _block_range(lines, start))
+    # Otherwise take the whole YAML document, between its `---` separators.
     first = next((index for index in reversed(range(start)) if lines[index].startswith("---")), -1) + 1
     end = next((index for index in range(start + 1, len(lines)) if lines[index].startswith("---")), len(lines))
     return _extent(origin.file, range(first, end))

@@ -17,7 +17,7 @@ SCALARS = frozenset({str, int, float, bool, type(None)})
 def entries_in(parts: Iterable[Part]) -> list[Entry]:
     """Return the parts and all that they contain, level by level."""
     entries = [part.entry for part in parts]
-    for _, value, file, _, _ in entries:
+    for _, value, file, _, _ in entries:  # also visits the entries appended below
         if isinstance(value, Fields | Items):
             entries += value.entries(file)
     return entries
@@ -40,14 +40,21 @@ class Packer:
 
         This also numbers the positions, so that packed parts can refer to them.
         """
-        facts: list[object] = []
+        cache_key: list[object] = []
         for name, value, file, key_span, (start, end) in entries_in(parts):
-            number = self._file_numbers.setdefault(file, len(self._file_numbers))
-            spans = (key_span, start, end) if number < len(self._files) else None
-            facts += name, number, spans, self._place_number(file, key_span), self._place_number(file, (start, end))
-            facts.append(file.text[start : max(min(end, start + _LONGEST_WORD), start + 2)])
-            facts.append((isinstance(value, Fields), len(value)) if isinstance(value, Fields | Items) else value)
-        return facts
+            file_number = self._file_numbers.setdefault(file, len(self._file_numbers))
+            spans = (key_span, start, end) if file_number < len(self._files) else None
+            cache_key += (
+                name,
+                file_number,
+                spans,
+                self._place_number(file, key_span),
+                self._place_number(file, (start, end)),
+            )
+            # The source text can change a value's meaning, as with `off` in or out of quotes.
+            cache_key.append(file.text[start : max(min(end, start + _LONGEST_WORD), start + 2)])
+            cache_key.append((isinstance(value, Fields), len(value)) if isinstance(value, Fields | Items) else value)
+        return cache_key
 
     def packed(self, parts: Iterable[Part]) -> Any:
         """Return the parts as data for JSON.
@@ -57,6 +64,7 @@ class Packer:
         known_count = len(self._places)
         packed = [self._entry(*part.entry) for part in parts]
         added = [(self._file_numbers[file], *span) for file, span in self._places[known_count:]]
+        # Higher numbers belong to files outside `files`, whose new positions can't be restored.
         if any(number >= len(self._files) for number, *_ in added):
             raise LookupError
         return added, packed

@@ -37,7 +37,10 @@ def read_template(file: SourceFile) -> tuple[Part, ...]:
 
 
 def read_template_with_gaps(file: SourceFile) -> tuple[tuple[Part, ...], Extent]:
-    """Return the documents like `read_template`, and the lines that conditions, loops and holes hide."""
+    """Return the documents as `read_template` does, and the lines whose output is unknown.
+
+    These are conditions, loops and holes. A hole is a tag on a line of its own, which may print anything.
+    """
     template = _Template(file.text)
     hidden = [*template.dropped, *((hole, hole) for hole in template.holes)]
     documents = read_edited(file, template.edits)
@@ -169,9 +172,10 @@ def _child_starts(value: object) -> list[int]:
 
 
 def _mark_unknown(value: object, blocks: Sequence[Span], holes: list[int], seen: set[int]) -> list[int]:
-    """Make the values in `blocks` unknown, and open the mappings and lists that have holes.
+    """Mark the values inside conditions and loops (`blocks`) as unknown, and collections with holes as open.
 
-    Return the holes after the last entry, which may also belong to the parent.
+    A hole is a position at which the template may insert lines. Return the holes after the last entry, because they may
+    also belong to the parent. `seen` has the ids of the collections already visited.
     """
     if not isinstance(value, Fields | Items) or not value or id(value) in seen:
         return holes

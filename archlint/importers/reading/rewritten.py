@@ -78,6 +78,7 @@ def embedded(part: Part) -> tuple[Part, ...]:
         originals.append(original + len(source_line.rstrip("\r")) - len(line))
         index += len(line) + 1
         original += len(source_line) + 1
+    # The lines don't match the file's, so this isn't a literal block.
     if index < len(part.value.rstrip()) or not starts:
         return read_text(part.value, key.file, lambda _: (key.start, key.end))
 
@@ -104,6 +105,7 @@ def read_rendered(text: str, origin: Origin) -> tuple[Part, ...]:
         return read_text(text, file, lambda span: span)
     lines = _HOLE.sub(rf"\1{UNKNOWN_TEXT}: {UNKNOWN_TEXT}", text).splitlines(keepends=True)
     template_lines = file.text[origin.start :].splitlines(keepends=True)[: min(3 * len(lines), _MAX_MATCHED_LINES)]
+    # Align the rendered lines with the template's by their YAML keys.
     keys = [line.partition(":")[0].strip() for line in lines[:_MAX_MATCHED_LINES]]
     template_keys = [line.partition(":")[0].strip() for line in template_lines]
     blocks = SequenceMatcher(None, keys, template_keys).get_matching_blocks()

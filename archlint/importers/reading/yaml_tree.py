@@ -85,6 +85,7 @@ class _DeploymentTreeBuilder:
         self._nodes += 1
         kind = type(event)
         if kind is ScalarEvent:
+            # `implicit[0]` marks an unquoted scalar, whose type is inferred from its text.
             value: Any = self._plain[event.value] if event.implicit[0] else event.value
             start = event.start_mark.index
             end = event.end_mark.index
@@ -155,6 +156,7 @@ class _DeploymentTreeBuilder:
                 merge_sources += value if isinstance(value, Items) else [value]
                 continue
             name = key if isinstance(key, str) else _key_text(key, event)
+            # A duplicate key is only recorded if it overwrites a different value.
             if name in fields and fields[name] not in (value, None, {}) and name not in fields.repeated:
                 fields.repeated += (name,)
             fields[name] = value

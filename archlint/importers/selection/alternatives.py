@@ -64,17 +64,21 @@ def other_deployers(candidates: Candidates[Deployer]) -> RuleMatches[Deployer]:
             twins.setdefault(parsed.rest, {})[deployer] = _label_from_hints(deployer) or parsed.label
     for labels in twins.values():
         has_twins = len({label and label.name for label in labels.values()}) > 1
-        fitting = (
+        wanted_labels = (
             label
             for label in labels.values()
             if label and (wanted.matches(label.name) or (folder_label and folder_label.kind == label.kind))
         )
-        best = min((label.name for label in fitting), key=wanted.rank, default=None)
+        chosen_environment = min((label.name for label in wanted_labels), key=wanted.rank, default=None)
         for deployer, label in labels.items():
-            if label and label.name != best and (has_twins or (deployer.is_of_argo and _label_from_hints(deployer))):
+            if (
+                label
+                and label.name != chosen_environment
+                and (has_twins or (deployer.is_of_argo and _label_from_hints(deployer)))
+            ):
                 yield deployer, label.name
-            elif best and has_twins:
-                candidates.environments[deployer] = best
+            elif chosen_environment and has_twins:
+                candidates.environments[deployer] = chosen_environment
 
 
 def _label_from_hints(deployer: Deployer) -> EnvironmentLabel | None:

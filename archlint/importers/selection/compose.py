@@ -65,7 +65,7 @@ def covers_whole_system(layout: Layout, project: Project) -> bool:
 
 
 def names_a_part(folder: str) -> bool:
-    """Return whether a folder's path has a word other than those for deployment and environments."""
+    """Return whether a folder is for one part of the system, like `services/cart` but not `deploy/prod`."""
     return not all(word in DEPLOYMENT_WORDS or kind_of(word) for word in distinctive_words(folder, whole=True))
 
 
@@ -79,9 +79,9 @@ def other_environment(layout: Layout, file: ComposeFile) -> str | None:
 
 
 def is_deployed_otherwise(layout: Layout, project: Project) -> bool:
-    """Return whether other files deploy production instead of this project.
+    """Return whether other files deploy production instead of this Compose project.
 
-    A name that says production outweighs this, and all signs of development. So do the rules of a Swarm stack.
+    That is never assumed for a Swarm stack, or a project named for the wanted environment.
     """
     return not (_is_for_environment(layout, project) or _wants_test_or_lower(layout)) and _do_others_deploy(project)
 
@@ -154,6 +154,7 @@ def is_left_over(layout: Layout, project: Project) -> bool:
         or not _is_named_for_environment(layout, project)
     ):
         return False
+    # Scripts identify a file with a generic name, such as `compose.yml`, by its folder.
     names = (
         posixpath.basename(path) if distinctive_words(path) else posixpath.dirname(path) for path in project.layers
     )

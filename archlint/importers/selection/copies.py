@@ -15,7 +15,10 @@ ONE_OFF_KIND = "Job"
 
 
 def copied_roots(candidates: Candidates[str]) -> RuleMatches[str]:
-    """Yield each root module next to the wanted one that deploys the same, with its name, such as `training`."""
+    """Yield each sibling of the wanted root module that declares mostly the same resources, with its name.
+
+    For example, `training/db` may be a copy of `prod/db`.
+    """
     wanted_roots = [
         folder
         for folder in candidates.left
@@ -53,10 +56,10 @@ def same_applications(candidates: Candidates[str]) -> RuleMatches[str]:
     wanted = candidates.layout.wanted
     applications = candidates.evidence.applications
     paths = sorted((path for path in candidates.left if path in applications), key=wanted.rank)
-    replaced = {read_path(path).rest for path in paths if wanted.matches(path)}
+    wanted_stems = {read_path(path).rest for path in paths if wanted.matches(path)}
     deployed: set[object] = set()
     for path in paths:
-        if applications[path] in deployed or (read_path(path).rest in replaced and not wanted.matches(path)):
+        if applications[path] in deployed or (read_path(path).rest in wanted_stems and not wanted.matches(path)):
             yield path, ""
         else:
             deployed.add(applications[path])
@@ -139,6 +142,7 @@ def copied_folders(candidates: Candidates[PlainFile]) -> RuleMatches[PlainFile]:
     for folder, files in folders.items():
         name = posixpath.basename(folder)
         workloads = [] if is_shared(name) else [workload for file in files for workload in file.whole]
+        # The repository root gets the parent "..", so that it isn't compared with its own subfolders.
         deployed = by_parent.setdefault(posixpath.dirname(folder) if folder else "..", _DeployedWorkloads())
         if deployed.is_repeated_by(workloads):
             yield from ((file, name) for file in files)

@@ -79,9 +79,10 @@ def is_left_over(layout: Layout, chart: LoneChart) -> bool:
 
 
 def values_of_others(layout: Layout, chart: BareChart) -> str | None:
-    """Return a detail such as `values-a.yaml, but none for 'prod'` if a chart's defaults are doubtful, or None.
+    """Return why production may not use a chart's defaults, or None: `values-a.yaml, but none for 'prod'`.
 
-    Next to `values-staging.yaml`, the defaults may be production's, unless other charts have files for production.
+    The defaults are doubtful if all the chart's values files have custom names, or if other charts have production
+    values. Otherwise, as next to `values-staging.yaml`, they may well be production's.
     """
     is_for_sites = all(name.startswith("values") and read_path(name).label is None for name in chart.own_values)
     others_have_production_values = any(

@@ -47,6 +47,7 @@ def words_of(name: str) -> tuple[str, ...]:
     """Split a file or folder name into lower-case words, without file endings such as `.yaml`."""
     if "Stack" in name or name.startswith("assembly-") or name.endswith(".template.json"):
         name = _HUMP.sub("-", name)  # the CDK names its files after classes: `ShopDevStack`
+    # Join phrases such as `non-prod` and `pre-prod` into one word, so that they don't count as production.
     stem = _FEATURE_BRANCH.sub("-featurebranch-", _ENDING.sub("", name.lower()))
     words = words_of_name(_NEGATED.sub("non", _BEFORE_PRODUCTION.sub("pre", stem)), digits="attach")
     return tuple(part for word in words for part in _split_glued_environment(word))
@@ -117,6 +118,7 @@ def spellings_of(kind: str) -> tuple[str, ...]:
 
 def distance(kind: str) -> int:
     """Return how far an environment is from production, which is 0. An unusual name comes right after it."""
+    # Standard environments get even numbers, which leaves 1 free for custom names.
     return list(_SPELLINGS).index(kind) * 2 if kind in _SPELLINGS else 1
 
 
@@ -150,7 +152,10 @@ class LabelledPath:
 
 @cache
 def read_path(path: str) -> LabelledPath:
-    """Split a path or name into its environment label and its other words."""
+    """Split a path or name into its environment label and its other words.
+
+    For `prod-eu/orders-db`, the label is `prod-eu` and the rest is `(("orders", "db"),)`.
+    """
     labels: list[EnvironmentLabel] = []
     rest: list[tuple[str, ...]] = []
     segments = path.split("/")
@@ -223,7 +228,10 @@ def is_shared(folder: str) -> bool:
 
 
 def _label_of_words(words: Sequence[str]) -> EnvironmentLabel | None:
-    """Return the environment label that the words of one path segment show, or None."""
+    """Return the environment that the words of one path segment name, or None.
+
+    The label is uncertain if the word may be part of a component's name, as in `dev-portal`.
+    """
     environment_words = [word for word in words if kind_of(word)]
     if not environment_words:
         return None

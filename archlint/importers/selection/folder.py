@@ -119,7 +119,10 @@ class Folder:
         return listing.files, [*listing.folders, *links]
 
     def _is_entered(self, link: str) -> bool:
-        """Return whether a search enters a link to a folder, and so finds its files under the link's name."""
+        """Return whether a search follows a symlink to a folder, and so finds its files under the link's name.
+
+        It does if it would otherwise miss the target, or if the link gives it another role, as `prod -> staging` does.
+        """
         if not self.holds(link) or self.links.loops(link):
             return False
         return not self.holds(self.links.followed(link)) or self.links.gives_other_role(link)
@@ -158,7 +161,10 @@ class Folder:
         return paths
 
     def _record_below(self, question: str, pattern: str) -> None:
-        """Record a question about all searched files as a dependency of the cached result."""
+        """Record a query over all searched files, so that the cached result is dropped if its answer changes.
+
+        `question` names the query, such as `names_below`, and `pattern` is its regular expression.
+        """
         for top in self._search_tops:
             # Behind a link, files have other paths than those that the pattern is for.
             asked = "" if question == "paths_below" and top != self.folder else pattern
@@ -221,7 +227,10 @@ class Folder:
         return "" if joined == "." else self._as_searched(joined)
 
     def _start_of(self, folder: str, path: str) -> str:
-        """Return the folder, or its real place if the path climbs out of a link: `..` leads to the target's parent."""
+        """Return the folder from which to resolve a relative path.
+
+        If the path's `..` steps climb out of a symlink, that is the real folder, because they lead to its parents.
+        """
         above = folder
         for _ in range(path.split("/").count("..")):
             if self.links.is_link(above):
@@ -422,7 +431,7 @@ class Folder:
         return self._spelled(self.links.place_of(path))
 
     def _spelled(self, path: str) -> Path:
-        """Return a path spelled from the folder as the user gave it, so that users recognise it."""
+        """Return a repository path with the searched folder written as the user typed it."""
         if path == self.folder or not self.folder or path.startswith(f"{self.folder}/"):
             return Path(self.named_as, self.searched(path))
         return Path(self._absolute(path))

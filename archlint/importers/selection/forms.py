@@ -91,7 +91,7 @@ def _read_forms() -> list[DeploymentForm]:
 
 
 def _may_be_program(form: DeploymentForm, path: str) -> bool:
-    """Return whether the form is a program, and the file is source code in a usual place for one."""
+    """Return whether a file may be infrastructure code of a tool such as the CDK, going by its path."""
     is_code = bool(form.imports) and path.endswith(word_list("ending of source code")) and not _UNIT_TEST.search(path)
     return is_code and _is_beside_stacks(path, "")
 

@@ -19,19 +19,20 @@ def is_secret_or_release(key: str) -> bool:
 
 
 def replaces_search(given: Mapping[str, Set[str]], found: Mapping[str, Set[str]], layout: Layout) -> bool:
-    """Return whether the given files are an alternative to the found ones, and record it if they choose a production.
+    """Return whether the files of `--values` or `--var-file` replace those found in the repository.
 
-    Both map a file's path to the keys that it sets. Files that only supply missing values replace nothing.
+    `given` and `found` map each file's path to the keys that it sets. A given file replaces them, and is recorded, if
+    it is for another environment or overrides one of their keys. Secrets and image tags don't count.
     """
-    wanted = [path for path in found if path not in given and not _is_for_other_environment(path, layout)]
-    found_keys = {key for path in wanted for key in found[path]}
+    wanted_paths = [path for path in found if path not in given and not _is_for_other_environment(path, layout)]
+    found_keys = {key for path in wanted_paths for key in found[path]}
     for path, keys in given.items():
         # The folders of a file from elsewhere say nothing about its environment.
-        is_other = _is_for_other_environment(path if path in found else posixpath.basename(path), layout)
-        if _has_settings(keys if is_other else keys & found_keys):
+        is_other_environment = _is_for_other_environment(path if path in found else posixpath.basename(path), layout)
+        if _has_settings(keys if is_other_environment else keys & found_keys):
             layout.inventory.replacing_files.add(path)
             return True
-    return not wanted
+    return not wanted_paths
 
 
 def given_files_choose_production(inventory: Inventory) -> bool:

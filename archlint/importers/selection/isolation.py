@@ -60,15 +60,15 @@ class _IsolatedRepository(Repository):
 def in_isolation(
     whole: Repository, folder: str, facts: object, expand: Callable[[Repository], T], kinds: Sequence[type]
 ) -> T | None:
-    """Return the result of `expand`, fresh or from the cache, or None if it needs the whole repository.
+    """Run `expand` on a fresh view of the repository, and cache its result by the files that it reads.
 
-    What it reports is passed on to `whole`. `facts` are all its inputs besides the repository. `kinds` are the classes
-    in its result.
+    Return None if it needs to search the whole repository. Its notes and gaps are passed on to `whole`. `facts` are its
+    other inputs, for the cache key. `kinds` are the record classes in its result.
     """
     memory = whole.memory
-    question = (whole.question, folder, facts)
+    cache_key = (whole.question, folder, facts)
     kinds = (Origin, Entry, UnreadInput, UnreadPart, *kinds)
-    if memory is not None and (entry := memory.get_with_reads(question, whole.tree, quotes_files=True)) is not None:
+    if memory is not None and (entry := memory.get_with_reads(cache_key, whole.tree, quotes_files=True)) is not None:
         debug("cache: hit for %s", folder or ".")
         paths, packed = entry
         result, reports = RecordPacker([whole.opened.open(Path(path)) for path in paths], kinds).unpack(packed)
@@ -84,7 +84,7 @@ def in_isolation(
     if memory is not None and whole.tree.is_repeatable and not repository.closed:
         with suppress(LookupError, ValueError, RecursionError, OSError):  # ValueError: a number too long for JSON
             packed = RecordPacker(opened.paths, kinds).pack((fresh, repository.reports))
-            memory.put_with_reads(question, repository.tree, [list(opened.paths.values()), packed], quotes_files=True)
+            memory.put_with_reads(cache_key, repository.tree, [list(opened.paths.values()), packed], quotes_files=True)
     whole.add_reports(repository.reports)
     whole.closed += repository.closed
     return fresh

@@ -82,7 +82,7 @@ class Layout(Folder):
         return max(self.folder, statement.place, key=len) if statement and statement.role == "deploys" else self.folder
 
     def name_of(self, path: str) -> str:
-        """Return the part of a path whose names count: the part below `top_of`."""
+        """Return a path relative to its searched or configured folder. Name-based rules only see this part."""
         top = self.top_of(path)
         return "" if path == top else path.removeprefix(f"{top}/")
 

@@ -48,6 +48,7 @@ class FolderLinks:
             if posixpath.isabs(path):
                 return path
             folder, _, last_name = path.rpartition("/")
+            # If the parent is known to pass through no link, only the last step needs resolving.
             is_in_real_folder = self._followed.get(folder) == folder
             place = folder if is_in_real_folder else ""
             for name in [last_name] if is_in_real_folder else path.split("/"):
@@ -83,7 +84,10 @@ class FolderLinks:
         return not target or any(f"{folder}/".startswith(f"{target}/") for folder in above)
 
     def gives_other_role(self, link: str) -> bool:
-        """Return whether a link uses an example or another environment's folder for its own: `prod -> staging`."""
+        """Return whether a symlink named for one environment points at another, or at an example or test folder.
+
+        For example, `prod -> staging` makes the staging files part of production.
+        """
         label = read_path(link).label
         if label is None:
             return False
@@ -117,7 +121,10 @@ class FolderLinks:
         return None if text is None else posixpath.normpath(posixpath.join(folder, text))
 
     def _folder_or_link(self, link: str, target: str) -> str:
-        """Return the folder that a link's target leads to, or else the link. Record a fault of the link."""
+        """Return the folder that a link resolves to, or else the link's own path.
+
+        Record a fault if the link is broken or leaves the repository.
+        """
         if self._is_outside(target):
             self._faults[link] = LEAVES
             return link

@@ -22,9 +22,10 @@ from archlint.importers.selection.evidence import Member
 
 
 def beside_production(candidates: Candidates[Member]) -> Iterator[tuple[Member, str]]:
-    """Yield the members that have one sign of another environment, each with its name.
+    """Yield each resource, module or object of another environment, with that environment's name.
 
-    This only applies if a running member belongs to production or to the wanted environment.
+    One sign is enough, such as the name `staging_db` next to `prod_db`. But this only applies if a running member
+    belongs to production or to the wanted environment.
     """
     wanted = candidates.layout.wanted
     labels = dict[Member, EnvironmentLabel]()

@@ -78,7 +78,11 @@ def other_cluster(layout: Layout, path: str) -> str | None:
 
 
 def _likeliest_in(layout: Layout, holder: str) -> str | None:
-    """Return the subfolder to read: the wanted one, or one read elsewhere, or one with a test copy, or the largest."""
+    """Return which subfolder of a folder such as `clusters` to read, or None.
+
+    Prefer the wanted environment. Among custom names, prefer one that is already read elsewhere, then one with a copy
+    such as `oslo-test`, then the one with the most files.
+    """
     labels = {folder: read_path(layout.name_of(folder)).label for folder in layout.folders_in(holder)}
     if wanted := [folder for folder in labels if layout.is_wanted(folder)]:
         return wanted[0]
@@ -123,7 +127,10 @@ def other_environments(candidates: Candidates[str]) -> RuleMatches[str]:
 
 
 def _other_twins(paths: Sequence[str], candidates: Candidates[str]) -> RuleMatches[str]:
-    """Yield those of a group of twins that are for other environments, and record the environment of the rest."""
+    """Yield the paths of other environments, and record the environment of the rest.
+
+    The paths are twins: they differ only in environment or region, like `prod/db` and `staging/db`.
+    """
     layout = candidates.layout
     wanted = candidates.layout.wanted
     labels = {path: read_path(layout.name_of(path)).label for path in paths}
@@ -138,6 +145,7 @@ def _other_twins(paths: Sequence[str], candidates: Candidates[str]) -> RuleMatch
             continue  # `dev-portal` is a component
         elif not label.is_usual or (best_label is not None and label.name == best_label.name):
             candidates.environments[path] = label.name
+        # A second path of the wanted environment stays if it deploys mostly different resources.
         elif not (layout.is_wanted(path) and candidates.evidence.differ(best, path)):
             yield path, label.name
 

@@ -75,7 +75,7 @@ class Pipelines:
         return any(name in line or not re.search(r"\.ya?ml", line) for line in lines)
 
     def name_chart(self, folder: str) -> bool:
-        """Return whether a script has the end of a chart's path, or the chart's name in a line about charts."""
+        """Return whether a script mentions a chart: by its last two folders, or by name in a line about Helm."""
         end = "/".join(folder.split("/")[-2:])
         name = posixpath.basename(folder)
         word = re.compile(rf"(?<![\w-]){re.escape(name)}(?![\w-])")
@@ -87,16 +87,20 @@ class Pipelines:
 
         A command counts if it names the chart or one of its values `files`.
         """
-        word = re.compile(rf"(?<![\w-]){re.escape(name)}(?![\w-])")
+        chart_name_pattern = re.compile(rf"(?<![\w-]){re.escape(name)}(?![\w-])")
         values: dict[str, set[str]] = {}
         for path, line in self._set_commands:
             command = _SET.sub("", line)
             places = (path, *command.split())
             labels = (read_path(place).label for place in places)
-            is_elsewhere = any(label and label.is_certain for label in labels) and not any(map(wanted.matches, places))
-            if is_elsewhere:
+            is_for_other_environment = any(label and label.is_certain for label in labels) and not any(
+                map(wanted.matches, places)
+            )
+            if is_for_other_environment:
                 continue
-            if not word.search(command) and not any(_passes_values_file(file, path, command) for file in files):
+            if not chart_name_pattern.search(command) and not any(
+                _passes_values_file(file, path, command) for file in files
+            ):
                 continue
             for argument in _SET.findall(line):
                 for key, text in _SET_KEY.findall(re.sub("[\"']", "", argument)):

@@ -31,7 +31,10 @@ _OTHER_CLUSTER_RULES = ("left-by-flux", "applied-elsewhere", "no-application")
 
 
 def add_productions(contents: Contents, inventory: Inventory, twins: Iterable[Twin]) -> Contents:
-    """Return the contents with the productions that were not read, unless the user has chosen which ones count."""
+    """Return the contents with a list of the repository's production environments, read or not.
+
+    If the user has already chosen one, through `--env` or values files, mark the contents as chosen instead.
+    """
     choice = inventory.choice
     if choice.production:
         return replace(contents, environments=(choice.production,), is_chosen=True)
@@ -101,13 +104,11 @@ def choose_production(choice: Choice, name: str, names: Sequence[str]) -> Choice
     """Return a choice that reads only the production `name`. A custom-named cluster still gets production's values."""
     environment = name if choice.further_environments or _has_environment_word(name) else None
     folder, _, rest = name.partition("/")
-    if _has_environment_word(rest) and not _has_environment_word(
-        folder
-    ):  # a variant, such as `shop/prod-us`; `prod/eu-west-1` is none
+    # A variant such as `shop/prod-us` is a folder plus an environment. `prod/eu-west-1` is just one name.
+    if _has_environment_word(rest) and not _has_environment_word(folder):
         name, environment = folder, rest
-        names = [
-            other_name for other_name in names if not _has_environment_word(other_name)
-        ]  # the environment chooses among these
+        # The environment already chooses between names such as `prod-eu` and `prod-us`.
+        names = [other_name for other_name in names if not _has_environment_word(other_name)]
     others = tuple(other_name for other_name in names if other_name != name)
     return replace(choice, environment=environment, production=name, other_productions=others)
 
@@ -119,14 +120,14 @@ def _has_environment_word(name: str) -> bool:
 
 def _is_sibling(name: str, others: Collection[str], contents: Contents) -> bool:
     """Return whether a folder of this name is next to the folder of another production."""
-    holders: dict[str, set[str]] = {}
+    names_by_parent: dict[str, set[str]] = {}
     if others:
         for entry in contents.entries:
             steps = entry.path.split("/")
             for index, step in enumerate(steps):
                 if step == name or step in others:
-                    holders.setdefault("/".join(steps[:index]), set()).add(step)
-    return any(name in folders and len(folders) > 1 for folders in holders.values())
+                    names_by_parent.setdefault("/".join(steps[:index]), set()).add(step)
+    return any(name in folders and len(folders) > 1 for folders in names_by_parent.values())
 
 
 def _named_for_production(contents: Contents, inventory: Inventory, deployed: Sequence[str]) -> Iterator[str]:

@@ -27,6 +27,7 @@ _SAMPLE = re.compile(r"(?:^|[-_.])(?:example|sample)(?:\.[a-z]+)?\.(?:ya?ml|json
 @cache
 def purpose_of(path: str) -> Role | None:
     """Return the role that a path's names show, such as `tests` or `examples`, or None if it may deploy."""
+    # Unlike the rest of `.github`, its `environments` folder may hold deployment files.
     segments = path.lower().replace(".github/environments/", "environments/").split("/")
     if segments[-1] in _GENERATED:
         return "generated"
@@ -48,6 +49,10 @@ def is_named_as_mock(path: str) -> bool:
 
 
 def _is_name_of_mock(name: str) -> bool:
+    """Return whether a name ends in a word such as `mock`, ignoring generic words such as `service`.
+
+    A word that may also name a product only counts if all the other words are generic or suggest a mock too.
+    """
     words = words_of(_HUMP.sub("-", name))
     significant_words = [word for word in words if word not in _AROUND_MOCK]
     if not significant_words:

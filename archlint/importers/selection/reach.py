@@ -15,6 +15,7 @@ from archlint.knowledge.words import word_set
 
 def is_spare_module(layout: Layout, module: UncalledModule) -> bool:
     """Return whether an uncalled module is in a module library, while a real root module (not an example) exists."""
+    # A library is a folder that contains called modules but no root module.
     libraries = set(map(posixpath.dirname, module.called)).difference(map(posixpath.dirname, module.applied), [""])
     is_library = posixpath.dirname(module.path) in libraries or _lies_in(module.path, "folder of modules")
     return is_library and not all(map(layout.purpose_of, module.applied))

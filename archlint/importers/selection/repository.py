@@ -282,6 +282,7 @@ class Repository(Layout):
 
     def _rule_applies(self, rule: Rule, path: str) -> bool:
         """Return whether a rule may decide about a path. It may not if the configuration has already decided."""
+        # Inside a configured folder, rules about names and alternatives still apply.
         return not (self.is_stated(path) if rule.kind in ("name", "alternative") else self.lies_in_stated(path))
 
     def uses(self, paths: Iterable[str]) -> None:

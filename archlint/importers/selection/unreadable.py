@@ -85,6 +85,7 @@ def record_unreadable(repository: Repository) -> None:
     # One search for all: most repositories have none of these files.
     strong_matches = repository.named(*(name for form in forms if not form.weak for name in form.names.split()))
     for form in forms:
+        # A weak form's files also serve other tools, so they only count if nothing else deploys.
         if form.weak and has_main_deployment(repository):
             continue
         names = tuple(form.names.split())
@@ -99,10 +100,13 @@ def record_unreadable(repository: Repository) -> None:
 
 
 def _record_form(repository: Repository, form: DeploymentForm, folder: str) -> None:
-    """Record a folder of an unreadable form. If its generated output is there, record it only as an unread input."""
-    written = repository.below(posixpath.join(folder, form.output)) if form.output else ()
+    """Record a folder in an unsupported format, so that the gate notices edits to its files.
+
+    Also list it as unread, unless it has generated output that archlint can read instead.
+    """
+    output_files = repository.below(posixpath.join(folder, form.output)) if form.output else ()
     advice = form.advice or _BY_HAND
-    if any(path.endswith(_WRITTEN) for path in written):
+    if any(path.endswith(_WRITTEN) for path in output_files):
         reason = f"git shows no change to its generated output in {form.output}"
     else:
         reason = f"archlint can't read this {form.name}"

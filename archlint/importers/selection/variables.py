@@ -44,9 +44,9 @@ def other_environments(candidates: Candidates[str]) -> RuleMatches[str]:
 
 
 def without_production(candidates: Candidates[RestrictedToEnvironments]) -> RuleMatches[RestrictedToEnvironments]:
-    """Yield what allows only other environments than production, with the nearest of them.
+    """Yield each stack or values file that doesn't allow production, with its closest allowed environment.
 
-    An unusual name may be that of production, unless another stack allows it next to production.
+    A custom name may mean production, unless another stack lists it alongside production.
     """
     layout = candidates.layout
     if layout.wanted.kind != PRODUCTION:  # `nonprod` may mean any other environment
