@@ -39,6 +39,7 @@ def _releases(tasks: Part) -> Iterator[Release]:
             yield from _releases(task[key])
         helm = task.first(*_MODULES)
         source, _, chart = (helm["chart_ref"].text() or "").rpartition("/")
+        # Skip templated references and local paths, which may be a different chart of the same name.
         if chart in CHARTS and "{" not in source and source[:1] not in (".", "/") and _release_state(helm) != "absent":
             name = _literal_text(helm.first("release_name", "name"))
             namespace = helm.first("release_namespace", "namespace")

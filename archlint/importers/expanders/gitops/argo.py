@@ -65,6 +65,7 @@ def _build(application: Resource, source: Part, cluster: Cluster) -> Build:
         # A chart or kustomization is read without the plugin, so no whole component is missing.
         skip_plugin(application, source, folder, "" if is_chart or has_kustomization else FORM, cluster)
         if folder is not None and is_chart and not workspace.repository.inventory.choice.values:
+            # The plugin chooses the chart's values, so let the selection rules record a doubt.
             workspace.repository.rejected_among([PluginChart(folder, CHART)])
     elif folder is not None and not any(source[tool].is_mapping for tool in _TOOLS):
         _skip_discovered_plugin(application, source, folder, cluster)
@@ -125,6 +126,7 @@ def _kustomization(options: Part) -> Part:
     """Return the `kustomize` options of an Application's source in the form of a kustomization."""
     images = []
     for image in options["images"].each():
+        # An entry is `[old-name=]new-name:tag`, or has `@digest` in place of the tag.
         name, _, new_image = (image.text() or "").rpartition("=")
         new_name, version = split_image(new_image)
         entry = {"name": split_image(name or new_image)[0], "newName": new_name}
@@ -156,6 +158,7 @@ def _values(helm: Part, folder: str | None, cluster: Cluster) -> Iterator[Part]:
             yield cluster.workspace.values("", name.with_value(text.partition("/")[2]), is_optional=is_optional)
         elif folder is not None:
             yield cluster.workspace.values(folder, name, is_optional=is_optional, is_here=":" not in text)
+        # A file inside a remote chart can't be read. Its `values.yaml` only holds the defaults.
         elif text != "values.yaml":
             yield name.with_value(UNKNOWN)
     yield inline_values(helm["valuesObject"] or helm["values"])

@@ -22,7 +22,10 @@ _IMAGE_TAG = re.compile(r"(?:^|[._-])(?:image|tag|imagetag)$", re.IGNORECASE)
 
 
 def skip_plugin(application: Resource, source: Part, folder: str | None, form: str, cluster: Cluster) -> None:
-    """Record the plugin of a source. Without a `form`, it is only reported if it is edited."""
+    """Record a gap for a source that a plugin renders, with the lines that feed the plugin.
+
+    `form` is what reports call the gap. If it is "", the gap is only reported when those lines are edited.
+    """
     spec = application.part["spec"]
     lines = _extent_of_plugin(_with_definitions(source["plugin"], cluster.workspace), folder, cluster.workspace)
     if form:
@@ -33,10 +36,14 @@ def skip_plugin(application: Resource, source: Part, folder: str | None, form: s
 
 
 def skip_discovered_plugin(application: Resource, source: Part, folder: str, form: str, cluster: Cluster) -> None:
-    """Record the plugins that may discover a source's folder. There is a `form` if nothing in the folder is read."""
+    """Record a gap if Argo CD may render a source's folder with a plugin that it discovers by itself.
+
+    `form` is what reports call the gap. It is "" if archlint can read the folder without the plugin.
+    """
     workspace = cluster.workspace
     files = [path.removeprefix(f"{folder}/") for path in workspace.repository.below(folder)]
     matches = [(plugin, plugin.discovers(files)) for plugin in workspace.argo_plugins]
+    # None means that only running the plugin would tell, so it may apply.
     definitions = [plugin.spec for plugin, is_match in matches if is_match is not False]
     # Argo CD can't render these languages itself, so a plugin must be installed from elsewhere.
     needs_plugin = bool(form) and any(file.endswith(word_list("ending of a generator's source")) for file in files)
@@ -120,6 +127,7 @@ def _deployment_files(folder: str, workspace: Workspace) -> list[str]:
     endings = (*word_list("ending of a deployment file"), *word_list("ending of a generator's source"))
     paths = [path for path in possible_files(repository, posixpath.join(folder, "*")) if path.endswith(endings)]
     included = list(dict.fromkeys(map(posixpath.dirname, paths)))
+    # The list grows as kustomizations add their references.
     for path in included:
         if repository.is_file(path):
             paths.append(path)

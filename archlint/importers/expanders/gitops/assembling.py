@@ -70,7 +70,10 @@ def assemble(
 
 
 def _skip_generated(clusters: list[Cluster], workspace: Workspace, references: Mapping[str, list[str]]) -> None:
-    """Record the gaps for generated objects, without the files that are compared as objects, charts or values."""
+    """Record the gaps for generated objects, such as the output of an Argo CD plugin.
+
+    Files that were read anyway are removed from each gap's inputs, because the gate compares them already.
+    """
     gaps = [gap for cluster in clusters for gap in cluster.generated_gaps]
     if not gaps:
         return
@@ -95,7 +98,7 @@ def _record_chart_inputs(workspace: Workspace, clusters: Iterable[Cluster], kept
 
 
 def _applied_files(cluster: Cluster, seen: Container[Identity]) -> Iterator[AppliedObjects]:
-    """Yield a file for each run of a cluster's objects that have the same destination.
+    """Yield a cluster's objects for the importers, in consecutive groups with the same destination.
 
     Objects in `seen` are only recorded as duplicates.
     """

@@ -155,6 +155,7 @@ class Expansion:
         """Render each release as a cluster of its own, unless another root already deploys its chart."""
         installed: set[str | None] = set()
         for release in releases:
+            # A chart that this loop has just installed may still have more releases.
             if release.chart not in self._reached or release.chart in installed:
                 installed.add(release.chart)
                 root = self._repository.path_of(release.origin.file) if release.chart is None else release.chart
@@ -194,6 +195,7 @@ class Expansion:
             path for folder in deploying for text in self._template_texts(folder) for path in _PATH.findall(text)
         }
         named = {chart for path in named_paths for chart in self._charts_meant_by(path)}
+        # These charts are named in a template, but this environment's values didn't deploy them.
         unreached = sorted(named.difference(self._reached, deploying))
         rejected = [
             chart

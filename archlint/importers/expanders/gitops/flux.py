@@ -37,16 +37,17 @@ def folder_of(kustomization: Resource, cluster: Cluster) -> str | None:
 
 def _path_in_repository(path: Part, artifact: str | None, cluster: Cluster) -> Part:
     """Return the repository path that an `ArtifactGenerator` copies to `path` of an artifact, or else `path`."""
-    inside = posixpath.normpath(f"@artifact/{path.text() or ''}") + "/"
+    artifact_path = posixpath.normpath(f"@artifact/{path.text() or ''}") + "/"
     for generator in cluster.workspace.all_of("ArtifactGenerator"):
         for entry in generator["spec"]["artifacts"].each():
             if entry["name"].text() != artifact:
                 continue
             for copy in entry["copy"].each():
+                # `from` looks like `@alias/folder/**`, so keep only `folder/`.
                 source = (copy["from"].text() or "").partition("/")[2].rstrip("*")
                 target = copy["to"].text() or "?"
-                if inside.startswith(target):
-                    return path.with_value(source + inside.removeprefix(target))
+                if artifact_path.startswith(target):
+                    return path.with_value(source + artifact_path.removeprefix(target))
     return path
 
 
@@ -77,6 +78,7 @@ def apply_kustomization(kustomization: Resource, cluster: Cluster) -> None:
         variables, is_complete = _variables(kustomization, cluster)
         parts = (substitute_document(resource.part, variables, is_complete=is_complete) for resource in build.resources)
         build.resources = list(map(Resource, parts))
+    # If Flux applies the root itself, its patched objects replace those that were read from the root before.
     includes_root = applies_root(kustomization, cluster) and cluster.root in build.paths
     cluster.is_complete |= includes_root
     cluster.targets[folder] = None
@@ -125,8 +127,8 @@ def chart_of(release: Resource, cluster: Cluster) -> tuple[str | None, str, str]
     if spec["chartRef"].is_mapping:
         source = cluster.find(spec["chartRef"], release)
         if source is None or not source["spec"]["chart"]:
-            home, _, name = _source_url(spec["chartRef"], release, cluster).rpartition("/")
-            return None, name, home
+            registry_url, _, name = _source_url(spec["chartRef"], release, cluster).rpartition("/")
+            return None, name, registry_url
         chart = source["spec"]
     url = _source_url(chart["sourceRef"], release, cluster)
     folder = None

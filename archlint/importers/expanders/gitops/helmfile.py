@@ -76,6 +76,7 @@ class _Helmfile:
         """Load the helmfile for the wanted environment, and add its releases and included helmfiles to the cluster."""
         self._update_values()
         self._load(self._path)
+        # The first load shows which environments exist. If one other than `default` is wanted, start again with it.
         if self._environment is None and (chosen := self._chosen_environment()) != _DEFAULT:
             if chosen is None:
                 self._mention_charts()
@@ -221,8 +222,9 @@ class _Helmfile:
             return
         passed_values = [part for values in entry["values"].each() for part in self._values_of(values)]
         for path in paths:
-            is_new = path not in self._cluster.paths or (passed_values and self._depth < 5)
-            if is_new and self._workspace.repository.file(path):
+            # A helmfile may be included again with other values. The depth limit ends cycles.
+            should_deploy = path not in self._cluster.paths or (passed_values and self._depth < 5)
+            if should_deploy and self._workspace.repository.file(path):
                 nested = _Helmfile(self._cluster, path, self._environment, passed_values)
                 nested._depth = self._depth + 1
                 nested.deploy()
@@ -271,6 +273,7 @@ class _Helmfile:
             and folder not in self._workspace.charts.folders
             and self._workspace.repository.is_folder(folder)
         ):
+            # helmfile also accepts a folder of manifests or a kustomization as a chart.
             build = self._workspace.directory(folder, recurse=True)
             set_namespace(build, namespace)
         else:
@@ -291,7 +294,7 @@ class _Helmfile:
         entries = (entry for key in ("valuesTemplate", "values") for entry in release[key].each())
         values = [part for entry in entries for part in self._values_of(entry, release) if part]
         secrets = (part for entry in release["secrets"].each() for part in self._values_of(entry, release) if part)
-        # Under the key `secrets`, a file that cannot be read is known to hide no size.
+        # Under the key `secrets`, an unreadable file is assumed not to set replica counts or resources.
         values += (release["secrets"].with_value(UNKNOWN) if part.is_unknown else part for part in secrets)
         settings = (entry for key in ("set", "setString", "setTemplate") for entry in release[key].each())
         values += assignments(

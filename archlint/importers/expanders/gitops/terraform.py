@@ -60,10 +60,13 @@ def _mark_calls(build: Build, resource: EvaluatedResource) -> None:
 
 
 def _mention_charts(resources: Sequence[EvaluatedResource], workspace: Workspace) -> None:
-    """Mark each local chart that a `helm_release` names: without a release in this environment, it is not deployed."""
+    """Mark each local chart that any `helm_release` names, so that it isn't read as a standalone chart.
+
+    Such a chart is only deployed if the wanted environment has a release of it.
+    """
     charts = [resource.body["chart"] for resource in resources if resource.type == RELEASE]
     if not charts or not all(is_certain(chart) and chart.text() for chart in charts):
-        return  # a release may be of any chart
+        return  # a release with an unknown chart may install any of them
     repository = workspace.repository
     for path in repository.named(*MODULE_FILES):
         file = repository.file(path)

@@ -76,10 +76,10 @@ class Workspace:
         return list(objects_in(self.manifests.documents(path) or ()))
 
     def lookup(self, kind: str, name: str) -> Part | None:
-        """Return the object with this kind and name from any file of the repository, or None.
+        """Return the object with this kind and name from any file in the repository, or None.
 
-        Of several, it returns that of the wanted environment. It is for objects that are applied apart from what refers
-        to them.
+        If there are several, prefer the wanted environment's. Use this for an object that is applied separately from
+        the one that refers to it.
         """
         by_path = self._index(kind).get(name, {})
         if len(by_path) > 1:
@@ -114,6 +114,7 @@ class Workspace:
         text = (path.text() or ("" if not path.is_unknown else UNKNOWN_TEXT)).strip("/")
         if _is_only_for_windows(path):
             return None
+        # Resolve the path from the repository root first, then from the searched folder.
         for base in dict.fromkeys(("", self.repository.folder)):
             folder = self.repository.resolve(base, text)
             if folder is not None and UNKNOWN_TEXT in folder:

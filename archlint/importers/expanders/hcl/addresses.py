@@ -24,9 +24,12 @@ def _module_steps(scope: ModuleEvaluator) -> tuple[Step, ...]:
 
 
 def hidden_addresses(scope: Scope, root: str, selected: Collection[Instance]) -> Iterator[Address]:
-    """Yield the addresses of the modules and resources that may hold resources which are not in `selected`."""
+    """Yield the addresses under which resources may exist that archlint doesn't list.
+
+    These are modules that weren't fully read, blocks with an unknown count, and resources outside `selected`.
+    """
     module = Address(TERRAFORM, root, modules=_module_steps(scope))
-    # Our data has only a part of a registry module.
+    # A module without a folder is archlint's stand-in for a registry module, and has only some of its resources.
     if scope.module.folder is None or scope.module.faults or not all(copy.is_certain for copy in scope.calls):
         yield module
         return

@@ -19,6 +19,7 @@ def comments_of(file: SourceFile) -> list[Comment]:
     from archlint.importers.expanders.hcl.language.parsing import comment_starts
 
     starts = set(comment_starts(file.text))
+    # Rewrite `//` and `/* */` comments as `#` comments of the same length, so that positions stay valid.
     characters = list(_SLASHES_BEFORE_MARK.sub("# ", file.text))  # also after another comment
     for start in starts:
         if file.text.startswith("//", start):

@@ -126,6 +126,7 @@ class FileReader(Evaluator):
         if pattern.text is None:
             return NOT_KNOWN
         steps = pattern.text.split("/")
+        # The folders before the first wildcard decide where the search starts.
         fixed_steps = next((index for index, step in enumerate(steps) if set(step) & set("*?[{")), len(steps) - 1)
         top = path_from(self.repository, self.folders[0], posixpath.join(folder, *steps[:fixed_steps]))
         if top is None:
@@ -163,6 +164,7 @@ def _expand_braces(pattern: str) -> list[str]:
     """Return the patterns that a glob with braces means: `*.{yml,yaml}` gives two."""
     choices = [""]
     for index, piece in enumerate(_CHOICE.split(pattern)):
+        # The pieces alternate between literal text and the contents of braces.
         options = piece.split(",") if index % 2 else [piece]
         check_size(len(choices) * len(options) * len(pattern))
         choices = [start + option for start in choices for option in options]

@@ -92,6 +92,7 @@ def allowed_environments(module: Module) -> list[str]:
 
 def plain_words_in(repository: Repository, paths: Iterable[str]) -> dict[str, str]:
     """Return the variables and locals that these files always set to the same single word, with that word."""
+    # Rewrite `variable "x" { default =` as `x =`, so that one pattern also finds defaults.
     text = _DEFAULT.sub(r"\n\1 =", _joined_text(repository, paths))
     words: dict[str, set[str]] = {}
     for name, word in _ASSIGNED_WORD.findall(text):

@@ -97,9 +97,9 @@ def _count_value(value: Value, evaluator: Evaluator) -> int | None:
 
 
 def _for_each_pairs(source: Value, evaluator: Evaluator, *, has_numbers: bool) -> list[tuple[Value, Value]]:
-    """Return the keys and items of a `for_each`, or one pair with an unknown key if they are not known.
+    """Return the (key, item) pairs of a `for_each`, or one pair with an unknown key if they are unknown.
 
-    With `has_numbers`, keys stay as they are. Otherwise they become texts.
+    Keys become strings, unless `has_numbers` allows list indexes, as in a `dynamic` block.
     """
     try:
         known_pairs = [] if source.data is None else pairs(source)
@@ -170,6 +170,7 @@ class Instance(Lazy):
         # A data source's arguments are search criteria, so only the name describes the resource that it finds.
         if value.data is None or (self.block.type == "data" and name not in PHYSICAL_NAMES):
             return self.computed(name)
+        # A component's name links to that component alone, not to the resources that the name was built from.
         is_own_name = self.type in KINDS and name in PHYSICAL_NAMES
         links = (self.id,) if is_own_name else tuple(dict.fromkeys((self.id, *value.links)))
         data = self.computed(name).data if is_own_name and value.is_unknown and not value.is_filled else value.data

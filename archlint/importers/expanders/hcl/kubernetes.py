@@ -110,6 +110,7 @@ def _block_as_kubernetes(block: Part, name: str, ignored: Collection[str]) -> Pa
     for key, part in block.items():
         camel_case = _SPELLED.get(key) or _NEXT_WORD.sub(lambda match: match[1].upper(), key)
         plural = f"{camel_case}s" if key in _PLURAL else camel_case
+        # Nested blocks are lists of mappings. Anything else is a plain attribute.
         if not any(item.is_mapping for item in part.each()):
             entries[camel_case] = (
                 part.with_value(UNKNOWN) if key in ignored and not part.is_mapping else without_links(part)

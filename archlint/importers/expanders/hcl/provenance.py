@@ -107,7 +107,10 @@ def trace(values: Iterable[Value], origin: Origin, path: Lookup = ()) -> Iterato
 
 
 def _content_and_inputs(value: Value, path: Lookup) -> tuple[str, list[tuple[Value, Lookup]]]:
-    """Return what a value itself contributes, and the values to follow next, each with its remaining path."""
+    """Return the text that a value adds to a fingerprint, and the values that it is computed from.
+
+    `path` has the keys still to be looked up in the value. Each input comes with its own remaining keys.
+    """
     data = value.data
     if isinstance(data, Unknown):
         if data.derivation:
@@ -134,7 +137,11 @@ def _inputs_of(derivation: Derivation, path: Lookup) -> list[tuple[Value, Lookup
 
 
 def _selected_entries(data: list[Value] | dict[str, Value], path: Lookup) -> tuple[str, list[tuple[Value, Lookup]]]:
-    """Return the keys of a collection if they matter, and the entries that the path's first key may select."""
+    """Return a collection's fingerprint text, and the entries that the first key of `path` may select.
+
+    A key of None may select any entry. `ONLY_KEYS` means that a map's keys matter, but not its values. Each entry comes
+    with the rest of the path.
+    """
     key = path[0] if path else None
     if isinstance(data, list):
         return str(len(data)), [(item, path if key == ONLY_KEYS else path[1:]) for item in data]

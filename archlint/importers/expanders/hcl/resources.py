@@ -115,6 +115,7 @@ def evaluated(
         body = Value(OpenMap())
     part = as_part(body, instance.origin)
     _add_defaults(part, instance)
+    # A resource without a `project` inherits the provider's.
     if project and not part["project"] and not part.value.is_open:
         part.value.put("project", part.with_value(project))
     return EvaluatedResource(

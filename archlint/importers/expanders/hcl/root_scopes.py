@@ -72,7 +72,7 @@ class RootScopes:
     def scope(self, folder: str) -> Scope | None:
         """Return the cached scope of a root module or unit, or None if its module cannot be read."""
         if folder not in self._scopes:
-            self._scopes[folder] = None
+            self._scopes[folder] = None  # ends the recursion if roots depend on each other
             self._scopes[folder] = self._unit_scope(folder) if folder in self.survey.units else self._root_scope(folder)
         return self._scopes[folder]
 
@@ -108,6 +108,7 @@ class RootScopes:
         """Return the scope of a Terraform root module with the values of its variable files, or None if unreadable."""
         module = self.modules.module(folder)
         paths = self.variable_files.automatic(folder)
+        # Choosing opens other environments' files too, which must not count as production's inputs.
         with self.repository.opening_inputs(False):
             if self._var_files:
                 paths += self.variable_files.below_given(self._var_files, folder, module)

@@ -43,7 +43,11 @@ class TerraformRoots:
         self.survey = replace(survey, wanted=wanted, states=tuple(self._state_keys(wanted)), passed=pipeline_variables)
 
     def _wanted_folders(self) -> list[str]:
-        """Return the folders of the root modules and units that deploy the wanted environment."""
+        """Return the folders of the root modules and units that deploy the wanted environment.
+
+        A root module is one that no other module or unit calls. The selection rules then drop unused library modules
+        and other environments.
+        """
         units = self._applied_units()
         called = {
             self._scopes.sources.folder(unit, self._scopes.configuration(unit).source)

@@ -158,7 +158,7 @@ class Scope(ModuleEvaluator):
             return self._unless_sensitive(block, self.once(block.attributes["value"]))
         if self.module.folder is not None:
             raise EvaluationError
-        # Outputs that our data does not list are names and addresses of the first resource.
+        # An output that a stand-in module doesn't list is taken to be a name or address of its first resource.
         main = None if _NOT_THE_MAIN_RESOURCE.search(name) else next(self.instances(), None)
         return NOT_KNOWN if main is None else main.computed("endpoint")
 
@@ -204,7 +204,7 @@ class Scope(ModuleEvaluator):
         return self.deployment.environment.instead_of(self.once(default)) if is_environment else self.once(default)
 
     def _unknown_input(self, name: str, default: Attribute | None) -> Value:
-        """Return the value of a variable that is set elsewhere, or else has its default."""
+        """Return an unknown value for a variable, with its possible inputs and its default as candidates."""
         given = NOT_KNOWN.derived("var", candidates=self.inputs.sources, key=Value(name))
         return given.derived("", candidates=[given, self.once(default)]) if default else given
 
@@ -242,6 +242,7 @@ class Scope(ModuleEvaluator):
             raise LimitError(f"modules are nested more than {MAX_MODULE_DEPTH} levels deep")
         source = self.once(block.attributes["source"]) if "source" in block.attributes else NOT_KNOWN
         origin = block.origin or self.origin
+        # A stand-in module has no folder, and only calls other stand-ins.
         if self.module.folder is None:
             read_module = (our_modules("known") | our_modules("likely")).get(source.text or "")
         else:

@@ -19,14 +19,15 @@ def extent_in_hcl(file: SourceFile, lookup: Lookup) -> Extent:
     body, fault = Modules.parsed(file)
     if fault:
         return extent_of_files([file.path])
-    unvisited = Module(None, [body]).locals
+    unvisited_locals = Module(None, [body]).locals
     if lookup[:1] == ("locals",):
-        entries = list(_selected(_as_object(unvisited), None, lookup[1:] or (None,)))
+        entries = list(_selected(_as_object(unvisited_locals), None, lookup[1:] or (None,)))
     else:
         entries = list(_selected(_as_object(body.attributes), None, lookup))
+    # The list grows, so that locals used by other locals are followed too.
     for expression, _ in entries:
         for name in _locals_in(expression):
-            if attribute := unvisited.pop(name, None):
+            if attribute := unvisited_locals.pop(name, None):
                 entries.append((attribute.expression, attribute.origin))
     return frozenset(line for _, origin in entries if origin for line in extent_of_block(origin))
 

@@ -24,7 +24,7 @@ def wanted_members(root: Scope) -> list[Instance | ModuleCall]:
 
 
 def _members(scope: Scope, parent: Member | None) -> Iterator[tuple[Member, Instance | ModuleCall]]:
-    """Yield each allowed resource, data source and call at any depth, after its description for selection."""
+    """Yield a (selection record, source) pair for each allowed resource, data source and call, at any depth."""
     for source in scope.members():
         path = scope.repository.path_of(source.origin.file)
         if scope.repository.allows(path):

@@ -173,5 +173,6 @@ def registry_address(source: str) -> str:
     for registry in _REGISTRIES:
         package = package.removeprefix(registry)
     if match := _ON_GITHUB.fullmatch(package):
+        # `github.com/OWNER/terraform-PROVIDER-NAME` is `OWNER/NAME/PROVIDER` in the registry.
         package = f"{match[1]}/{match[3]}/{match[2]}"
     return f"{package}//{subfolder}" if subfolder else package

@@ -93,6 +93,7 @@ class TerragruntFile(FileReader):
                 inputs = layered([inputs, OpenMap() if parent is None else parent.inputs])
         is_deep = any(self._attribute(block, "merge_strategy").text == "deep" for block, _ in self._includes)
         own_inputs = _entries(self._attribute(self.body, "inputs"))
+        # Unknown inputs of the unit may override any inherited value.
         if isinstance(own_inputs, OpenMap) or self.fault:
             inputs = OpenMap()
         return _deeply_merged(inputs, own_inputs) if is_deep else layered([inputs, own_inputs])
@@ -157,7 +158,7 @@ class TerragruntFile(FileReader):
         path = self._find_in_parent_folders(argument) if name == "find_in_parent_folders" else self.path(argument)
         if path is None or not (name == "find_in_parent_folders" or self.repository.is_file(path)):
             if len(arguments) > 1:
-                return arguments[1]
+                return arguments[1]  # the fallback for a missing file
             raise EvaluationError
         if name == "find_in_parent_folders":
             return Value(absolute(path))

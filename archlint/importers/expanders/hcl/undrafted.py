@@ -29,5 +29,5 @@ def is_undrafted(type: str) -> bool:
     type = canonical(type)
     if type in KINDS:
         return False
-    unversioned = type[:-3] if type[-3:-1] == "_v" else type
+    unversioned = type[:-3] if type[-3:-1] == "_v" else type  # without a suffix such as `_v2`
     return unversioned in _TYPES or (type.startswith(_HOSTS) and is_worth_a_note(unversioned))

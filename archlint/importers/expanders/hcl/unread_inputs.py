@@ -172,7 +172,10 @@ class _UnknownFiles:
         self._elsewhere = cache(partial(_settings_files, reader.repository))
 
     def extent(self, values: Iterable[Value], lookup: Lookup = (), *, is_data: bool = False) -> Extent:
-        """Return the lines that the values may read. With `is_data`, even a file that isn't decoded has settings."""
+        """Return the lines that the values may read through an unknown path, as in `yamldecode(file(var.path))`.
+
+        With `is_data`, assume that the file holds settings even if the module doesn't decode it.
+        """
         lines: set[tuple[str, int]] = set()
         decoded: set[Value] = set()
         for step in trace(values, self._origin, lookup):
@@ -291,6 +294,7 @@ def _extent_of_entries(parts: Sequence[Part], lookup: Lookup) -> Extent:
     """Return the lines of the entries that a lookup may select, and of the keys that lead to them."""
     if not lookup:
         return extent_of_values(parts)
+    # None is an unknown key. `ONLY_KEYS` means that the keys matter, but not their values.
     key = lookup[0]
     entries = [entry for part in parts for name, entry in part.items() if key in (None, ONLY_KEYS, name)]
     items = [item for part in parts for item in part.each()]

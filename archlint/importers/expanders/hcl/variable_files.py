@@ -106,7 +106,7 @@ class VariableFiles:
         return [path for path in self.chosen(folder, module) if not self._modules.read(path)[1]]
 
     def _may_be_for_production(self, path: str) -> bool:
-        """Return False for a file whose name shows no environment, and that sets another one than production."""
+        """Return False if a file's contents select a non-production environment while its name shows none."""
         if read_path(self._repository.name_of(path)).label is not None:
             return True
         environments = [value.text or "" for name, value in self.values_of(path).items() if names_environment(name)]

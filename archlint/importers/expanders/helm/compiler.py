@@ -169,6 +169,7 @@ class Compiler:
 
     def _compile_range(self, node: nodes.RangeNode) -> Statement:
         collection = self._compile_pipeline(node.pipeline)
+        # Reversed to (item, key), because a single variable gets the item.
         variables = self._declare_variables(node.pipeline)[::-1]
         body = self.block(node.body)
         otherwise = self.block(node.else_body)
@@ -221,6 +222,8 @@ class Compiler:
             first, *rest = command.arguments
             arguments = [*map(self._compile_term, rest), *piped]
             if isinstance(first, nodes.IdentifierNode) and first.name == "required" and len(arguments) == 2:
+                # The value is the second argument, as in `required MESSAGE .x`, or is piped in: `.x | required
+                # MESSAGE`.
                 arguments[1] = _checked_as_required(
                     arguments[0], arguments[1], (rest[1:] or pipeline.commands[0].arguments)[-1]
                 )
@@ -283,7 +286,7 @@ def _run_both(frame: Frame, likely: Callable[[], object], other: Callable[[], ob
 
 
 def _checked_as_required(message: Expression, value: Expression, node: nodes.TermNode) -> Expression:
-    """Return the expression wrapped so that it reports a stop of Helm if its value is missing or empty."""
+    """Wrap the value of a `required` call, so that a missing or empty value records that Helm would fail."""
     name = ".".join(getattr(node, "fields", ()))
     reason = f"requires `.{name}`, which has no value" if name else "requires a value that is missing"
 
@@ -366,6 +369,7 @@ def _field_expression(start: Expression, fields: Sequence[str], arguments: Seque
             return None
         is_from_values = False
         for position, field in numbered:
+            # The common case is a plain key. Helm's `.AsMap` returns the map itself.
             if isinstance(value, dict) and field in value and field != "AsMap" and not getattr(value, "methods", None):
                 is_from_values = place_of(value) is not None
                 value = value[field]

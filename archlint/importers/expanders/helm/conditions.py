@@ -38,7 +38,7 @@ def output_of(likely: Sequence[str], other: Sequence[str]) -> Sequence[str]:
     if indents := [entry[1] for entry in _ENTRY.finditer(f"{text}\n{other_text}")]:
         # The branches print keys or items, which become one unknown line at their outermost level.
         return [f"\n{min(indents, key=len)}{UNKNOWN_TEXT}\n"]
-    # A piece of a name follows the guess, because it only tells objects apart.
+    # For a name fragment such as `-canary`, take the likely branch, because it only tells objects apart.
     if is_unknown(text) or all(_NAME_PIECE.fullmatch(branch) or not branch.strip() for branch in (text, other_text)):
         return likely
     printed = text if text.strip() else other_text
@@ -61,6 +61,7 @@ def either(likely: object, other: object) -> object:
     """
     if likely is other or isinstance(likely, dict | list) or (likely == other and not is_undecided(likely)):
         return likely
+    # Both markers are unknown, but `MISSING` is falsy, which preserves the guess in later conditions.
     if not likely:
         return MISSING
     return likely if is_unknown(likely) else UNKNOWN_TEXT

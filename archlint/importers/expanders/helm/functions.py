@@ -117,7 +117,7 @@ def _get(*arguments: Any) -> object:
     first, *defaults, last = arguments
     if is_unknown(first) or is_unknown(last):
         return MISSING
-    if not isinstance(first, str):
+    if not isinstance(first, str):  # Sprig's form
         return (first or {}).get(last, "")
     for key in first.split(".", _MAX_ROUTE):
         if not isinstance(last, dict) or key not in last:
@@ -314,6 +314,7 @@ def call(name: str, arguments: list[Any], budget: Budget) -> object:
     try:
         if (choose := _CHOOSING.get(name)) is not None:
             for argument in arguments:
+                # Long strings cost one step per 256 characters.
                 if isinstance(argument, str) and len(argument) >> 8:
                     budget.spend(len(argument) >> 8)
             return choose(*arguments)
@@ -322,6 +323,7 @@ def call(name: str, arguments: list[Any], budget: Budget) -> object:
         if not _spend_on_call(name, arguments, budget):
             return UNKNOWN_TEXT
         if name in _COMPARING and any(map(is_undecided, arguments)):
+            # Guess that an unknown value matches nothing.
             return undecided(name == "ne")
         if name in _WALKING and is_undecided(arguments[0]):
             return arguments[0]

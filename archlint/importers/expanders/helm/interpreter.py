@@ -139,6 +139,7 @@ class Interpreter:
             return self._from_yaml(arguments[0], dict if name == "fromYaml" else list)
         if name == "fail":
             self.stop(HelmStop("calls `fail` with these values", message=str(arguments[:1])))
+        # Under an undecided condition, the key may get the new value or keep its old one.
         if name == "set" and self.guesses and len(arguments) == 3 and isinstance(arguments[0], dict):
             arguments[2] = either(arguments[2], arguments[0].get(str(arguments[1])))
         if name in CHANGING:
@@ -207,6 +208,7 @@ class Interpreter:
         template = self._templates.parsed(str(text))
         if template.body is None:
             return UNKNOWN_TEXT
+        # `.Template` differs between a chart's files, so output that may use it can't be cached.
         if template.reads_name:
             self._includes.forget()
         self._definitions.append(template.definitions)
@@ -214,6 +216,7 @@ class Interpreter:
             result = self._run(template.body, dot)
         finally:
             self._definitions.pop()
+        # If the line count is unchanged, each output line keeps the origin of its input line.
         if isinstance(text, Text) and text.pieces and result.count("\n") == text.count("\n"):
             result.pieces = (text,)
             return result

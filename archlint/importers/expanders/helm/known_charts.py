@@ -48,9 +48,9 @@ def objects_of_subcharts(release: Release, values: Part) -> Iterator[Part]:
 
 def with_withdrawn_image(release: Release, values: Part) -> Part:
     """Return the values with a Bitnami chart's default image added, if that is withdrawn and they name no other."""
-    (last, repository) = withdrawn_chart(release.chart_name)
+    (last_chart_version, repository) = withdrawn_chart(release.chart_name)
     image = stated(values, "image")
-    if "bitnami" not in release.source or not repository or not _is_up_to(release.version, last):
+    if "bitnami" not in release.source or not repository or not _is_up_to(release.version, last_chart_version):
         return values
     if _hides_values(release, values) or stated(stated(values, "global"), "imageRegistry") or stated(image, "digest"):
         return values
@@ -156,8 +156,12 @@ class _Installation:
         if not self._has_defaults:
             return stated(self._values, *COUNTS)
         counts = [self._value(route).integer() for route in layout.counts]
-        choosing = (route for other in self._facts.layouts for route in other.when)
-        if None in counts or layout.kind == "DaemonSet" or any(self._set_value(route).is_unknown for route in choosing):
+        layout_switches = (route for other in self._facts.layouts for route in other.when)
+        if (
+            None in counts
+            or layout.kind == "DaemonSet"
+            or any(self._set_value(route).is_unknown for route in layout_switches)
+        ):
             return placed(UNKNOWN, self._origin)
         total = layout.fixed + sum(count or 0 for count in counts)
         places = [part for route in (*layout.when, *layout.counts) if (part := self._set_value(route))]
@@ -166,7 +170,11 @@ class _Installation:
         return (places[-1] if places else self._values).with_value(total)
 
     def _image(self) -> Part:
-        """Return the chart's image, which shows the technology, with another registry if the values may name one."""
+        """Return the chart's image, which identifies the technology.
+
+        If the values may select a different image, it gets the made-up registry `elsewhere/`. The tag `*` stands for
+        the chart's own versioned tag.
+        """
         tag = self._set_value("image.tag") or self._set_value("imageTag")
         version = tag.text() or ("*" if self._has_versioned_image and not tag else UNKNOWN_TEXT)
         registry = (self._set_value("global.imageRegistry") or self._set_value("image.registry")).text()

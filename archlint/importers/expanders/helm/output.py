@@ -61,10 +61,11 @@ class Output:
         for number, line in enumerate(self._lines):
             if UNKNOWN_TEXT not in line:
                 continue
-            if alone := _ALONE.fullmatch(line):
-                holes[number] = len(alone[1])
+            if unknown_line := _ALONE.fullmatch(line):
+                holes[number] = len(unknown_line[1])
                 self._lines[number] = ""
             else:
+                # Keep the line valid YAML: drop stray markers, and put a space between a key and its marker.
                 self._lines[number] = _AFTER_KEY.sub(r"\g<0> ", _STRAY.sub("", line))
         return holes
 
@@ -130,7 +131,11 @@ class Output:
         )
 
     def _mark_hole(self, value: object, line: int, indent: int) -> None:
-        """Mark as unknown the value, items or keys that a hole at this line and indentation would have filled."""
+        """Mark what a hole, which is a wholly unknown output line, may have added to a parsed value.
+
+        Descend to the collection that the hole's indentation belongs to. There, an empty key becomes unknown, a list
+        gets an unknown item, or a mapping becomes open.
+        """
         position = self._starts[line] - self._offset
         if isinstance(value, Items):
             self._budget.spend(len(value))

@@ -128,9 +128,10 @@ class Charts:
         return named
 
     def survey(self, release: Release, inputs: list[Inputs]) -> bool:
-        """Record the files of a release, and add its layers of values to `inputs`, without rendering it.
+        """Record a release's files and values without rendering it, and return whether that is enough.
 
-        Return False if it must be rendered: in an import, if the survey asks for that, or if it may deploy others.
+        It must still be rendered in a full import, if it reads one of the survey's `rendered_files`, or if it may
+        deploy other releases.
         """
         rendered_files = self._repository.rendered_files
         if rendered_files is None or (chart := self._chart_of(release)) is None:
@@ -251,6 +252,7 @@ class Charts:
                 layer = current.with_value(UNKNOWN)
             else:
                 continue
+            # Nest the value under its keys: `a.b=1` becomes `{a: {b: 1}}`.
             for index in reversed(range(len(steps))):
                 layer = placed({steps[index]: layer}, values.at(*steps[:index]).origin)
             values = layered(values, [layer])
@@ -288,6 +290,7 @@ class Charts:
         for document in objects:
             name = document["metadata"]["name"].text() or ""
             spec = document["spec"]
+            # An autoscaler that may exist makes the replica count unknown.
             if spec["replicas"] and any(_SCALES.search(text) and name in text for text in outcome.undecided):
                 spec.value.put("replicas", spec["replicas"].with_value(UNKNOWN))
         editable_values = layers if chart.anchor else [chart.values, *layers]
@@ -389,7 +392,7 @@ def _inputs(release: Release, values: Part, *, dependency: str = "", is_rendered
 
 
 def _with_templates(inputs: Inputs, chart: Chart, objects: Iterable[Part]) -> Inputs:
-    """Return a release's inputs with what it takes to trace an unknown value of its objects."""
+    """Return a release's inputs plus its object names and helper templates, for tracing unknown values."""
     names = tuple(document["metadata"]["name"].text() or "" for document in objects)
     helpers = (chart.file(name) for name in chart.templates if posixpath.basename(name).startswith("_"))
     return replace(inputs, object_names=names, helpers=tuple(filter(None, helpers)))

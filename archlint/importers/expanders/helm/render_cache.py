@@ -80,14 +80,16 @@ def cached_rendering(
                 debug("cache: hit for a release of %s", charts[-1].path or ".")
                 return Outcome(packer.unpacked(documents), packer.unpacked(hidden), *other_fields)
     debug("cache: miss for a release of %s", charts[-1].path or ".")
-    since = budget.mark()
+    budget_mark = budget.mark()
     outcome = render()
     with suppress(LookupError, ValueError):  # an origin that can't be packed, or a number too long for JSON
         if not outcome.is_cut_short:
             requested_files = [[charts.index(chart), name] for chart, name in outcome.files]
             read = list(outcome.files.values())
             memory.put(
-                memory.key((key, requested_files, read)), _cache_entry(outcome, budget.work(since), packer), texts(read)
+                memory.key((key, requested_files, read)),
+                _cache_entry(outcome, budget.work(budget_mark), packer),
+                texts(read),
             )
             memory.put(key, requested_files, texts(()) if requested_files else None)
     return outcome

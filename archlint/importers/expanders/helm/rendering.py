@@ -131,14 +131,15 @@ class Rendering:
     def _rendered(self) -> Outcome:
         """Render the templates of the chart and all its subcharts, and return the outcome."""
         contexts = list(self._contexts(self._root, traced(self._root.values)))
-        printing = [(instance, IncludeCache(context), self._load(instance)) for instance, context in contexts]
-        printed: list[list[Part]] = []
-        for instance, includes, bodies in printing:
+        # Load every chart before rendering any, because all charts share their definitions.
+        loaded_charts = [(instance, IncludeCache(context), self._load(instance)) for instance, context in contexts]
+        objects_by_template: list[list[Part]] = []
+        for instance, includes, bodies in loaded_charts:
             rendered = [self._render_template(instance, name, body, includes) for name, body in bodies.items()]
             objects = [document for documents in rendered for document in documents]
             mark_rendered_workloads(objects, instance.chart.name, instance.values, _prefix_of_values(instance.path))
-            printed += rendered
-        self._outcome.documents = [document for documents in reversed(printed) for document in documents]
+            objects_by_template += rendered
+        self._outcome.documents = [document for documents in reversed(objects_by_template) for document in documents]
         self._record_stops()
         return self._outcome
 
@@ -158,6 +159,7 @@ class Rendering:
 
     def _is_for_secret(self, stop: HelmStop) -> bool:
         """Return whether Helm would stop only for a value that the pipeline supplies, such as a secret."""
+        # Its template renders nothing but Secrets.
         if stop in self._stops_in_secrets:
             return bool(stop.key or stop.message)
         return is_secret_or_release(stop.key) if stop.key else is_auxiliary("message", stop.message)
@@ -212,6 +214,7 @@ class Rendering:
             )
             subcharts.append(subchart if is_enabled else _as_uncertain(subchart))
             values = layered(values, [_nested_under(subchart.values, key)])
+            # The parent's own values override those from `import-values`.
             values = layered(layered(empty, _imported_values(dependency.declared, subchart.values)), [values])
         return ChartInstance(chart, name, path, values, tuple(subcharts))
 
@@ -338,7 +341,7 @@ class Rendering:
 
     @property
     def _is_exact(self) -> bool:
-        """Return whether Helm has exactly these values and helpers, and no others."""
+        """Return whether archlint has all the values and helpers that Helm has, so Helm would fail where it does."""
         if self.absent or self._outcome.lost or any(part.is_unknown for part in self._release.values):
             return False
         return not self._has_unread_values()

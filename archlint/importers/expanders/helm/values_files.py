@@ -68,15 +68,16 @@ class ValuesFiles:
         """
         files = list(self.files_of(chart))
         self._repository.claim(file.path for file in files)
-        subjects: dict[tuple[str, ...], list[ValuesFile]] = {}
+        files_by_subject: dict[tuple[str, ...], list[ValuesFile]] = {}
         for file in files:
             if not (file.is_shared or file.is_added):
-                subjects.setdefault(file.subject, []).append(file)
-        chosen = [main for group in subjects.values() if (main := self._choose(group))]
+                files_by_subject.setdefault(file.subject, []).append(file)
+        chosen = [main for group in files_by_subject.values() if (main := self._choose(group))]
         if not chosen and has_given:
             return {"": self._layers(None, files)}
-        if not chosen and (hidden := self._unreadable_wanted_file(chart)) is not None:
-            return {"": [hidden]}
+        if not chosen and (placeholder := self._unreadable_wanted_file(chart)) is not None:
+            return {"": [placeholder]}
+        # A chart without defaults needs a values file, even if none is named for this environment.
         if not chosen and not chart.values.value:
             chosen = [main] if (main := self._choose(files, or_any=True)) else []
         is_stated = self._repository.is_stated
@@ -87,12 +88,12 @@ class ValuesFiles:
             ReleaseValues(main.path, VALUES, _identity(main.values), subject=main.subject): main for main in chosen
         }
         rejected = self._repository.rejected_among(mains)
-        distinct = [main for release, main in mains.items() if release not in rejected]
-        if not distinct:
-            self._report_defaults(chart, [file for group in subjects.values() for file in group])
+        main_files = [main for release, main in mains.items() if release not in rejected]
+        if not main_files:
+            self._report_defaults(chart, [file for group in files_by_subject.values() for file in group])
             return {"": self._layers(None, files)}
-        is_alone = len(distinct) == 1
-        return {"" if is_alone else "-".join(main.subject): self._layers(main, files) for main in distinct}
+        is_alone = len(main_files) == 1
+        return {"" if is_alone else "-".join(main.subject): self._layers(main, files) for main in main_files}
 
     def without_chart(self) -> Iterator[list[ValuesFile]]:
         """Yield the wanted environment's values files for each chart that is elsewhere, lowest priority first."""
@@ -168,7 +169,7 @@ class ValuesFiles:
         return by_path.get(self._repository.choose(by_path, or_any=or_any) or "")
 
     def _may_be_for_production(self, file: ValuesFile) -> bool:
-        """Return False for a file whose name shows no environment, and that sets another one than production."""
+        """Return False if a file's contents select a non-production environment while its name shows none."""
         if read_path(self._repository.name_of(file.path)).label is not None:
             return True
         keys = (*file.values.items(), *file.values["global"].items())
@@ -246,12 +247,14 @@ class ValuesFiles:
         values = self._values(path)
         if values is None:
             return None
+        # "" is a chart at the repository root. It contains every file, so it only takes those named `values`.
         if chart_folder or (chart_folder == "" and "values" in words):
             chart = self._loader.chart(chart_folder)
             return chart if chart and (relative.startswith("values") or self.fit(chart, values) >= 0.5) else None
         named_charts = [
             chart for chart in self._charts if any(_contains_sequence(words, name) for name in _names_of(chart))
         ]
+        # With several charts and no name to go by, require a higher share of known keys.
         min_fit = 0.5 if named_charts or len(self._charts) == 1 else 0.8
         fitting = [chart for chart in named_charts or self._charts if self.fit(chart, values) >= min_fit]
         return max(fitting, key=lambda chart: self._closeness(chart, path, values, words), default=None)

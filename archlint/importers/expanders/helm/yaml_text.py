@@ -18,7 +18,7 @@ _NOT_IN_BLOCK = re.compile("[\x00-\x09\x0b-\x1f\x7f-\x9f\u2028\u2029\ufeff\ufffe
 def to_yaml(value: object) -> Text:
     """Return a value as YAML text with sorted keys, in which each line remembers its origin."""
     lines = list(_lines(value, "", "", place_of(value)))
-    lines[-1] = text_at(lines[-1][:-1], lines[-1].place)
+    lines[-1] = text_at(lines[-1][:-1], lines[-1].place)  # drop the final line break
     text = joined(lines)
     text.place = place_of(value)
     return text

@@ -83,8 +83,8 @@ class Evaluator(ABC):
             value = self._evaluate_by_kind(expression, names)
         finally:
             budget.depth -= 1
-        if not isinstance(expression, syntax.Index | syntax.Name):  # these make nothing new
-            budget.spend(value.size >> 3)
+        if not isinstance(expression, syntax.Index | syntax.Name):  # these only return an existing value
+            budget.spend(value.size >> 3)  # one step per 8 items
         return value
 
     def _evaluate_by_kind(self, expression: Expression, names: Names) -> Value:
@@ -145,12 +145,13 @@ class Evaluator(ABC):
         if expression.name in ("&&", "||"):
             return self._evaluate_and_or(expression, names)
         arguments = [self.evaluate(argument, names) for argument in expression.arguments]
-        if expression.name == "replace":  # the module replaces these tokens itself
+        if expression.name == "replace":  # the module may replace a token such as `__env__` itself
             arguments[:2] = map(with_tokens_as_text, arguments[:2])
-        if expression.expands:
+        if expression.expands:  # `f(list...)`
             if arguments[-1].is_unknown:
                 return unknown_from(*arguments).derived(expression.name, *arguments)
             arguments[-1:] = as_list(arguments[-1])
+        # Looking up a known key is cheap. Any other call is charged by the size of its arguments.
         if expression.name != "lookup" or not is_known(*arguments[1:2]):
             self.budget.spend(sum(argument.size for argument in arguments) >> 3)
         result = self.call(expression.name, arguments)
@@ -158,14 +159,14 @@ class Evaluator(ABC):
 
     def _evaluate_and_or(self, expression: syntax.Call, names: Names) -> Value:
         """Return the value of `&&` or `||`. One deciding operand is enough, even if the other is unknown."""
-        deciding = expression.name == "||"
-        result = Value(not deciding)
+        short_circuits_on = expression.name == "||"
+        result = Value(not short_circuits_on)
         for operand in expression.arguments:
             value = self.evaluate(operand, names)
             if value.is_unknown:
                 result = NOT_KNOWN.derived(expression.name, result, value)
-            elif as_flag(value) == deciding:
-                return Value(deciding, value.origin)
+            elif as_flag(value) == short_circuits_on:
+                return Value(short_circuits_on, value.origin)
         return result
 
     def _conditional(self, expression: syntax.Conditional, names: Names) -> Value:
@@ -209,6 +210,7 @@ class Evaluator(ABC):
         source = self.evaluate(loop.source, names)
         source_pairs = pairs(source)
         if source_pairs is None:
+            # Evaluate the body once with an unknown item, to learn what the items of the result look like.
             sample = {**names, loop.names[0]: NOT_KNOWN, loop.names[1]: index(source, NOT_KNOWN)}
             return _unknown_collection(source, self._evaluate_or_none(loop.value, sample))
         rows: list[tuple[Value, Value]] = []

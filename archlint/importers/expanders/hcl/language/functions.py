@@ -42,7 +42,11 @@ def call(name: str, arguments: Sequence[Value], budget: Budget) -> Value:
 
 
 def _dispatch(name: str, arguments: Sequence[Value], budget: Budget) -> Value:
-    """Look up a function by name and return its result, or an unknown value if it or an argument is unknown."""
+    """Call a function by name. The result is unknown if it is unsupported, or needs an unknown argument.
+
+    `_TOLERANT` functions accept unknown arguments, and `_SHALLOW` ones accept unknown items in a known collection. All
+    others need fully known arguments.
+    """
     if name in _TOLERANT:
         return _TOLERANT[name](*arguments)
     if name in _SHALLOW and not any(argument.is_unknown for argument in arguments):

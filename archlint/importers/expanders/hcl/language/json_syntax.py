@@ -51,7 +51,7 @@ def block_of(part: Part, type: str = "", labels: tuple[str, ...] = ()) -> Block:
             block.blocks += _blocks(child, key, (), nested[key])
         elif (type, key) in _WITHOUT_QUOTES:
             block.attributes[key] = Attribute(child.origin, partial(parse_expression, child.text() or "any"))
-        elif key != "//":
+        elif key != "//":  # the key of a comment
             block.attributes[key] = Attribute(child.origin, partial(_expression, child, type != "variable"))
     return block
 

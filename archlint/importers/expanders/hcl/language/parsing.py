@@ -98,6 +98,7 @@ def parse_template(text: str) -> Expression:
     """Return the expression of a template file's content, or of a string in the JSON syntax."""
     if "${" not in text and "%{" not in text:
         return Literal(text)
+    # The parser only reads whole files, so wrap the text in a heredoc.
     body, error = parse(f"x = <<{_END}\n{text}\n{_END}")
     return body.attributes["x"].expression if error is None and "x" in body.attributes else Broken()
 
@@ -127,6 +128,7 @@ class _Reader:
         block = Block(type, tuple(labels), self._origin(heading[0], heading[-1]) if heading else None)
         block.is_open = depth > MAX_NESTING or node.is_error or (node.type == "block" and node.has_error)
         children = [] if depth > MAX_NESTING else list(node.children)
+        # The list grows: a body adds its children, and an error node adds the blocks that survived in it.
         for child in children:
             if child.type in ("body", "ERROR"):
                 children += child.children if child.type == "body" else _children_of_type(child, "block", "body")
@@ -168,6 +170,7 @@ class _Reader:
             node = waiting.pop()
             previous_type = type
             type = node.type
+            # In `a[*].b[*].c`, the second splat applies to each item of the first.
             if previous_type == type == "splat" and isinstance(last := tokens[-1], Splat):
                 tokens[-1] = Splat(last.source, self._apply_step(last.each, node, depth))
             elif type == "(":
@@ -192,7 +195,7 @@ class _Reader:
         if last_child.type == "new_index":
             return Index(source, self._child_expressions(last_child, depth)[0], in_brackets=True)
         steps = _children_of_type(last_child, *_STEPS)
-        # After `.*`, an index in brackets is one of the whole result.
+        # After `.*`, an index in brackets applies to the whole result, not to each item.
         bracket_positions = [position for position, step in enumerate(steps) if step.children[-1].type == "new_index"]
         end = bracket_positions[0] if bracket_positions and last_child.type == "attr_splat" else len(steps)
         per_item: Expression = Name(SPLAT_ITEM)
@@ -236,6 +239,7 @@ class _Reader:
         """Return the key, the value and the origin of one entry of an object."""
         key, value = self._child_expressions(node, depth)
         key_node = node.children[0]
+        # A bare name is a literal key. Only `(name)` is evaluated.
         if isinstance(key, Name) and not self._text_of(key_node).startswith("("):
             key = Literal(key.name)
         return key, value, self._origin(key_node, key_node)

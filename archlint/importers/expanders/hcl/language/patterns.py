@@ -63,16 +63,19 @@ def _compile_within_budget(pattern: str, text: str, budget: Budget) -> re.Patter
 
 
 def _max_paths(parsed: Any, length: int) -> int:
-    """Return an upper bound of the ways in which a parsed pattern can be tried from one start in a text."""
+    """Return an upper bound on the backtracking paths of a regular expression, from one start position.
+
+    `parsed` is the output of `re._parser.parse`, and `length` is the length of the text.
+    """
     paths = 1
     for operation, argument in parsed:
         kind = str(operation)
         if kind.endswith("_REPEAT"):
-            least, most, repeated = argument
+            min_repeats, max_repeats, repeated = argument
             inner_paths = _max_paths(repeated, length)
-            most = min(most, max(length, least))
-            repeat_counts = most + 1 if least != most or most > length else 1
-            paths *= repeat_counts * inner_paths ** min(most, 64)
+            max_repeats = min(max_repeats, max(length, min_repeats))
+            repeat_counts = max_repeats + 1 if min_repeats != max_repeats or max_repeats > length else 1
+            paths *= repeat_counts * inner_paths ** min(max_repeats, 64)
         elif kind == "BRANCH":
             paths *= sum(_max_paths(branch, length) for branch in argument[1])
         elif kind == "SUBPATTERN":

@@ -44,7 +44,7 @@ def _unescape_match(match: re.Match[str]) -> str:
     """Return the text that a matched escape sequence means."""
     if match[0][1] in "uU" and len(match[0]) > 2:
         code = int(match[0][2:], 16)
-        return "?" if 0xD800 <= code <= 0xDFFF else chr(code)
+        return "?" if 0xD800 <= code <= 0xDFFF else chr(code)  # a surrogate can't be encoded
     return _ESCAPED.get(match[0], match[0][1:])
 
 
@@ -102,6 +102,7 @@ def _parse_until_end(pieces: Iterator[str | Marker], depth: int) -> tuple[Expres
         elif piece.kind == "value" or depth > MAX_NESTING:
             parts.append(piece.expression if piece.kind == "value" else Broken())
         else:
+            # An `if` or `for` directive. A `for` joins the output of its iterations into one string.
             body, ending = _parse_until_end(pieces, depth + 1)
             otherwise = _parse_until_end(pieces, depth + 1)[0] if ending == "else" else Literal("")
             loop = Call("join", (Literal(""), For(piece.names, piece.expression, body)))

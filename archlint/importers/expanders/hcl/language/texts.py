@@ -57,9 +57,11 @@ def is_yaml(name: str) -> bool:
 
 def decode(text: Value) -> Value:
     """Return the value of a JSON or YAML text. If the text is a whole file, the values keep their origins in it."""
+    # The result of `jsonencode` or `yamlencode` remembers its original value.
     if text.encodes is not None:
         return text.encodes
     source = as_text(text)
+    # The text was rendered from a YAML template, so point its values at the template's lines.
     if text.origin is not None and is_yaml(text.origin.file.name) and text.origin.file.text != source:
         with suppress(SourceError, IndexError):
             value = decode_rendered(text, text.origin)[0]
@@ -68,16 +70,16 @@ def decode(text: Value) -> Value:
         return Value(Unknown(), None, text.links)
     if text.origin is not None and text.origin.file.text == source:
         file = text.origin.file
-        has_places = True
+        is_whole_file = True
     else:
         file = ParsedFile("", source)
-        has_places = False
+        is_whole_file = False
     try:
         documents = file.documents
     except SourceError as error:
         raise EvaluationError from error
     value = value_of_part(documents[0]) if documents else Value(None)
-    return value if has_places else from_plain_data(as_plain_data(value))
+    return value if is_whole_file else from_plain_data(as_plain_data(value))
 
 
 def decode_rendered(text: Value, origin: Origin) -> list[Value]:

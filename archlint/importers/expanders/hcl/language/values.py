@@ -225,7 +225,7 @@ def text_with_tokens(text: str) -> Value:
 
 
 def with_tokens_as_text(value: Value) -> Value:
-    """Return a result of `text_with_tokens` as it is written, and any other value unchanged."""
+    """Undo `text_with_tokens`, so that a token such as `__env__` is literal text again. Other values stay."""
     derivation = value.data.derivation if isinstance(value.data, Unknown) else None
     if derivation is None or derivation.operation != _REPLACE_TOKENS:
         return value
@@ -243,6 +243,7 @@ def value_of_part(part: Part) -> Value:
         return text_with_tokens(part.value).at(part.origin)
     if part.is_list:
         return Value([value_of_part(child) for child in part.each()], part.origin)
+    # `yamldecode` reads words such as `yes` and `off` as booleans, but only without quotes.
     source = part.value_origin
     if (
         isinstance(part.value, str)
