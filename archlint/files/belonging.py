@@ -47,9 +47,10 @@ class GitExclusion(Exclusion):
 
 
 def tracked_tree(environment: Mapping[str, str]) -> Tree:
-    """Return the files of the repository around the current folder, where the disk does not show them.
+    """Return the files to check in the repository around the current folder.
 
-    That is so in a sparse checkout, and where pre-commit asks about a commit. Elsewhere return the disk.
+    This is normally the disk. In a sparse checkout, or when pre-commit names a commit, git supplies the files that are
+    missing or differ.
     """
     root = str(repository_root(Path()))
     may_be_sparse = os.path.exists(os.path.join(git_folder(root), "info", "sparse-checkout"))

@@ -79,6 +79,7 @@ def blank(json_text: str, words: Sequence[str]) -> str:
             return phrase[0]
         return blank_word(phrase) if phrase[0] in positions else _WORD.sub(blank_word, phrase[0])
 
+    # The odd pieces are JSON strings and long numbers. The rest stays as it is.
     pieces = _VALUE.split(json_text)
     pieces[1::2] = map(cache(partial(_PHRASE.sub, blank_phrase)), pieces[1::2])
     return "".join(pieces)

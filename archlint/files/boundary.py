@@ -47,8 +47,8 @@ def is_second_worktree(folder: str) -> bool:
     It holds another revision, so it is no part of the repository around it, even if git does not ignore it.
     """
     # A submodule's git folder is elsewhere too, but in `modules` instead of `worktrees`.
-    state = git_folder(folder)
-    is_linked = os.path.basename(os.path.dirname(state)) == "worktrees" and os.path.basename(state) != GIT
+    git_dir = git_folder(folder)
+    is_linked = os.path.basename(os.path.dirname(git_dir)) == "worktrees" and os.path.basename(git_dir) != GIT
     return is_linked and os.path.exists(os.path.join(root_of(os.path.dirname(folder)), GIT))
 
 

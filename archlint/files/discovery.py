@@ -38,7 +38,10 @@ class Source:
 
 
 def may_cite_code(source: Source) -> bool:
-    """Return whether an own manifest may have an origin such as `read pay.py:54`. Only False is certain."""
+    """Return whether the team's own manifest may cite source code in an origin, such as `read pay.py:54`.
+
+    This is a quick text search, so True may be a false positive.
+    """
     content = source.content.replace(b"\0", b"")  # UTF-16 has zeros in between
     if source.is_other or (b"origins" not in content and b"# from " not in content):
         return False

@@ -168,6 +168,7 @@ class Repository:
         if not paths:
             return {}
         request = b"".join(os.fsencode(path) + b"\0" for path in paths)
+        # Git prints three fields per file: the path, the attribute's name and its value.
         fields = os.fsdecode(self._git_output("check-attr", "-z", "--stdin", "filter", stdin=request)).split("\0")
         filter_by_path = {
             path: name for path, name in zip(fields[::3], fields[2::3], strict=False) if name != "unspecified"
@@ -328,6 +329,7 @@ def repository_around(folder: Path) -> Repository:
     except _GitError as error:
         raise UsageError(f"{folder} is not in a git working tree: {error}") from error
     real = os.path.realpath(os.fsdecode(root.removesuffix(b"\n")))
+    # During a commit, git may give its hook a temporary index. That only applies to the hook's own repository.
     index = os.environ.get("GIT_INDEX_FILE", "")
     is_in_commit = real == os.path.realpath(os.curdir) and os.path.isfile(index)
     return Repository(Path(real), os.path.abspath(index) if is_in_commit else "")

@@ -156,6 +156,7 @@ def _parse_pattern(line: str) -> Pattern | None:
     folders_only = text.endswith("/") and text != "/"
     if folders_only:
         text = text.removesuffix("/")
+    # A pattern without a slash matches at any depth.
     glob = text.removeprefix("/") if "/" in text else f"**/{text}"
     regex = _git_glob_to_regex(glob)
     if regex is None or not text:
@@ -173,16 +174,16 @@ def _without_trailing_space(text: str) -> str:
 def _git_glob_to_regex(glob: str) -> str | None:
     """Return the regular expression of a glob, or None if the glob has an unfinished class or escape."""
     try:
-        *before, last = _split_tokens(list(_glob_tokens(glob)), _ANY_FOLDERS)
+        *leading_runs, last_run = _split_tokens(list(_glob_tokens(glob)), _ANY_FOLDERS)
     except ValueError:
         return None
     # The text between two wildcards matches at the first place that fits and is never tried elsewhere: all later places
     # stay open for the rest. So a line of many stars takes no longer than one of many letters.
-    first, *between = [_path_regex(parts) for parts in before] or [""]
+    first, *between = [_path_regex(parts) for parts in leading_runs] or [""]
     return (
         first
         + "".join(f"(?>(?:[^/]*/)*?{regex})" for regex in between)
-        + (f"(?:.*/)?{_path_regex(last)}" if before else _path_regex(last))
+        + (f"(?:.*/)?{_path_regex(last_run)}" if leading_runs else _path_regex(last_run))
     )
 
 
@@ -249,7 +250,7 @@ def _bracket_regex(glob: str, index: int) -> tuple[str, int]:
     if negated:
         index += 1
     members: list[str] = []
-    is_first = True
+    is_first = True  # a `]` in first position is a literal
     while is_first or glob[index : index + 1] != "]":
         is_first = False
         named_class = _CLASS.match(glob, index)

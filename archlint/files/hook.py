@@ -66,6 +66,7 @@ def base_of_hook(repository: Repository, environment: Mapping[str, str]) -> str:
     if base := _base_of_pull_request(environment):
         return base
     is_pipeline = any(environment.get(name, "").lower() not in ("", "0", "false") for name in _PIPELINES)
+    # In a pipeline, HEAD only works if a tracked file has changed. "??" marks an untracked one.
     if not is_pipeline or any(state != "??" for state in repository.status().values()):
         return "HEAD"
     raise UsageError(

@@ -22,7 +22,7 @@ def may_name_a_folder(name: str) -> bool:
 
 
 def target_in_text(path: str, tree: Tree) -> str | None:
-    """Return the path that is the whole text of a regular file, if the file seems to be a link; else None."""
+    """Return the target of a symlink that git checked out as a text file, or None for any other file."""
     if tree.is_link(path) or not tree.is_file(path):
         return None
     try:
@@ -34,5 +34,6 @@ def target_in_text(path: str, tree: Tree) -> str | None:
         return None
     if text.startswith(("/", "./", "../")):
         return text
+    # A bare name may be ordinary text, so it only counts if it exists next to the file.
     first_step = os.path.join(os.path.dirname(path), text.partition("/")[0])
     return text if tree.is_link(first_step) or tree.has(first_step) else None

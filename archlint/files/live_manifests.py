@@ -34,6 +34,7 @@ def _tree_of(source: Source) -> dict[str, Any] | None:
 
 
 def _may_have_from(source: Source) -> bool:
+    """Return False if a quick text search shows that the manifest has no top-level `from` key."""
     text, _ = decode(source.content)
     # This avoids parsing most texts: they have the word `from` only in `consumes`.
     is_usual = "\narchlint:" in f"\n{text}" and text.count("\r") == text.count("\r\n") and not _MAY_BE_FROM.search(text)

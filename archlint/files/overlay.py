@@ -85,6 +85,7 @@ class Overlay(Tree):
                 os.path.basename(self._spelling_in_nodes(os.path.join(real, name))): listing[name] for name in listing
             }
         listing |= {name: isinstance(node, Folder) for name, node in replaced.items()}
+        # A node of None hides the entry on the disk.
         return {name: listing[name] for name in sorted(listing) if replaced.get(name, True) is not None}
 
     def content(self, path: str, at_most: int = -1) -> bytes:

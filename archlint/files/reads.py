@@ -88,6 +88,7 @@ class Recording(Tree):
     def _ask_tree(self, method: str, path: str, detail: int | str) -> object:
         """Perform a read and return the answer to record: a digest for a file's content, an errno for an error."""
         try:
+            # A string is the argument of a `Listings` query. `Tree` reads have a byte limit, or 0.
             if isinstance(detail, str):
                 return getattr(self.listings, method)(path, detail)
             if method != "content":
@@ -135,9 +136,9 @@ def without_absent_names(recording: Recording) -> dict[Read, object]:
 
 
 def _may_differ(trees: tuple[Tree, Tree]) -> Callable[[Read], bool]:
-    """Return a predicate for the reads that these trees may answer differently.
+    """Return a predicate that says whether the two trees may answer a read differently.
 
-    It accepts few reads if the trees differ only in the contents of some files.
+    If they differ only in file contents, just the reads of those files need to be repeated.
     """
     if not all(tree is DISK or isinstance(tree, Overlay) for tree in trees):
         return lambda _: True

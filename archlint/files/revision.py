@@ -91,6 +91,7 @@ class Revision:
             return Overlay(head_nodes, self.label)
         sparse = self.head.sparse
         nodes = {**sparse.nodes, **self._nodes} if sparse else dict(self._nodes)
+        # The base text of a filtered file, as under git-crypt, is unreadable. Use the head's instead.
         for path in filter(self.now.is_file, self.filtered):
             nodes.pop(path, None)
             if path in head_nodes:
@@ -236,7 +237,10 @@ class Revision:
         return path.removeprefix(str(self.repository.root)).replace(os.sep, "/").lstrip("/")
 
     def lacks(self, path: str) -> bool:
-        """Return whether a file is on both sides only because git ignores it. A fetched chart does not count."""
+        """Return whether a file is missing from the commit, and only visible in `tree` because git ignores it.
+
+        A fetched chart archive doesn't count.
+        """
         return not self.holds(path) and self.tree.is_file(path) and not path.endswith(".tgz")
 
     @cached_property
@@ -258,7 +262,8 @@ class Revision:
         file = self.target(relative)
         if file is None:
             raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path)
-        name = posixpath.basename(file)  # configurations have one of three names, and a repository may have many
+        # A repository may have many configuration files with this name, so read them all in one git call.
+        name = posixpath.basename(file)
         namesakes = [other for other in self._blobs if posixpath.basename(other) == name]
         return self.contents({file, *namesakes})[file][: None if at_most < 0 else at_most]
 
@@ -297,8 +302,9 @@ def revision_of(name: str, places: Iterable[str]) -> Revision:
     if name != HEAD:
         name = _local_or_remote(checkout, name)
     base = "" if name == HEAD and not checkout.head else checkout.base(name, head_commit)
-    is_in_merge = name == HEAD and not head_commit
-    return Revision(name, base, HeadRevision(checkout, head_commit, in_hook, base), None if is_in_merge else ())
+    # Only the working tree can be in the middle of a merge. None makes `Revision` ask git for the merge heads.
+    may_be_merging = name == HEAD and not head_commit
+    return Revision(name, base, HeadRevision(checkout, head_commit, in_hook, base), None if may_be_merging else ())
 
 
 def _local_or_remote(checkout: Checkout, name: str) -> str:

@@ -21,6 +21,7 @@ def possible_files(repository: Repository, pattern: str | None) -> list[str]:
     if "*" not in pattern:
         return [pattern] if repository.is_file(pattern) else []
     folder = posixpath.dirname(pattern.partition("*")[0])
+    # For `fnmatchcase`, `[` must be escaped, and `*` already matches slashes.
     glob = pattern.replace("[", "[[]").replace("**/", "*")
     matches = (path for path in repository.below(folder) if fnmatchcase(path, glob))
     paths = [path for path in matches if _may_be_deployed(repository, path, folder)]

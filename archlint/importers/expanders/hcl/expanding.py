@@ -89,7 +89,7 @@ def evaluate(repository: Repository, planned: Mapping[str, Collection[str]]) -> 
 
 
 def _may_deploy(folder: str, roots: TerraformRoots) -> bool:
-    """Return whether a folder may deploy something. It does not after its last resource was taken out."""
+    """Return whether a folder is a Terragrunt unit, can't be parsed, or has blocks that manage resources."""
     module = roots.modules.module(folder)
     has_blocks = any(block.type in ("resource", "module", "removed") for body in module.bodies for block in body.blocks)
     return has_blocks or bool(module.faults) or roots.survey.form_of(folder) == UNIT
@@ -122,6 +122,7 @@ def _resources_of_root(folder: str, roots: TerraformRoots, survey_key: str) -> l
     repository.production.inputs += outcome.inputs
     repository.production.variables += outcome.variables
     for address, provenance in outcome.provenance.items():
+        # A tracer is a function that returns the provenance, so `copy` isn't called here.
         tracers_of(repository.production)[address] = provenance.copy
     if exceeded := dict.fromkeys((*budget.exceeded, *outcome.exceeded)):
         repository.production.hidden.append(Address(TERRAFORM, folder))

@@ -71,6 +71,6 @@ def _version_numbers(version: str) -> list[int]:
 
 def _meets_constraint(version: list[int], sign: str, bound: list[int]) -> bool:
     """Return whether a version meets one constraint, such as `>= 1.2`. `~>` lets only the last number grow."""
-    fixed = max(len(bound) - 1, 1) if sign == "~>" else 0
+    pinned_length = max(len(bound) - 1, 1) if sign == "~>" else 0
     compare = _COMPARISONS.get(sign, operator.ne)
-    return version[:fixed] == bound[:fixed] and bool(compare(version, [*bound, 0, 0][:3]))
+    return version[:pinned_length] == bound[:pinned_length] and bool(compare(version, [*bound, 0, 0][:3]))

@@ -104,9 +104,9 @@ class Budget:
         return self._templates - templates_before, self._spent - spent_before, self._asked
 
     def repeat(self, templates: int, steps: int, parsed: dict[str, int]) -> bool:
-        """Count the work of a cached result as if it were done again. Return False if it may not fit the budget.
+        """Charge a cached result's work as if it were done again. Return False if it may exceed the budget.
 
-        So later templates get the same budget with and without the cache.
+        This gives later templates the same budget with and without the cache.
         """
         steps += sum(cost for key, cost in parsed.items() if key not in self._paid)
         if steps > self._available:

@@ -78,6 +78,7 @@ class ChartLoader:
 
         Raises SourceError, also if the repository has too many values.
         """
+        # An oversized file is rejected before it is parsed, so it doesn't count towards the total.
         self._entries_left -= size_of(file) if size_of(file) <= MAX_VALUES else 0
         if self._entries_left < 0:
             raise SourceError(
@@ -317,7 +318,7 @@ class Chart:
         return tuple(dependencies)
 
     def _read_mapping(self, name: str, form: str) -> Part:
-        """Return the contents of one of the chart's YAML files. If it is unreadable, record that and return none."""
+        """Return the contents of one of the chart's YAML files. An unreadable one is recorded, and reads as empty."""
         file = self.file(name)
         path = self.path_of(name)
         part = None
@@ -394,6 +395,7 @@ class Chart:
             steps = name.split("/")
             if steps[0] != "charts" or self.is_helmignored(name):
                 continue
+            # Findings in an archive such as `redis-1.2.3.tgz` point at the dependency that declares it.
             entries = (entry["name"] for entry in declared.each() if steps[1].startswith(f"{entry['name'].text()}-"))
             anchor = self.anchor or next(entries, self.metadata["name"]).origin
             chart = None

@@ -55,7 +55,11 @@ def deeply_open(part: Part) -> Part:
 
 
 def workload_sections(values: Part) -> dict[str, Part]:
-    """Return the mappings in the values that each describe a workload, by key. The top level has the key ""."""
+    """Return the mappings in the values that each describe a workload, by key. The top level has the key "".
+
+    A replica count, autoscaler or schedule is a strong sign of a workload. An image is a weaker one, and keys such as
+    `resources` only count if no section has a strong sign.
+    """
     if controllers := controllers_of(values):
         return controllers
     if (counts := stated(values, *COUNTS)).is_mapping and all(count.integer() is not None for count in counts.values()):
@@ -270,6 +274,7 @@ def _ingress(name: str, section: Part) -> Iterator[Part]:
     listed_hosts = (stated(host, "host", "name") or host for host in stated(ingress, "hosts").each())
     hosts = [stated(section, "ingressHost"), stated(ingress, "host", "hostname"), *listed_hosts]
     paths = {"paths": [{"path": "/", "backend": {"service": {"name": name}}}]}
+    # Skip hosts that are missing or templated.
     rules = [{"host": host, "http": paths} for host in hosts if "{{" not in (host.text() or "{{")]
     if rules and not is_off(ingress):
         origin = next(host for host in hosts if host.text()).origin

@@ -110,6 +110,7 @@ class Build:
         self.resources = [survivor for resource in self.resources if (survivor := patched.get(resource, resource))]
         if patch.is_list and any(misses_path(resource.part, patch) for resource in chosen):
             return False
+        # A `target` selector may match nothing without an error.
         return bool(chosen) or target.is_mapping
 
     def _patched(self, resource: Resource, patch: Part, options: Part) -> Resource | None:
@@ -117,10 +118,12 @@ class Build:
         old = resource.part
         if patch.is_list:
             return resource.with_part(json_patch(old, patch))
+        # An empty text is an `openapi` file that wasn't found, which may describe any kind.
         has_schema = any(not text or re.search(rf"kind\W+{re.escape(resource.kind)}\b", text) for text in self.schemas)
         new = strategic_merge(old, patch, merges_lists=resource.is_built_in or has_schema)
         if not new:
             return None
+        # Restore the fields that identify the object, except those that the patch's options allow it to change.
         fixed_paths = ["apiVersion", "metadata/namespace"]
         fixed_paths += [path for path, option in _OPTION_TO_CHANGE.items() if not options[option].flag()]
         for path in fixed_paths:

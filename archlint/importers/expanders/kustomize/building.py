@@ -82,6 +82,7 @@ class Builder:
         if not spec:
             return
         for text in _possible_paths(with_canonical_keys(spec, [])):
+            # A generator's file may be written as `key=path`.
             if (path := self._repository.resolve(folder, text.rpartition("=")[2])) is not None:
                 yield path
 

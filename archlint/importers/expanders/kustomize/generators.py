@@ -26,6 +26,7 @@ def generate(build: Build, kind: str, generator: Part, options: Part, open_file:
     existing = named_like(part, build.resources) if behavior in ("merge", "replace") else None
     old_data = existing.part["data"] if existing and behavior == "merge" else generator.with_value(None)
     entries = dict(old_data.items()) | dict(_data_entries(generator, open_file) if kind == "ConfigMap" else ())
+    # The key "" marks a missing env file, which may hold any keys.
     is_partial = kind == "Secret" or "" in entries or is_open(old_data) or (behavior == "merge" and existing is None)
     data = with_entries(generator, entries.items(), is_open=is_partial)
     part = with_entry(existing.part if existing else part, "data", data)

@@ -49,6 +49,7 @@ def with_canonical_keys(part: Part, unknown: list[tuple[str, Part]], holder: str
     entries = []
     for written_key, child in part.items():
         if (key := _KEYS[holder].get(written_key.lower())) is not None:
+            # Below the top level, `labels` holds the user's own keys.
             is_data = key == "labels" and holder != ""
             entries.append((key, child if is_data else with_canonical_keys(child, unknown, key)))
         elif UNKNOWN_TEXT not in written_key:

@@ -128,11 +128,11 @@ class KustomizationLayer:
 
     def _generate(self, kind: str, entry: Part, options: Part) -> None:
         """Run a generator of a ConfigMap or Secret, and report it if it changes an object that does not exist."""
-        is_match = (
+        name_matches = (
             resource.kind == kind and resource.was_named(entry["name"].text() or "")
             for resource in self._build.resources
         )
-        if entry["behavior"].text() in ("merge", "replace") and not any(is_match):
+        if entry["behavior"].text() in ("merge", "replace") and not any(name_matches):
             self._report_missing_target(
                 entry["name"], f"line {entry.origin.place.line} changes a {kind} that doesn't exist"
             )
@@ -263,6 +263,7 @@ class KustomizationLayer:
         else:
             gap = self._missing_path_gap(name, path, "patch")
         self._build.gaps[gap] = None
+        # An unread patch may change any workload, unless its name suggests labels, annotations or secrets.
         if not any(word in (name.text() or "").lower() for word in _HARMLESS):
             self._build.doubt(replicas=True)
         return ()
@@ -274,6 +275,7 @@ class KustomizationLayer:
 
     def _apply_patches(self, spec: Part, *keys: str) -> None:
         for entry in self._list_entries(spec, *keys):
+            # An item is either a mapping with `path` or `patch`, or the patch itself, inline or as a file name.
             is_entry = entry.is_mapping and not entry["kind"].text()
             inline = entry["patch"] or entry["jsonOp"]
             for patch in self._documents(entry["path"], inline) if is_entry else self._inline_or_file_documents(entry):
@@ -318,6 +320,7 @@ class KustomizationLayer:
         """Apply the configuration of a built-in plug-in. For any other that may affect workloads, record a gap."""
         kind = part["kind"].text() or ""
         if kind in _BUILT_IN:
+            # Translate it into the kustomization field that does the same.
             field, keys = _BUILT_IN[kind]
             settings = with_entry(part, "kind", part.with_value(None))
             if kind.endswith(("MapGenerator", "SecretGenerator")):

@@ -89,7 +89,7 @@ def _unknown_if_encrypted(_: str, part: Part) -> Part:
 
 
 def _parse_with_placeholders(file: SourceFile) -> tuple[tuple[Part, ...], Extent]:
-    """Return a file's documents with the placeholders of ytt and template engines made unknown, and hidden lines."""
+    """Return a file's documents with template placeholders as unknown values, and the lines that they hide."""
     if "#@" in file.text and (edits := [(*match.span(), UNKNOWN_TEXT) for match in _YTT_VALUE.finditer(file.text)]):
         return read_edited(file, edits), frozenset()
     if not has_placeholders(file.text):
@@ -98,6 +98,7 @@ def _parse_with_placeholders(file: SourceFile) -> tuple[tuple[Part, ...], Extent
         plain = read_yaml(file)
     except SourceError:
         return read_template_with_gaps(file)
+    # Keep quoted templates that an ApplicationSet or a chart fills in later.
     if _OWN_TEMPLATES.search(file.text) and not any(map(_has_bare_placeholder, plain)):
         return plain, frozenset()
     try:

@@ -35,16 +35,16 @@ def _parameter_values(template: Part, path: str, repository: Repository) -> dict
     shared, environment_files = _parameter_files(path, repository)
     from_files = dict(entry for name in (*shared, *environment_files) for entry in _file_parameters(name, repository))
     names = (item["metadata"]["name"].text() or "" for item in template["objects"].each())
-    in_names = {match[2] for name in names for match in _PARAMETER.finditer(name)}
+    used_in_names = {match[2] for name in names for match in _PARAMETER.finditer(name)}
     pipelines = repository.pipelines
     values = {}
     is_run_by_pipeline = pipelines.mention(posixpath.basename(path)) and not pipelines.mention("param-file")
     for parameter in template["parameters"].each():
         name = parameter["name"].text() or ""
         value = from_files.get(name, parameter["value"])
-        is_passed = name in pipelines.template_parameters and name not in from_files and name not in in_names
+        is_passed = name in pipelines.template_parameters and name not in from_files and name not in used_in_names
         keeps_default = environment_files or (is_run_by_pipeline and not pipelines.mention(name))
-        if not value.text() and parameter["required"].flag() and name in in_names:
+        if not value.text() and parameter["required"].flag() and name in used_in_names:
             # Services find their pods by such names, whatever the pipeline passes.
             value = value.with_value(name.lower().removesuffix("_name").replace("_", "-"))
         elif (
@@ -54,7 +54,7 @@ def _parameter_values(template: Part, path: str, repository: Repository) -> dict
             or (not keeps_default and _VARIES_BY_ENVIRONMENT.search(name))
         ):
             # Production may set another value. Inside a name it is left empty, so that the name stays known.
-            value = value.with_value("" if name in in_names else UNKNOWN)
+            value = value.with_value("" if name in used_in_names else UNKNOWN)
         values[name] = value
     return values
 

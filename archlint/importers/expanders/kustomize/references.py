@@ -57,6 +57,7 @@ class _Names:
         """Return a reference with the current name and namespace of its object, if exactly one changed object fits."""
         namespace = reference["namespace"].text()
         candidates = self._named.get((kind, reference["name"].text()), ())
+        # `names` has every (namespace, name) that an object has had, so several mean that it was renamed or moved.
         matches = [other for other in candidates if len(other.names) > 1 and namespace in (None, *dict(other.names))]
         if len(matches) != 1 or reference["kind"].text() not in (None, kind):
             return reference

@@ -104,6 +104,7 @@ def _changed_in_all(part: Part, steps: list[str], change: Change, *, create: boo
         return change(part)
     if len(steps) > _MAX_STEPS:
         return part
+    # A step such as `volumes[]` names a list, which is never created. Entering a list's items uses up no step.
     is_list = steps[0].endswith("[]")
     step, rest = ("*", steps) if part.is_list else (steps[0].removesuffix("[]"), steps[1:])
     return changed(
@@ -134,6 +135,7 @@ def matches_pattern(pattern: str | None, text: str) -> bool:
     """Return whether a text fully matches a Kustomize regular expression. None matches everything."""
     if pattern is None or pattern == text:
         return True
+    # The only special character here is `.`, which needs no regex engine.
     if is_plain(pattern):
         return len(pattern) == len(text) and all(
             sign in (".", character) for sign, character in zip(pattern, text, strict=True)

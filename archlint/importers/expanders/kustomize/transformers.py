@@ -69,6 +69,7 @@ def set_namespace(build: Build, namespace: Part, *, only_unset: bool = False, fi
             path = "metadata/name" if resource.kind == "Namespace" and not resource.group else "metadata/namespace"
             build.resources[index] = resource.with_part(put(resource.part, path, namespace))
     specs = (*placed(_WITH_NAMESPACE, namespace.origin).each(), *(fields or build.configured("namespace")))
+    # An object's own namespace is set above, and role binding subjects below.
     other_specs = (
         field for field in specs if not (field["path"].text() or "").startswith(("metadata/name", "subjects"))
     )
@@ -174,7 +175,9 @@ def set_replicas(build: Build, entry: Part, fields: Sequence[Part] = ()) -> bool
     fields = [*(fields or build.configured("replicas"))]
     kinds = {*SCALABLE_KINDS, *(field["kind"].text() for field in fields)}
     with_name = [resource for resource in build.resources if resource.was_named(name.text())]
+    # A field spec without a kind (None) applies to all kinds.
     chosen: list[Resource] = [resource for resource in with_name if resource.kind in kinds or None in kinds]
+    # The workload may be in a base that wasn't read.
     if not chosen and build.is_partial and name.text():
         chosen = [build.assume("Deployment", name, name.with_value(None))]
     if count:

@@ -81,6 +81,7 @@ class Plan:
             type = resource["type"].text() or ""
             is_used = type in _USED_DATA_SOURCES or (type == TASK_DEFINITION and resource["mode"].text() == "data")
             if is_used and address not in listed_addresses:  # Terraform only reads it during the apply
+                # The module names are every second word of `module.a.module.b.data...`.
                 modules = tuple(address.split(".")[1 : 2 * address.count("module.") : 2])
                 keys = ("",) * len(modules)
                 no_values = resource["none"]
@@ -114,6 +115,7 @@ class Plan:
         """Return the unique id of an instance: the prefix, its configured address, and its keys."""
         number = "" if instance.index is None else str(instance.index)
         keys = "/".join([*instance.module_keys, instance.key, number])
+        # Ids are embedded in `${...}`, so they must not contain a closing brace.
         return f"{self._prefix}:{instance.configured}[{keys}]".replace("}", ")")
 
     def _add_group(self, group: list[Instance]) -> None:
@@ -158,6 +160,7 @@ class Plan:
         attribute_expressions = expressions["expressions"] if expressions is not None else part["none"]
         value = self._link_mapping(values, attribute_expressions, instance, 0)
         span, value_span = _spans(values if values else part)
+        # The plan lists this attribute as unknown, but it is off unless the configuration sets it.
         off_attribute = _OFF_UNLESS_SET.get(instance.type)
         if (
             off_attribute

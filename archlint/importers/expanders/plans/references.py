@@ -90,6 +90,7 @@ class Configuration:
             and words[1] in _RENDERED
             and (template := self.resources.get(_address_in_module(path, ".".join(words[:3]))))
         ):
+            # A template data source only builds a text, so follow the references inside it.
             for inner_text in _narrowest_references(template["expressions"]):
                 yield from self._resolve(inner_text, path, seen)
         elif head == "data" and len(words) > 2:

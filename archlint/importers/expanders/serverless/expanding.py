@@ -30,17 +30,17 @@ class _FoundService:
 def expand_services(repository: Repository, paths: Sequence[str], projects: Sequence[str]) -> Iterator[SourceFile]:
     """Yield a template for each production service. `paths` are service files, and `projects` are Compose files."""
     groups = [list(_services_of(repository, path)) for path in repository.select(projects, compose.FORM)]
-    composed = {found.path for group in groups for found in group}
+    composed_paths = {service.path for group in groups for service in group}
     # Selection compares neighbours, so it also gets the composed services.
-    standalone = [path for path in repository.select(paths, FORM) if path not in composed]
+    standalone = [path for path in repository.select(paths, FORM) if path not in composed_paths]
     groups += (list(_open_service(repository, path)) for path in standalone)
-    neighbours = [found.signs for group in groups for found in group]
+    neighbours = [service.signs for group in groups for service in group]
     for group in groups:
-        group_signs = [found.signs for found in group]
+        group_signs = [service.signs for service in group]
         stage = choose_stage(repository.wanted, group_signs, neighbours, repository.pipelines.stages)
-        for found in group:
-            with _skipping_on_error(repository, found.path, FORM):
-                yield _expand_service(repository, found, stage)
+        for service in group:
+            with _skipping_on_error(repository, service.path, FORM):
+                yield _expand_service(repository, service, stage)
     repository.claim((*paths, *projects))
 
 

@@ -54,6 +54,7 @@ class Functions:
     def __init__(self, service: str, stage: str, provider: Part, stated: Mapping[str, Part], version: str) -> None:
         """Prepare the conversion. `version` is the framework's version, or a range of versions."""
         major = re.search(r"\d+", version)
+        # The default runtime depends on the framework version. Assume version 4 if it is unset or open-ended.
         runtime = _RUNTIMES.get(major[0] if major and ">" not in version else "4")
         self._runtime = runtime and placed(runtime, provider.origin)
         self.stated = {key: function for key, function in stated.items() if function.is_mapping}

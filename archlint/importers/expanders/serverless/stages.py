@@ -30,7 +30,11 @@ class StageSigns:
 
 
 def stage_signs(service: Service, wanted: WantedEnvironment, paths: Sequence[str] = ()) -> StageSigns:
-    """Return the signs of a service's stage. `paths` are the files in its folder. Raises SourceError."""
+    """Return the stage names that a service's file suggests, such as `prod` or `live`. Raises SourceError.
+
+    Its variables are resolved with a marker as the stage, to see which spellings would select a key or file. `paths`
+    are the files in its folder.
+    """
     document = service.document
     probe = _Probe(service, wanted.spellings)
     for section in _DEPLOYED_SECTIONS:
@@ -53,7 +57,7 @@ def choose_stage(
     deployed: Collection[str] = (),
 ) -> str:
     """Return the stage of services that are deployed together. `deployed` are the stages that pipelines pass."""
-    if wanted.is_named_by(wanted.name):
+    if wanted.is_named_by(wanted.name):  # only true if the environment was named explicitly
         return wanted.name
     selecting = Counter(name for signs in services for name in signs.selecting)
 

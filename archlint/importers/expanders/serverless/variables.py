@@ -111,6 +111,7 @@ class Variables:
         text = part.value
         if not isinstance(text, str):
             return part
+        # A pipeline token under a key such as `stage` stands for the wanted stage.
         if _STAGE_OPTION.fullmatch(str(part.name)) and is_set_by_pipeline(text):
             return part.with_value(self._stage)
         if "${" not in text:
@@ -118,6 +119,7 @@ class Variables:
         pieces: list[Part] = []
         index = 0
         while opening := _START.search(text, index):
+            # Split `${source, fallback, ...}` at its top-level commas.
             *commas, end = _source_ends(text, opening.start() + 2)
             starts = (opening.start() + 1, *commas)
             sources = [text[start + 1 : stop].strip() for start, stop in zip(starts, (*commas, end), strict=True)]
@@ -140,7 +142,7 @@ class Variables:
                 return place.with_value(source)
             value = self._resolve_text(place.with_value(source), depth)
             if not source.startswith("${"):
-                # A source whose name contains another stack's output is no text.
+                # If the source's name includes another stack's output, it is an `Fn::Join` and can't be looked up.
                 is_text = isinstance(value.value, str)
                 value = self._resolve_source(value.value, place, depth) if is_text else place.with_value(UNKNOWN)
             if value:
