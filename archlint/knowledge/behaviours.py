@@ -219,7 +219,7 @@ Behaviours = Mapping[str, Mapping[str, tuple[tuple[Any, ...], ...]]]
 def does(behaviour: BehaviourName, lineage: Iterable[str], setting: Setting, table: Behaviours) -> bool | None:
     """Return whether a technology has a behaviour; None if an unset mode, version or tier would decide.
 
-    The first technology of the lineage with a statement that applies decides.
+    `lineage` is the technology followed by the engines it is a variant of. The first with a matching statement wins.
     """
     for slug in lineage:
         statements = [Statement(*row) for row in table.get(slug, {}).get(behaviour, ())]

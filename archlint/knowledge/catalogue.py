@@ -156,10 +156,10 @@ class Catalogue:
         """Return the known names that are whole words of this one: the longest first, and a vendor's last."""
         words = re.split(r"[^a-z0-9]+", name.partition("@")[0].lower())
         ends = range(len(words) + 1)
-        runs = ("-".join(words[start:end]) for end in ends for start in range(end))
-        known = [run for run in runs if run in self._names]
+        phrases = ("-".join(words[start:end]) for end in ends for start in range(end))
+        known = [phrase for phrase in phrases if phrase in self._names]
         # In `heroku-kafka`, the first word says who sells the product.
-        return sorted(known, key=lambda run: (-run.count("-"), run == words[0]))
+        return sorted(known, key=lambda phrase: (-phrase.count("-"), phrase == words[0]))
 
     def limits(self, name: str) -> tuple[Limit, ...]:
         """Return all entries of the limit `technology/limit_id`, or all limits of a technology; empty if unknown."""
@@ -284,10 +284,14 @@ class Catalogue:
         from archlint.knowledge.parsing import rows_of
 
         for alias in technology.aliases:
-            holder = names[alias][0] if alias in names else technology.slug
-            is_taken = holder in self._custom_slugs or [alias] in rows_of("reserved_names.txt")
-            if holder != technology.slug and is_taken:
-                reason = "is already a technology name" if holder == alias else f"is already used by `{holder}`"
+            current_owner = names[alias][0] if alias in names else technology.slug
+            is_taken = current_owner in self._custom_slugs or [alias] in rows_of("reserved_names.txt")
+            if current_owner != technology.slug and is_taken:
+                reason = (
+                    "is already a technology name"
+                    if current_owner == alias
+                    else f"is already used by `{current_owner}`"
+                )
                 self._fail(technology.slug, f"the alias `{alias}` {reason}", "aliases")
 
     def _fail(self, slug: str, message: str, name: str) -> NoReturn:
@@ -304,7 +308,11 @@ class Catalogue:
         return self._loaded[slug]
 
     def _load(self, slug: str) -> Technology | None:
-        """Read a technology from the last folder down to the first file that extends no other, and combine them."""
+        """Load a technology, or return None if it is unknown.
+
+        Later custom folders take precedence. A file with `extends` is merged onto the definition in an earlier folder
+        or the built-in one; a file without it replaces them.
+        """
         from archlint.knowledge.building import build_technology
         from archlint.knowledge.reading import CatalogueFile
 

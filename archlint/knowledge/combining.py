@@ -81,8 +81,10 @@ def as_variant(variant: Technology, engine: Technology) -> Technology:
         is_fixed = limit.key is None and (limit.kind == "hard" or is_recommendation)
         if is_fixed or limit.scope in _CLIENT_SCOPES:
             inherited.append(limit)
-    keys = {default.key for default in variant.defaults}
-    consumer_defaults = [default for default in engine.defaults if default.of == "consume" and default.key not in keys]
+    variant_default_keys = {default.key for default in variant.defaults}
+    consumer_defaults = [
+        default for default in engine.defaults if default.of == "consume" and default.key not in variant_default_keys
+    ]
     inherited += [
         _as_inherited_default(limit, variant)
         for limit in engine.limits

@@ -106,7 +106,10 @@ def _all_of(verdicts: list[bool | None]) -> bool | None:
 
 
 def _release_line(version: str | None) -> tuple[tuple[int, ...], tuple[int, ...]] | None:
-    """Return the first release of the line that `version` names, and the first release after that line."""
+    """Return the half-open range of releases that `version` covers, or None if it is not a version.
+
+    `16` covers 16.0 up to 17.0, and `16.3` covers 16.3 up to 16.4.
+    """
     match = _VERSION.match(version) if version else None
     if match is None:
         return None
@@ -125,17 +128,18 @@ def _meets_bound(bound: str, line: tuple[tuple[int, ...], tuple[int, ...]]) -> b
     if match is None:
         raise ValueError(f"invalid version constraint `{bound}`")
     operator = match[1] or "=="
-    (first, after) = line
+    (line_start, line_end) = line
     bound_line = _release_line(match[2])
     if bound_line is None:
         raise ValueError(f"missing version in `{bound}`")
     low, high = bound_line  # `<=3` and `>3` refer to all 3.x releases
     at_least = {">=": low, ">": high, "==": low}.get(operator)
     below = {"<": low, "<=": high, "==": high}.get(operator)
+    # Each side of the bound holds if the whole line is inside it, and fails if the whole line is outside it.
     return _all_of(
         [
-            _verdict(at_least is None or first >= at_least, at_least is not None and after <= at_least),
-            _verdict(below is None or after <= below, below is not None and first >= below),
+            _verdict(at_least is None or line_start >= at_least, at_least is not None and line_end <= at_least),
+            _verdict(below is None or line_end <= below, below is not None and line_start >= below),
         ]
     )
 

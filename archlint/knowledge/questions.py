@@ -186,6 +186,7 @@ def field_questions() -> dict[str, FieldQuestion]:
 
 
 def _field_question(row: Sequence[str], texts: Mapping[str, str]) -> FieldQuestion:
+    """Parse a row of the question table. `texts` maps routes to wording, so that rows can share one question."""
     route, text, place, example, stake, harm, when, who, *optional = row
     explanation, *values = optional or [""]
     if explanation == "yes/no":
@@ -196,6 +197,7 @@ def _field_question(row: Sequence[str], texts: Mapping[str, str]) -> FieldQuesti
     )
     if not place.startswith("["):
         return question
+    # The column has the form `[NEEDS] USUAL PLACE | OTHER PLACE`.
     needs, _, places = place[1:].partition("] ")
     usual, _, elsewhere = places.partition(" | ")
     return replace(question, found=usual, found_needs=needs, found_elsewhere=elsewhere)

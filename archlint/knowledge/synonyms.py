@@ -46,6 +46,7 @@ def synonyms() -> dict[str, list[Synonym]]:
 
 
 def _parse_row(kinds: str, words: str, when: str, write: str, note: str = "") -> Synonym:
+    """Parse a row of the synonym table. `write` has the form `[START/]ROUTE[: VALUE][ !]`; `!` marks it certain."""
     target, _, value = write.removesuffix(" !").partition(": ")
     start, _, route = target.rpartition("/")
     return Synonym(

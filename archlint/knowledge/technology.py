@@ -137,7 +137,7 @@ class Limit(NamedTuple):
         return self.value * UNITS[self.unit].factor
 
     def amount_with(self, shards: int | None) -> float:
-        """Return the part of the amount that so many shards give; all of it if their number is unknown."""
+        """Scale the amount by `shards` relative to the largest shard count. Return the full amount if unknown."""
         if not shards or not self.shard_counts:
             return self.amount
         return min(self.amount, self.amount * shards / max(self.shard_counts))
@@ -541,7 +541,11 @@ class Technology(NamedTuple):
 
 
 def _for_plan(limits: tuple[Limit, ...], plan: str | None) -> list[Limit]:
-    """Return the limits, keeping one entry for each that has a general value: the plan's, or else the general one."""
+    """Return the limits that apply to a pricing plan.
+
+    Where a limit has an unconditional entry, the plan's own entry replaces it and other plans' entries are dropped.
+    Other limits are returned unchanged.
+    """
     general = {limit.id for limit in limits if not any(limit.condition)}
     plan_by_id = {limit.id: plan for limit in limits if limit.condition.tier == plan}
     return [limit for limit in limits if limit.id not in general or limit.condition.tier == plan_by_id.get(limit.id)]
@@ -565,4 +569,5 @@ def _sample_versions(ranges: list[VersionRange]) -> list[str]:
     has_earlier_group = any(
         version_range.admits("0") and version_range.admits(bounds[0]) is False for version_range in ranges
     )
+    # "0" and "999999" represent the versions before and after all bounds.
     return [*(["0"] if has_earlier_group else []), *bounds, "999999"]

@@ -23,6 +23,7 @@ class Latency(NamedTuple):
 
     def at(self, rest: float) -> float:
         """Return the latency in seconds that a share `rest` of responses exceeds: 0.01 gives the p99."""
+        # Assumes an exponential tail that passes through the p50 and the p99.
         return self.p50 + (self.p99 - self.p50) * math.log(0.5 / rest) / math.log(0.5 / 0.01)
 
     @property

@@ -127,9 +127,10 @@ class Price(NamedTuple):
         """Return the USD for this many requests or bytes in a month, each part at the price of its tier."""
         units = used * PER[self.per] * self.times
         usd = 0.0
-        for above, price in reversed(self.tiers):
-            usd += max(0.0, units - above) * price
-            units = min(units, above)
+        # Charge the highest tier first. What remains below the lowest tier costs the base price.
+        for tier_start, price in reversed(self.tiers):
+            usd += max(0.0, units - tier_start) * price
+            units = min(units, tier_start)
         return usd + units * self.usd
 
     @property

@@ -107,6 +107,8 @@ def rates_of(capacities: Sequence[Capacity], lineage: Sequence[str], cluster: Cl
 
 
 def _rates_of_technology(capacities: Sequence[Capacity], technology: str, cluster: Cluster, end: End) -> Rates:
+    """Estimate a cluster's throughput by scaling the technology's published benchmarks to its size."""
+
     def published(
         serves: str, each: str = "vcpu", source_technology: str = technology, times: float = 1.0
     ) -> float | None:
@@ -121,12 +123,13 @@ def _rates_of_technology(capacities: Sequence[Capacity], technology: str, cluste
     vcpu = cluster.vcpu
     nodes = cluster.nodes
     shards = cluster.shards
-    total = vcpu * nodes
+    total_vcpu = vcpu * nodes
+    # Published write rates assume `COPIES` replicas, so adjust for the cluster's replica count.
     vcpu_per_copies = vcpu * nodes * COPIES / cluster.copies
     if technology in _LEADER_STORES:
         node_rates = led_rates(capacities, technology, end)
-        best = WRITES * max(1.0, vcpu / node_rates.points[-1][0]) if end == "high" else 1.0
-        return Rates(node_rates.reads * total, node_rates.writes(vcpu) * best * shards)
+        best_case_factor = WRITES * max(1.0, vcpu / node_rates.points[-1][0]) if end == "high" else 1.0
+        return Rates(node_rates.reads * total_vcpu, node_rates.writes(vcpu) * best_case_factor * shards)
     match technology:
         case "redis" | "valkey":
             benchmarked = "valkey" if vcpu >= THREADED or end == "high" else "redis"
@@ -135,17 +138,18 @@ def _rates_of_technology(capacities: Sequence[Capacity], technology: str, cluste
                 published("operations", "shard", benchmarked, shards),
             )
         case "mongodb":
-            return Rates(published("operations", times=total), published("operations", times=vcpu * shards))
+            return Rates(published("operations", times=total_vcpu), published("operations", times=vcpu * shards))
         case "cockroachdb":
-            operations = published("transactions", times=STATEMENTS * total * (WRITES if end == "high" else 1))
+            operations = published("transactions", times=STATEMENTS * total_vcpu * (WRITES if end == "high" else 1))
             return Rates(None, operations)
         case "elasticsearch" | "opensearch":
             return Rates(
-                published("reads", "vcpu", "opensearch", total), published("writes", "vcpu", "elasticsearch", total)
+                published("reads", "vcpu", "opensearch", total_vcpu),
+                published("writes", "vcpu", "elasticsearch", total_vcpu),
             )
         case "clickhouse":  # a stream of inserts takes 4 vCPU on each copy; the vendor's node has 16
             return Rates(
-                published("reads", "node", times=total / 16),
+                published("reads", "node", times=total_vcpu / 16),
                 bytes=published("data", "stream", times=1e6 * vcpu_per_copies / 12),
             )
         case "spanner" | "bigtable":
@@ -153,6 +157,6 @@ def _rates_of_technology(capacities: Sequence[Capacity], technology: str, cluste
         case "kafka" | "redpanda":
             return Rates(bytes=published("data", "vcpu", "kafka", 1e6 * vcpu_per_copies))
         case "rabbitmq":  # a third of the processors give far more than a third of the rate
-            return Rates(messages=published("messages", "cluster", times=math.sqrt(total / (COPIES * 16))))
-    reads = published("operations", times=total) or published("reads", times=total)
+            return Rates(messages=published("messages", "cluster", times=math.sqrt(total_vcpu / (COPIES * 16))))
+    reads = published("operations", times=total_vcpu) or published("reads", times=total_vcpu)
     return Rates(reads, published("operations", times=vcpu_per_copies))

@@ -59,6 +59,7 @@ def _scaled_from_family(machines: Sequence[Price], name: str) -> Iterator[Price]
         listed_family, listed_size = family_of(machine.item)
         if listed_family == family:
             relatives.append((size / listed_size, machine))
+    # Half the size and double the size count as equally near.
     for factor, machine in sorted(relatives, key=lambda pair: max(pair[0], 1 / pair[0])):
         vcpu, memory, disk = (amount and amount * factor for amount in (machine.vcpu, machine.memory, machine.disk))
         yield machine._replace(
