@@ -148,8 +148,9 @@ class Catalogue:
         """Return up to three slugs that a name contains, or that it may mean if misspelt; the most likely first."""
         from difflib import get_close_matches  # only for a message: not part of a start
 
+        # An entry with more than a slug names a variant, such as `rds-postgresql`.
         plain_names = sorted(known_name for known_name, entry in self._names.items() if len(entry) == 1)
-        close = get_close_matches(name.partition("@")[0].lower(), plain_names, n=6, cutoff=0.8)  # one has many names
+        close = get_close_matches(name.partition("@")[0].lower(), plain_names, n=6, cutoff=0.8)  # some may be aliases
         return tuple(dict.fromkeys(self._names[match][0] for match in (*close, *self._contained_names(name))))[:3]
 
     def _contained_names(self, name: str) -> list[str]:

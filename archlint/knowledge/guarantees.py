@@ -30,16 +30,15 @@ ANY = "*"
 
 
 class Guarantee(NamedTuple):
-    """What the technology gives to those who use it so, in the way to run it that the condition names.
+    """Whether a technology provides a capability (`gives`) for one use (`to`), under a `condition`.
 
-    With a `key`, its value decides: the capability is given with one of the values in `kept_by`, where `*` is any value
-    and `>=2` any such number. `default` is the value where nothing is configured. Without a key, `given` says whether
-    it is given at all. `otherwise` is what users then see; of one that is always given, why. `alone`: one consumer at a
-    time gets it in any case. With a key, `given` says that such a value is enough: with another one, the guarantees
-    that follow decide.
+    Without a `key`, `given` says whether it is provided. With a `key`, it is provided if the setting, or else
+    `default`, matches `kept_by` (`*` is any enabled value, `>=2` a minimum). `given` then means that a match is
+    sufficient; without a match, the later guarantees decide.
 
-    It counts only `when` each of these settings is present (`key=value`), and `where` the component has one of these
-    traits. `exception`: it can take the capability away, and does not show that it is given.
+    The entry applies only if every `key=value` in `when` is set and the component has one of the traits in `where`.
+    `otherwise` is what users see without the capability, or the reason if it is always provided. `alone` means that a
+    single consumer always gets it. An `exception` can remove the capability but never provides it.
     """
 
     gives: Capability

@@ -44,7 +44,7 @@ class Plans(NamedTuple):
 
 
 def _without_prefixes(name: str) -> list[str]:
-    """Return what is left of a name after each of its underscores."""
+    """Return the normalised suffixes after each underscore: `B_Standard_B1ms` gives `standardb1ms` and `b1ms`."""
     words = name.split("_")
     return [_plain_plan("".join(words[start:])) for start in range(1, len(words))]
 

@@ -100,6 +100,7 @@ def behaviours_of(technology: Technology) -> dict[str, tuple[Row, ...]]:
     rows: dict[str, tuple[Row, ...]] = {}
     for behaviour in technology.behaviours:
         versions = None if behaviour.condition.versions is None else behaviour.condition.versions.text
+        # `holds` defaults to True, so only False is written.
         row = _trimmed_row(
             behaviour.condition.mode, versions, behaviour.condition.tier, None if behaviour.holds else False
         )

@@ -89,10 +89,9 @@ class Raising(NamedTuple):
 class Limit(NamedTuple):
     """One documented limit. `value` is in `unit`, as its source writes it; `amount` is canonical.
 
-    `key` and the keys in `also` set it in the technology's configuration. A bare number there is in `key_unit`
-    (canonical where None), and the limit is `per_key` times it: 0.5 where two of what is set make one. A zero there
-    means what `zero` says, nought where it is None; the text `lifted_by` takes the limit away.
-    A hard limit that nothing moves is the highest value that its key accepts.
+    `key` and `also` are the configuration keys that set it. A bare number there is in `key_unit`, or in the canonical
+    unit if that is None. The limit is that number times `per_key`. `zero` is the special meaning of 0, if any, and the
+    value `lifted_by` removes the limit. For a fixed hard limit, `value` is the highest that its key accepts.
     """
 
     technology: str

@@ -52,6 +52,7 @@ def recipes() -> tuple[Guide, ...]:
     """Return all recipes of `recipes.md`, each as its own guide."""
     _, *pieces = _RECIPE.split(source("recipes"))
     guides = []
+    # Splitting on a pattern with two groups gives three pieces per recipe.
     for title, name_list, body in zip(pieces[::3], pieces[1::3], pieces[2::3], strict=True):
         names = tuple(name_list.split(", "))
         guides.append(Guide(f"recipes/{names[0]}", title, f"# {title}\n{body.rstrip()}\n", names))

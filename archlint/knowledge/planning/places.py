@@ -65,6 +65,7 @@ def zones_in(region: str) -> list[str]:
     if provider_at(region) == "azure":
         return [f"{region}-{zone}" for zone in ("1" if region in _WITHOUT_ZONES else "123")]
     separator = "-" if provider_at(region) == "gcp" else ""
+    # A few Google regions have no zone `a`.
     return [region + separator + zone for zone in ("bcd" if region in _WITHOUT_A else "abc")]
 
 

@@ -176,6 +176,7 @@ def _inherit_unset_fields(price: Price, replaced: Price | None) -> Price:
     """Return a price with the size and conditions that it leaves out taken from the price that it replaces."""
     if replaced is None:
         return price
+    # A price that sets `vcpu` describes its own machine, so it inherits no size.
     inherited: tuple[str, ...] = _CONDITIONS if price.vcpu is not None else (*_CONDITIONS, "vcpu", "memory", "use")
     if replaced.by or replaced.pays == "instance":
         inherited += ("all_copies",)

@@ -42,7 +42,10 @@ def sustained_vcpu(machine: Price) -> float:
 
 @dataclass(frozen=True, slots=True)
 class LedRates:
-    """What one node of a store with a leader serves. `points`: writes a second by the processors of the node."""
+    """Throughput of one node of a single-leader datastore.
+
+    `points` are (vCPUs, writes per second) in ascending order. `reads` is per second and per vCPU.
+    """
 
     points: tuple[tuple[float, float], ...]
     reads: float

@@ -82,7 +82,10 @@ def _custom_machine_price(machines: Sequence[Price], name: str, series: str, vcp
 
 @lru_cache(maxsize=4096)
 def family_of(name: str) -> tuple[str, float]:
-    """Return a machine type's family and its size in that family. A name of another form is its own family."""
+    """Return a machine type's family and relative size: `m5.2xlarge` gives `("m5.*", 8)`.
+
+    A name in an unknown format is its own family, with size 1.
+    """
     if match := _AWS.fullmatch(name.lower()):
         return f"{match[1]}.*{match[4] or ''}", int(match[2] or 1) * _STEPS[match[3]]
     if match := _GCP_OR_AZURE.fullmatch(name.lower()):
