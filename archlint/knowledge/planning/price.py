@@ -127,9 +127,10 @@ class Price(NamedTuple):
         """Return the USD for this many requests or bytes in a month, each part at the price of its tier."""
         units = used * PER[self.per] * self.times
         usd = 0.0
-        for above, price in reversed(self.tiers):
-            usd += max(0.0, units - above) * price
-            units = min(units, above)
+        # Charge the highest tier first. What remains below the lowest tier costs the base price.
+        for tier_start, price in reversed(self.tiers):
+            usd += max(0.0, units - tier_start) * price
+            units = min(units, tier_start)
         return usd + units * self.usd
 
     @property
@@ -175,6 +176,7 @@ def _inherit_unset_fields(price: Price, replaced: Price | None) -> Price:
     """Return a price with the size and conditions that it leaves out taken from the price that it replaces."""
     if replaced is None:
         return price
+    # A price that sets `vcpu` describes its own machine, so it inherits no size.
     inherited: tuple[str, ...] = _CONDITIONS if price.vcpu is not None else (*_CONDITIONS, "vcpu", "memory", "use")
     if replaced.by or replaced.pays == "instance":
         inherited += ("all_copies",)
