@@ -150,7 +150,7 @@ def unknown_technology(name: str, catalogue: Catalogue) -> str:
     """Return the message for an unknown technology, with a similar name if there is one."""
     similar = catalogue.similar(name)
     if similar:
-        return f"unknown technology `{name}`; did you mean `{similar}`?"
+        return f"unknown technology `{name}`; did you mean `{similar[0]}`?"
     return f"unknown technology `{name}`; run `archlint catalog technologies` for a list"
 
 
