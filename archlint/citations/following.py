@@ -86,9 +86,10 @@ class Follower:
         return (file for file in map(self._new, paths) if not file.problem)
 
     def _moved(self, span: CodeSpan, file: CodeFile) -> FollowedSpan | None:
-        """Return the span where it, or the definition around it, newly appears in this file or another."""
+        """Find where the span or its enclosing definition has moved, in this file or another. Return None if nowhere."""
         definition = _head_of_definition(span)
         parent = _parents(span.file, span.lines.start)[:1]
+        # As a cheap filter, only search other files that contain the code's longest word.
         words = [_longest_word(part) for part in (span, definition) if part]
         others = (other for other in self._files_like(span.file) if other.path != file.path)
         files = [file, *(other for other in others if any(word in other.text for word in words))]
@@ -131,11 +132,12 @@ def _only_copy(span: CodeSpan, file: CodeFile) -> range | None:
 
 
 def _parents(file: CodeFile, line: int) -> list[str]:
+    """Return the normalised code of each line that opens a block around `line`, innermost first."""
     return [file.signatures[parent] for parent in file.parents(line)]
 
 
 def _in_place(span: CodeSpan, alignment: Alignment) -> FollowedSpan | None:
-    """Return the span where its old neighbours are now, or None if its code isn't there."""
+    """Return the span if it's unchanged between the same neighbouring lines, or None."""
     file = alignment.new
     region = alignment.region(span.lines)
     expected = region.start

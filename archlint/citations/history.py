@@ -42,7 +42,7 @@ class Anchor(NamedTuple):
 
 
 class Mention(NamedTuple):
-    """A citation as a manifest's text has it: its `place` with any fingerprint, after the `key` of its origin."""
+    """A citation in a manifest's raw text: its `key` under `origins`, and its `place` with any fingerprint."""
 
     key: str
     place: str
@@ -144,7 +144,7 @@ class ManifestHistory:
         return _places_by_key(decode(self._versions[commit].content)[0]) if commit in self._versions else {}
 
     def _find_former_files(self, commit: str) -> list[ManifestHistory] | None:
-        """Return the history of each other manifest that the commit which added this one removed or edited.
+        """Return the history of each manifest that this one may have been renamed from in `commit`.
 
         Return None if a shallow clone lacks the commit's parent.
         """

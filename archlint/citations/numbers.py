@@ -118,7 +118,7 @@ def _reading(literal: _Literal, declared: DeclaredNumber) -> tuple[float, int] |
 
 
 def _value_for(after: _Literal, original: _Literal, declared: DeclaredNumber) -> int | float | str | None:
-    """Return the manifest value that a number means, read like the original. None means that its unit is unclear."""
+    """Convert the code's new number to a manifest value as `original` was, or return None if its unit is unclear."""
     reading = _reading(original, declared)
     assert reading is not None
     if after.unit != original.unit:
@@ -141,6 +141,7 @@ def _literals(span: CodeSpan, signs: Sequence[str] = ()) -> list[_Literal]:
         return []
     tokens = span.tokens
     wanted = {index for argument in arguments_with(signs, tokens) for index in argument}
+    # The extra token per line is its line break.
     line_of_token = [line for line in span.code_lines for _ in range(len(span.file.tokens(line)) + 1)]
     literals = []
     seen: Counter[tuple[str, ...]] = Counter()
@@ -160,7 +161,7 @@ def _number_in(match: re.Match[str]) -> float:
 
 
 def _items(tokens: Sequence[str]) -> Iterator[list[int]]:
-    """Yield the indexes of the tokens between commas and line breaks, without closing brackets."""
+    """Yield the token indexes of each argument, splitting at commas and line breaks and skipping closing brackets."""
     item: list[int] = []
     for index, token in enumerate(tokens):
         # A named argument is the same item whether it follows its bracket, or starts a line.

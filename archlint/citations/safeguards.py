@@ -18,7 +18,7 @@ _FOLLOWING_LINES = 3
 
 
 def cut_of(followed: FollowedSpan, path: Path, value: object, *, is_on_call: bool) -> CodeEdit | None:
-    """Return how the code of the safeguard at `path` is cut, or None if it may still hold.
+    """Return how an edit breaks the safeguard at `path`, such as "removed", or None if it may still hold.
 
     With `is_on_call`, the safeguard belongs to a call or publish, whose own statement may be what is cited.
     """
@@ -98,7 +98,7 @@ def _protected_callee(tokens: Sequence[str], signs: Sequence[str]) -> str:
 
 
 def _is_set_elsewhere(followed: FollowedSpan, alignment: Alignment, signs: Sequence[str]) -> bool:
-    """Return whether the span loses the setting to new code nearby, or to a helper that it now calls."""
+    """Return whether the setting moved from the span to new code nearby, or to a helper that the span now calls."""
     new = followed.new
     if new is not None and has_sign(new.signature, signs):
         return False
@@ -122,7 +122,7 @@ def _outermost_parent(alignment: Alignment, line: int) -> int:
 
 
 def _cut_of_arguments(old: CodeSpan, new: CodeSpan, signs: Sequence[str], *, has_number: bool) -> CodeEdit | None:
-    """Return how the arguments that name the safeguard are cut. Other arguments of the call don't count."""
+    """Return "weakened" or "removed" if an edit disables an argument that sets the safeguard, or None."""
     before = _enabled_arguments(old.tokens, signs)
     after = _enabled_arguments(new.tokens, signs)
     # Of a connect timeout and a read timeout, only the one with the declared number counts.
@@ -207,5 +207,5 @@ def _words(tokens: Iterable[str]) -> set[str]:
 
 
 def _shape(tokens: Iterable[str]) -> list[str]:
-    """Return the tokens without their names. Renaming keeps the shape."""
+    """Return the tokens with names and numbers blanked out, so that renamed code compares equal."""
     return ["" if _words([token]) else token for token in tokens if token not in (",", "\n")]

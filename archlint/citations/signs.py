@@ -13,7 +13,7 @@ ASSIGNING = ("=", ":")
 
 
 def signs_of(path: Path) -> tuple[str, ...]:
-    """Return the parts of names by which code sets the field at this path, or () if it has no typical name."""
+    """Return a field's signs: name fragments such as `timeout` that code uses for it. There may be none."""
     signs = _signs_by_field()
     return signs.get(".".join(map(str, path[-2:]))) or signs.get(str(path[-1]), ())
 
@@ -28,7 +28,7 @@ def has_sign(text: str, signs: Sequence[str]) -> bool:
 
 
 def arguments_with(signs: Sequence[str], tokens: Sequence[str]) -> Iterator[range]:
-    """Yield the indexes of each name that has one of the signs, with the value that follows it."""
+    """Yield the token range of each argument, with its value, whose name contains one of `signs`."""
     end = 0
     for start, token in enumerate(tokens):
         if start >= end and has_sign(token, signs):

@@ -113,7 +113,7 @@ class CodeFile:
             line = parent
 
     def block(self, line: int) -> range:
-        """Return a line with the decorated definition, arguments or block that follows it."""
+        """Return the range from a line to the end of the block, arguments or decorated definition that it opens."""
         end = line + 1
         follows_decorator = _is_decorator(self.signatures[line])
         for below in range(end, len(self.lines)):
@@ -161,7 +161,7 @@ class CodeFile:
 
 
 def _shortened(line: str) -> str:
-    """Return a line with a checksum in place of an excessive end, so that minified code can't stall a comparison."""
+    """Replace the end of a very long line with its checksum, so that minified code can't stall a comparison."""
     if len(line) <= _MAX_LINE_LENGTH:
         return line
     return f"{line[:_MAX_LINE_LENGTH]} x{zlib.crc32(line[_MAX_LINE_LENGTH:].encode()):x}"
@@ -199,6 +199,8 @@ def _problem_with(content: bytes) -> Unreadable | None:
 
 
 def _without_comments(text: str, language: Language) -> str:
+    """Remove comments and docstrings, keeping their line breaks so that line numbers don't change."""
+
     def replacement(match: re.Match[str]) -> str:
         code, comment_or_string = match.groups("")
         is_string_value = comment_or_string[:1] in ("'", '"') and not (
@@ -228,6 +230,7 @@ def _without_logging(code: str) -> str:
     """Return the code without the statements that only write a log or a metric."""
     parts: list[str] = []
     position = 0
+    # The pattern starts with a line break, so add one for the first line. That shifts match indexes by one.
     for match in _logging_call().finditer(f"\n{code}"):
         if match.start() >= position and (end := _end_of_logging(code, match.end() - 1)) is not None:
             parts += (code[position : match.start()], "\n" * code.count("\n", match.start(), end))

@@ -54,7 +54,7 @@ def span_of(file: CodeFile, lines: range) -> CodeSpan:
 
 
 def extent_of(file: CodeFile, lines: range) -> CodeSpan | None:
-    """Return the lines with the brackets, chain or block that they open, or None if they have no code.
+    """Extend lines to the end of the brackets, call chain or block that they open. Return None without code.
 
     A definition covers its head and its decorators, and not its body.
     """
@@ -82,6 +82,7 @@ def definition_around(file: CodeFile, line: int) -> int | None:
 
 
 def _is_open(file: CodeFile, lines: range) -> bool:
+    """Return whether the lines leave a parenthesis or square bracket unclosed."""
     code = "".join(file.signatures[lines.start : lines.stop])
     return code.count("(") + code.count("[") > code.count(")") + code.count("]")
 

@@ -125,7 +125,7 @@ def query_options(function: F) -> F:
 
 
 def request_of(context: click.Context) -> Request:
-    """Return the request for what the command line says to read."""
+    """Build the engine's request from the command line and the configuration."""
     from archlint.engine.request import Request
     from archlint.files.discovery import READ_AT_MOST
 

@@ -18,7 +18,7 @@ T = TypeVar("T")
 
 
 class ReportingCommand(click.Command):
-    """A command that first deletes the old files of its reports, even if the rest of the command line is wrong."""
+    """A command that first deletes its old report files, even if the rest of the command line is invalid."""
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Parse the arguments, and delete the old report files that they name, also if parsing fails."""

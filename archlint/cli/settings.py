@@ -56,7 +56,7 @@ def configuration_options(function: F) -> F:
 
 @dataclass(frozen=True, slots=True)
 class Setting:
-    """A value and where it came from; `stated` where that is a configuration."""
+    """A setting's value and its source. `stated` is only set if it comes from a configuration file."""
 
     value: Any
     source: str = DEFAULT
@@ -236,7 +236,7 @@ class RunSettings:
 
 
 def tree_of_hook() -> Tree:
-    """Return the files that pre-commit asks about if it runs this command, and else the disk."""
+    """Return the files that pre-commit is checking when run as a hook, and otherwise those on disk."""
     if not is_hook(os.environ):
         return DISK
     from archlint.files.belonging import tracked_tree
@@ -258,9 +258,9 @@ def configurations_for(
 
 
 def _split_by_repository(options: Mapping[str, Any]) -> tuple[tuple[str, ...], tuple[str, ...]]:
-    """Return the paths in the repository of the change, and those in others, which count as `--others`.
+    """Split the paths into those in the repository being compared and the rest, which count as `--others`.
 
-    That repository is the one of the current folder if a path lies in it, and else that of the first path.
+    That repository is the current one if it contains any of the paths, and otherwise the first path's.
     """
     from archlint.files.discovery import repository_root
 

@@ -27,7 +27,7 @@ _UNSAFE = "it can't be moved without changing or losing something else"
 
 
 def with_answers_written(before: Document, tree: dict[str, Any], answers: Sequence[PastedAnswer]) -> Document:
-    """Return the manifest with the answers and their comments in place. Raises RejectionError if more would change."""
+    """Write the answers and their comments into the manifest. Raises RejectionError if anything else would change."""
     typed = _tree_as_typed(before, tree, answers)
     new_values = {path: as_typed(value_at(typed, path), before, [path]) for path, _ in changes(before.data, tree)}
     try:
@@ -78,7 +78,7 @@ def _expansions(document: Document, paths: Iterable[Path]) -> Iterator[Edit]:
             continue
         value = as_typed(value_at(document.data, path), document, [path])
         node = _child(document, holder, path[-1])
-        if node is None:  # `<<` brings it in, and an own key overrides that
+        if node is None:  # it comes from `<<`, so override it with an explicit key
             insertions.field(path[:-1], str(path[-1]), value, ())
             continue
         start, end = spans.extent(node)

@@ -151,6 +151,7 @@ class _CopyFinder:
         """Return whether a person's comment is inside the entry, or directly after it."""
         start, end = span_of_entry(self._document, path)
         text = self._document.text
+        # The slice is empty for a comment inside the entry.
         return any(start <= comment and not text[end:comment].strip(" \t,") for comment in self._comment_starts)
 
     def _is_imported(self, path: Path) -> bool:
@@ -176,7 +177,7 @@ class _CopyFinder:
 
 
 def _is_element(path: Path) -> bool:
-    """Return whether the path leads to a list item, a single probe or a flow: a mapping that one field names."""
+    """Return whether the path leads to a list item, probe or flow, which a field such as `to` identifies."""
     return isinstance(path[-1], int) or path[-1] == "health_check" or (len(path) == 2 and path[0] == "flows")
 
 

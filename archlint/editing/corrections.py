@@ -116,7 +116,7 @@ def _can_remove(path: Path, correction: Correction, document: Document) -> bool:
 
 
 def _has_only_own_entries(holder: Path, document: Document) -> bool:
-    """Return whether there is a mapping at `holder`, and no alias or `<<` gives it an entry or a value."""
+    """Return whether `holder` is a mapping whose entries are all written in place, without aliases or `<<`."""
     mapping = value_at(document.data, holder)
     return isinstance(mapping, dict) and all(document.spans.node((*holder, key)) is not None for key in mapping)
 

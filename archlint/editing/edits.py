@@ -54,14 +54,14 @@ def edited(text: str, edits: Iterable[Edit]) -> str:
 
 
 def joined(edits: Sequence[Edit], text: str) -> Edit:
-    """Return one edit that makes all of these, which are in the order of the text."""
+    """Combine edits, which must be in text order, into a single edit."""
     start = edits[0].start
     end = edits[-1].end
     return Edit(edits[0].file, start, end, edited(text[:end], edits)[start:])
 
 
 def with_edits(source: Source, edits: Iterable[Edit]) -> Source:
-    """Return the source with those edits applied that are for it, in its own encoding."""
+    """Apply the edits that belong to this file, keeping its encoding."""
     own_edits = [edit for edit in edits if edit.file == source.name]
     if not own_edits:
         return source

@@ -16,7 +16,7 @@ _GENERAL_RELATIONS = ("calls", "depends_on")
 
 
 def fit(finished: FinishedDraft, stated: dict[str, Any], names: Mapping[str, str]) -> FinishedDraft:
-    """Return the draft with the manifest's names, and without relations that the manifest declares otherwise.
+    """Return the draft with the manifest's names, and without relations that the manifest has in another list.
 
     `stated` is the manifest's data. `names` gives the manifest's name for a component of the source.
     """

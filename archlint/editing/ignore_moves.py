@@ -72,7 +72,7 @@ class _SuppressionComparison:
         self._lost = list(self._lost_suppressions())
 
     def _lost_suppressions(self) -> Iterator[tuple[IgnoreUse, ReportedFinding, tuple[str, int]]]:
-        """Yield each ignore that no longer reaches a finding, with the file and line at which it would."""
+        """Yield (ignore, finding, (file, line)) for each finding that its ignore comment no longer covers."""
         still_suppressed = {
             (use.name, use.reason, finding.fingerprint) for use, finding in _suppressed_findings(self._new)
         }
@@ -92,7 +92,7 @@ class _SuppressionComparison:
                 yield use, finding, line
 
     def _is_for_one_production(self, use: IgnoreUse) -> bool:
-        """Return whether the ignore is in one environment's file, so that it would cover more in the manifest."""
+        """Return whether the ignore is in an environment's own file, so moving it to the manifest would widen it."""
         site = self._old.scope.sites.get(use.finding.system)
         if site is None or use.file in self._documents or not site.other_productions:
             return False
@@ -187,7 +187,7 @@ def _suppressed_findings(report: Report) -> Iterator[tuple[IgnoreUse, ReportedFi
 
 
 def _successors(old: Report, new: Report) -> Mapping[str, ReportedFinding]:
-    """Return for the fingerprint of each old finding the new finding of the same risk, if there is one."""
+    """Map each old finding's fingerprint to the new finding for the same risk, if there is one."""
     successors: dict[str, ReportedFinding] = {}
     unmatched = {finding.fingerprint: finding for finding in new.with_subsumed}
     for identity in _IDENTITIES:

@@ -107,7 +107,10 @@ class Insertions:
         return is_scalar and isinstance(value_at(self._document.data, path), dict)
 
     def can_extend(self, path: Path) -> bool:
-        """Return whether the value at `path` can be edited. `retries: 3` cannot: its long form has another number."""
+        """Return whether the value at `path` can be edited in place.
+
+        `retries: 3` can't, because its long form has a different number: `attempts: 4`.
+        """
         return self.owns(path) and not (self.is_short_form(path) and "attempts" in value_at(self._document.data, path))
 
     def _braces_around(self, target: Path, fields: list[str]) -> list[_Piece]:
@@ -172,7 +175,7 @@ class Insertions:
             self._append_to_file(text, spaced=True)
 
     def _end_of_comments(self, end: int, indent: int) -> int:
-        """Return where the comments end that belong to the last entry of a block: those that are indented more."""
+        """Return the end of the comments after a block's last entry that are indented deeper than the block."""
         index = self._line_end(end)
         while comment := _NEXT_COMMENT.match(self._text, index):
             # An ignore acts on the next line, however it is indented.
@@ -183,6 +186,7 @@ class Insertions:
 
     def _prepend_to_block(self, start: int, text: str, indent: str) -> None:
         """Add lines at the start of a block, above the comments of its first entry."""
+        # A depth of -1 puts the text after any other insertion at the same index.
         index = self._line_start(start)
         if self._text[index:start].strip():  # the entry follows a dash
             self._pieces.append((start, -1, text.lstrip() + self._newline + indent))
@@ -279,7 +283,7 @@ class Insertions:
 
     def _may_wrap(self, end: int) -> bool:
         """Return whether text that is added before `end` may get lines of its own."""
-        # A comment, or the rest of an outer collection, would move to the last of them and seem to belong there.
+        # Wrapping would push a trailing comment, or the rest of an outer collection, onto the last new line.
         return not self.is_json and not self._text[end : self._line_end(end)].strip()
 
     def _closes_on_own_line(self, braces: _Braces) -> bool:

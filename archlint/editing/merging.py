@@ -40,7 +40,7 @@ class MergeResult:
 
 
 def merge(document: Document, finished: FinishedDraft, names: Mapping[str, str]) -> MergeResult:
-    """Return the manifest's text with what only the draft has inserted. Raises MergeError.
+    """Insert the draft's values that the manifest lacks into the manifest's text. Raises MergeError.
 
     `names` gives the source's name for a component of the manifest.
     """
@@ -125,7 +125,7 @@ class _Merging:
         self._with_basis = {path: origin for path, origin in finished.origins.items() if origin.basis}
 
     def mapping(self, drafted: dict[str, Any], source: Path, stated: dict[str, Any], target: Path) -> None:
-        """Add to the manifest's mapping at `target` what only the draft's mapping at `source` has."""
+        """Add the missing fields of the draft's mapping at `source` to the manifest's mapping at `target`."""
         for name, value in drafted.items():
             if source in ((), ("system",)) and name in ("archlint", "name", "as_of"):
                 continue
@@ -177,7 +177,7 @@ class _Merging:
         )
 
     def _merge_list(self, drafted: list[Any], source: Path, stated: list[Any], target: Path) -> None:
-        """Merge named items into their twins, and add those that the manifest does not have. Other lists stay."""
+        """Merge drafted items into the manifest's items of the same name, and append the rest. Skip unnamed lists."""
         next_index = len(stated)
         for index, item in enumerate(drafted):
             name_key = next((field for field in NAMING if isinstance(item, dict) and field in item), None)

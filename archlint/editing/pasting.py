@@ -89,7 +89,7 @@ def _possible_comments(question: Question) -> Iterator[str]:
 
 
 def unchanged_examples(recording: Recording, questions: Iterable[Question]) -> Iterator[PastedLine]:
-    """Yield the answers that contain the example that a question prints, or are a part of it."""
+    """Yield the answers that were pasted with their question's example values unchanged."""
     examples_by_field: dict[str, list[dict[str, object]]] = {}
     for question in questions:
         if question.file != recording.document.name:
@@ -107,11 +107,12 @@ def unchanged_examples(recording: Recording, questions: Iterable[Question]) -> I
 
 
 def _fields(route: str, value: object) -> dict[str, object]:
+    """Flatten the value at `route` into a mapping from dotted paths to scalars."""
     return {".".join(map(str, path)): leaf for path, leaf in leaves((route,), value)}
 
 
 def _with_ignores_above(parts: Sequence[PastedLine], text: str) -> list[PastedLine]:
-    """Return the parts with each ignore comment above an answer as part of that answer, so that both move."""
+    """Extend each answer to include the ignore comments directly above it, so that they move with it."""
     ignores_by_end = {match.end(): match[0].lstrip(SPACES) for match in _IGNORES_ABOVE.finditer(text)}
     extended = []
     for part in parts:
@@ -171,7 +172,7 @@ def _without(text: str, parts: Sequence[PastedLine]) -> str:
 
 
 def _with_appended(text: str, parts: Sequence[PastedLine]) -> str:
-    """Return the text followed by the parts, unindented so that nothing swallows them."""
+    """Append the lines unindented, so that YAML can't read them as part of the last value."""
     newline = newline_of(text)
     if parts and not text.endswith(("\r", "\n")):
         text += newline

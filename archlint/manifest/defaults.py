@@ -110,7 +110,7 @@ def _takes_defaults(section: str, call: object) -> bool:
 
 
 def _defaults_reaching(data: dict[str, object], path: Path) -> Iterator[tuple[str, int]]:
-    """Yield each kind of default that may reach `path`, innermost first, with the index where its fields begin."""
+    """Yield (key under `defaults`, length of the element's path) for each default that may apply, innermost first."""
     if not path:
         return
     if path[0] in _CALLER_SECTIONS:

@@ -44,7 +44,7 @@ def diagnose(document: Document) -> Diagnosis:
 
 
 def with_fix_of_null(problem: Problem, tree: CorrectedTree) -> Problem:
-    """Return the reader's problem of a key without a value, with what to write."""
+    """Return the problem for a key without a value, with a hint on what to write if there is one."""
     key = problem.path[-1]
     slot = MANIFEST.below(tree.meant_path(problem.path))
     if slot is None or isinstance(key, int):
@@ -58,7 +58,7 @@ def with_fix_of_null(problem: Problem, tree: CorrectedTree) -> Problem:
 
 
 def _add_empty_items(tree: CorrectedTree) -> None:
-    """Add each component or topic that has a name and no value, so that references to it are right."""
+    """Add each component or topic that has a name but no value, so that references to it resolve."""
     for null in tree.document.nulls:
         path = tree.meant_path(null)
         slot = MANIFEST.below(path)
@@ -93,8 +93,8 @@ def _prefix_topics_with_broker(tree: CorrectedTree, targets: list[Path]) -> None
             meant = meant_topic(topic, brokers, str(nearest_broker))
             tree.put(path, meant)
             # The files of a live manifest may have more brokers.
-            is_only_reading = not reads_files(tree.data) and meant == only_topic(name, brokers)
-            if meant != name and not is_only_reading:
+            is_unambiguous = not reads_files(tree.data) and meant == only_topic(name, brokers)
+            if meant != name and not is_unambiguous:
                 tree.doubts.add(path)
             if path[-1] == "dead_letter":  # the user may keep that name, and must then add the topic
                 tree.examples.discard(path)

@@ -147,7 +147,7 @@ def split_route(route: str) -> list[str]:
 
 
 def route_below(route: str, depth: int) -> str:
-    """Return a route without the first `depth` steps of `split_route`."""
+    """Return a route without its first `depth` steps. A list and its item, such as `calls[db]`, are one step."""
     return "".join(_steps_as_written(route)[depth:]).removeprefix(".")
 
 
@@ -166,13 +166,13 @@ def item_of(route: str, list_keys: Container[str]) -> RouteItem | None:
 
 
 def field_of(route: str) -> str:
-    """Return the last step of `split_route`."""
+    """Return a route's last step: `timeout` for `calls[db].timeout`."""
     # Only a step in brackets can contain a dot.
     return split_route(route)[-1] if route.endswith("]") else route.rpartition(".")[2]
 
 
 def parent_of(route: str) -> str:
-    """Return a route without the last step of `split_route`."""
+    """Return a route without its last step: `calls[db]` for `calls[db].timeout`."""
     return "".join(_steps_as_written(route)[:-1]) if route.endswith("]") else route.rpartition(".")[0]
 
 
@@ -190,6 +190,7 @@ def item_route(route: str) -> str:
 
 
 def _steps_as_written(route: str) -> list[str]:
+    """Split a route into steps, keeping their punctuation: `web.calls[db]` gives `web` and `.calls[db]`."""
     steps: list[str] = []
     for token in re.findall(_TOKEN, route):
         if steps and token.startswith("[") and not _is_quoted_key(token, steps[-1]):
@@ -200,7 +201,10 @@ def _steps_as_written(route: str) -> list[str]:
 
 
 def _is_quoted_key(token: str, parent: str) -> bool:
-    """Return whether a token in brackets is a key. An item only gets quotes if its name needs them."""
+    """Return whether a bracketed token such as `["orders.v1"]` is a mapping key rather than a list item.
+
+    An item's name is only quoted if it has to be, so unnecessary quotes indicate a key.
+    """
     name = token[2:-2]
     return token.startswith('["') and (_bracket_name(name) == name or parent.removeprefix(".") == "settings")
 
@@ -324,6 +328,7 @@ def _parse_key(text: str, position: int) -> tuple[FieldPathStep, int]:
     """Parse `.key` or `.*` at a position, and return the part and the position after it."""
     if position and text[position] != ".":
         raise FieldPathError(f"expected `.` or `[` before `{text[position]}`", position + 1)
+    # Skip the dot, which the first key doesn't have.
     position += position > 0
     if text.startswith("*", position):
         return FieldPathStep(), position + 1

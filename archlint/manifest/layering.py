@@ -39,7 +39,7 @@ class ValueComparer(Protocol):
         """Return whether the manifest's value is the more exact of two equal ones: a technology with its version."""
 
     def setting_for(self, written: Path, component: Path) -> tuple[str, bool] | None:
-        """Return the name of the drafted setting that sets the field, and whether both agree; None if none does."""
+        """Return (name, whether the values agree) for the imported setting that determines the field, or None."""
 
 
 def merge_with_draft(
@@ -184,7 +184,7 @@ class _Merge:
         return self._without_configured(joined, path, drafted.source) if "settings" in drafted.value else joined
 
     def _without_configured(self, fields: dict[str, Any], path: Path, component: Path) -> dict[str, Any]:
-        """Return the fields without those that a setting of the files also sets, and record these as copies."""
+        """Drop the fields that an imported setting also determines, and record them as copies."""
         # The setting fills these fields later.
         remaining = {}
         for key, value in fields.items():

@@ -67,7 +67,7 @@ class Layers:
 
     `drafted` maps each path of the joined tree that the files contribute to its path in the draft. `origins` has the
     drafted values that are defaults, estimates or measurements; `places` says where the others were read. `configured`
-    are the components from a source that can set their settings. `unread` are the parts of the repository that deploy
+    are the components from a source that can declare settings. `unread` are the parts of the repository that deploy
     something and were not read. `idle` are the entries of `misread` that drop nothing. `shared` are the manifest's
     paths of the mappings and lists that the files have too. `deployed_in` lists what contains each drafted component in
     the files, outermost first: a namespace and a folder, or the folders of a root module and its module calls.

@@ -92,7 +92,7 @@ def _is_unreadable(document: Document) -> bool:
 
 
 def _problems_of_unreadable(document: Document) -> tuple[Problem, ...]:
-    """Return why a file cannot be read. Where only quotes are missing, also what is wrong with the rest."""
+    """Return a file's syntax errors. If adding quotes fixes them, also return its validation errors."""
     *unreadable, last = _with_more_quotes(document)
     problems = [problem for version in unreadable for problem in _finish_problems(version.problems, version)]
     is_readable = last.data is not None and not _is_unreadable(last)
@@ -101,7 +101,7 @@ def _problems_of_unreadable(document: Document) -> tuple[Problem, ...]:
 
 
 def _with_more_quotes(document: Document) -> list[Document]:
-    """Return the document, and then each version in which one more value has the quotes that it needs."""
+    """Return the document, followed by versions that each fix one more syntax error by quoting a value."""
     from archlint.manifest.text.typos import with_quotes
 
     versions = [document]

@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Manifest:
-    """What one file sets, its defaults merged, in canonical units. Mappings keep the order of the file."""
+    """One file's values in canonical units, with its defaults applied. Mappings keep the file's order."""
 
     archlint: int
     system: SystemSpec

@@ -62,7 +62,7 @@ class DraftNode:
         return self.value[path[0]].at(path[1:]) if path else self
 
     def drop(self, removed: set[DraftNode], depth: int = 0) -> None:
-        """Remove these nodes from the tree, and the fields that become empty. `depth` is the length of its path."""
+        """Remove these nodes, and any fields that become empty as a result. `depth` is this node's depth."""
         if not isinstance(self.value, dict | list):
             return
         for _, node in list(self.value.items() if isinstance(self.value, dict) else enumerate(self.value)):
@@ -134,7 +134,7 @@ class Matching:
         return matches
 
     def _clashes(self, unmatched_drafted: list[str]) -> Iterator[Problem]:
-        """Yield a problem for each component that is deployed under another name while the files use its name too."""
+        """Yield a problem for each component whose name belongs to a different component in the deployment files."""
         for section, name, fields in components_of(self._stated):
             if name in unmatched_drafted:
                 message = f"'{name}' is deployed as '{fields[DEPLOYED]}', but the deployment files also define '{name}'"

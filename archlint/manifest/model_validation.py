@@ -34,7 +34,7 @@ def _adapter(section: str) -> TypeAdapter[Any]:
 
 
 def _stated_path(data: dict[str, Any], location: Iterable[str | int]) -> Path:
-    """Return the steps of pydantic's location that are in the tree. Others name the alternative of a type."""
+    """Return pydantic's error location as a path in the data, without the steps that name a union member."""
     path: Path = ()
     for step in location:
         if value_at(data, (*path, step)) is not ABSENT:

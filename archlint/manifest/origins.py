@@ -133,7 +133,7 @@ def values_named(route: str, holder: Path, data: dict[str, Any]) -> list[Path]:
 
 
 def _paths_named(route: str, holder: Path, data: dict[str, Any]) -> list[Path]:
-    """Return the paths of the leaf values that a route under the `origins` of the holder names."""
+    """Return the paths of the leaf values that an `origins` route of the element at `holder` refers to."""
     return _paths_found(leaf_values_at, route, holder, data)
 
 

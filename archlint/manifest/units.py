@@ -75,7 +75,7 @@ class UnitError(ValueError):
 
 
 class Ranged(float):
-    """A range such as `800..1500/s`. As a number it is its worst end for the field that sets it."""
+    """A range such as `800..1500/s`. As a number, it is whichever end is the worst case for its field."""
 
     low: float
     high: float

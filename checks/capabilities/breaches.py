@@ -1,4 +1,4 @@
-"""The outcomes of a capability rule for a hop (a component or call of a flow): broken, kept or unknown."""
+"""The outcomes of a capability rule for a hop (a component or call of a flow): breached, satisfied or undetermined."""
 
 from __future__ import annotations
 
@@ -99,8 +99,8 @@ def with_settings_remedy(breach: Breach, answer: Answer) -> Breach:
     if not answer.lost:
         return breach
     # Declaring a stronger guarantee without changing the settings would only silence the check.
-    lost = answer.lost[0]
-    return breach._replace(remedy=lost.remedy if lost.key is None else breach.remedy + " " + _whole_remedy(lost))
+    gap = answer.lost[0]
+    return breach._replace(remedy=gap.remedy if gap.key is None else breach.remedy + " " + _whole_remedy(gap))
 
 
 def _whole_remedy(gap: Missing) -> Remedy:

@@ -97,7 +97,7 @@ def at_least_once_delivery(requirement: Requirement, journey: Journey, analyses:
 
 
 def _check_topic_delivery(topic: Topic, analyses: Analyses) -> Iterator[Hop]:
-    """Yield whether messages can be lost on the way into the broker, to the consumers or to the dead letters."""
+    """Yield whether the topic can lose messages when they are published, delivered or dead-lettered."""
     summary = f"'{topic.label}' can lose messages"
     claimed = topic.spec.delivery is not None
     answer = answer_of(topic, "AtLeastOnceDelivery", "messages", analyses, *clients(topic))
@@ -105,6 +105,7 @@ def _check_topic_delivery(topic: Topic, analyses: Analyses) -> Iterator[Hop]:
     if isinstance(hop, Undetermined) and not answer.undecided and does(topic, "delivers-again"):
         hop = Satisfied(topic, "it redelivers a message until it is acknowledged")
     yield hop
+    # A declared `acks` makes the technology's own setting for acknowledgements irrelevant.
     settled = ("publisher_confirms",) if all(publish.spec.acks for publish in topic.publishers) else ()
     uses: list[Use] = ["publishes", "dead-letters"] if places_with_dead_letter(topic) else ["publishes"]
     for use in uses:
@@ -162,6 +163,7 @@ def at_most_once_delivery(requirement: Requirement, journey: Journey, analyses: 
         if (gap := missing(topic, "AtMostOnceDelivery", "messages", analyses, *clients(topic))) is not None:
             yield technology_breach(gap, topic.label, _duplicates_summary(topic))
             continue
+        # A technology that doesn't deliver at least once never redelivers.
         loss = missing(topic, "AtLeastOnceDelivery", "messages", analyses, *clients(topic))
         if topic.spec.delivery is None and loss is not None:
             yield Satisfied(topic, loss.cause or loss.otherwise)

@@ -64,7 +64,7 @@ def durable_write(requirement: Requirement, journey: Journey, analyses: Analyses
 
 
 def external_write_hops(journey: Journey) -> Iterator[Undetermined]:
-    """Yield an open hop for each external system that gets a write which the request waits for."""
+    """Yield `Undetermined` for each external system that receives a required write."""
     for call in journey.calls:
         if call.writes and call.spec.required and isinstance(call.target, External):
             yield Undetermined(call.target, (), "it is another system")
@@ -81,7 +81,7 @@ def check_failover(store: Datastore | Cache, call: Call, analyses: Analyses) -> 
     writer = Related(call, "writes here")
     summary = f"'{store.label}' loses writes on failover"
     reported = store.spec.rpo is None  # an RPO allows some loss, which LAW013 checks
-    lossy = losses_without_a_current_copy(store, analyses.geography)
+    lossy_failures = losses_without_a_current_copy(store, analyses.geography)
     lag = lag_of(store)
     by_provider = does(store, "shares-its-storage") or does(store, "replaces-its-leader")
     answer = Answer() if by_provider else answer_of(store, "DurableWrite", "failovers", analyses, call.caller)
@@ -91,7 +91,7 @@ def check_failover(store: Datastore | Cache, call: Call, analyses: Analyses) -> 
         )
         if answer.lost[0].key is None or not has_trait(store, "lag", analyses):
             return
-    if not isinstance(lossy, Unknown) and lossy and (isinstance(lag, Unknown) or lag.value):
+    if not isinstance(lossy_failures, Unknown) and lossy_failures and (isinstance(lag, Unknown) or lag.value):
         lag_text = "" if isinstance(lag, Unknown) else f"{show(lag.value, 's')} of "
         yield Breach(
             at=store,
@@ -107,7 +107,7 @@ def check_failover(store: Datastore | Cache, call: Call, analyses: Analyses) -> 
         )
     elif (gap := gap_in_synchronous_replication(store, analyses, call.caller)) and gap.is_default:
         yield technology_breach(gap, store.label, summary, writer)._replace(explains=(store,), reported=reported)
-    elif not isinstance(lossy, Unknown) or by_provider or commits_by_majority(store):
+    elif not isinstance(lossy_failures, Unknown) or by_provider or commits_by_majority(store):
         yield Satisfied(store, answer.given or "the standby has every write")
     elif answer.lost and not (runs_itself(store) or automatic):  # a provider has defaults of its own
         yield Undetermined(store, ("replication.mode",))
@@ -204,7 +204,7 @@ def _check_store_durability(store: Component, call: Call, analyses: Analyses) ->
 
 
 def _check_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[Hop]:
-    """Yield whether a message of this publish can be lost, by its settings and those of the topic."""
+    """Yield whether the publisher's or the topic's settings allow a published message to be lost."""
     topic = publish.topic
     publisher = publish.publisher.label
     if publish.spec.on_failure == "drop":

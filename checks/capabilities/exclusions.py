@@ -127,7 +127,7 @@ def _distant_leader_findings(
 
 
 def _best_leader_region(reader: Component, store: Component, analyses: Analyses) -> str:
-    """Return the region of the store with the shortest round trip to the farthest region of the reader."""
+    """Return the datastore's region that minimises the worst round trip from any of the reader's regions."""
     geography = analyses.geography
     return min(
         sorted(geography.regions(store)),

@@ -56,8 +56,8 @@ def _check_reads_after_writes(journey: Journey, analyses: Analyses) -> Iterator[
     written = journey.written() | set(journey.topics)
     awaited = journey.awaited()
     only_reads = not written
-    written_at_once = {store for call, store in journey.writes() if call in awaited}
-    late_writes = {store: call for call, store in journey.writes() if store not in written_at_once}
+    written_before_response = {store for call, store in journey.writes() if call in awaited}
+    late_writes = {store: call for call, store in journey.writes() if store not in written_before_response}
     for call, target in _strict_reads(journey):
         if call not in awaited and target in late_writes and late_writes[target].caller is call.caller:
             continue  # a consumer is reading back its own writes
@@ -87,7 +87,7 @@ def _check_reads_after_writes(journey: Journey, analyses: Analyses) -> Iterator[
 
 
 def _late_write_breach(read: Call, write: Call) -> Breach:
-    """Return the breach of a read whose store is written only after the user has got the answer."""
+    """Return the breach of a read from a datastore that is only written after the response is sent."""
     return Breach(
         at=read,
         field="to",
@@ -136,7 +136,7 @@ def _check_stale_read(stale: OldRead) -> Iterator[Hop]:
 
 
 def _time_on_primary(stale: OldRead) -> str:
-    """Return how long a session should read from the primary after a write: twice the lag, or else a usual time."""
+    """Return how long to read from the primary after a write: twice the lag, or 5s without a usable lag."""
     if not stale.age or math.isinf(stale.age):
         return "5s"
     return round_up(2 * stale.age, "s").text
@@ -182,7 +182,7 @@ def _missed_write_breach(stale: OldRead) -> Breach:
 
 
 def monotonic_reads(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Hop]:
-    """Yield the outcomes for MonotonicReads: a breach for each read that copies with different lags answer."""
+    """Yield the outcomes for MonotonicReads: a breach for each read that several lagging replicas may serve."""
     for call, target in _strict_reads(journey):
         stale_reads = [
             stale for stale in old_reads(call, analyses, capability="MonotonicReads") if isinstance(stale, OldRead)
@@ -209,7 +209,7 @@ def monotonic_reads(requirement: Requirement, journey: Journey, analyses: Analys
 
 
 def _answering_copy_count(stale: OldRead) -> int:
-    """Return the number of copies that can answer the read."""
+    """Return the number of replicas that may serve the read."""
     if stale.kind != "replicas":
         return len(stale.call.targets) if stale.kind == "copy" else 1
     store = stale.answers
@@ -301,13 +301,13 @@ def staleness_breach(stale: OldRead, limit: float, limit_name: str) -> Breach:
     allowed = show(limit, "s")
     caller = stale.call.caller.label
     ttl = limit - stale.inherited
-    accepts = f"'{caller}' needs data no older than {allowed} ({limit_name})"
+    requirement_text = f"'{caller}' needs data no older than {allowed} ({limit_name})"
     if stale.kind == "cache":
         kept_for = "forever" if math.isinf(stale.age) else f"for {age}"
         kept_for += f" (including {show(stale.inherited, 's')} of upstream lag)" if stale.inherited else ""
         message = (
             f"'{stale.answers.label}' keeps a stale entry {kept_for} after a write to '{stale.source.label}', "
-            f"but {accepts}"
+            f"but {requirement_text}"
         )
         remedy = (
             either(
@@ -320,9 +320,11 @@ def staleness_breach(stale: OldRead, limit: float, limit_name: str) -> Breach:
             else f"Populate '{stale.answers.label}' directly from '{stale.source.label}', and set the TTL to {allowed}."
         )
     else:
-        message = f"'{stale.answers.label}' is up to {age} behind '{stale.source.label}', but {accepts}"
+        message = f"'{stale.answers.label}' is up to {age} behind '{stale.source.label}', but {requirement_text}"
         if stale.kind == "replicas":
-            message = f"Reads from {name_targets(stale.call)} go to replicas that lag by up to {age}, but {accepts}"
+            message = (
+                f"Reads from {name_targets(stale.call)} go to replicas that lag by up to {age}, but {requirement_text}"
+            )
         source = "from the primary of" if stale.kind == "replicas" else "directly from"
         remedy = f"When the lag is above {allowed}, read {source} '{stale.source.label}' (" + from_primary(stale) + ")."
         remedy = _advise_overlapping_quorums(stale) or remedy
@@ -344,11 +346,11 @@ def staleness_breach(stale: OldRead, limit: float, limit_name: str) -> Breach:
 
 def _advise_overlapping_quorums(stale: OldRead) -> Remedy:
     """Return the fix for a declared read quorum that doesn't overlap the write quorum, or "" for other causes."""
-    copies = replication_of(stale.answers).most_copies
-    written = present(stated(stale.answers.spec, "replication.write_quorum"))
-    if stale.field != "replication.read_quorum" or copies is None or written is None:
+    replicas = replication_of(stale.answers).most_copies
+    write_quorum = present(stated(stale.answers.spec, "replication.write_quorum"))
+    if stale.field != "replication.read_quorum" or replicas is None or write_quorum is None:
         return ""
-    quorum = edit("replication.read_quorum", int(copies) - written + 1)
+    quorum = edit("replication.read_quorum", int(replicas) - write_quorum + 1)
     return "Set `replication.read_quorum` to " + quorum + ", so every read reaches a replica with the latest write."
 
 

@@ -52,6 +52,7 @@ def per_key_order(requirement: Requirement, journey: Journey, analyses: Analyses
 
 
 def _order_by_technology(topic: Topic, capability: Capability, analyses: Analyses) -> Answer:
+    """Return whether the topic's technology preserves message order, given its clients' settings."""
     settled = ("enable.idempotence",) if all(publish.spec.idempotent for publish in topic.publishers) else ()
     one_consumer = has_one_consumer(topic, unstated=topic.spec.ordering is not None)
     return answer_of(topic, capability, "messages", analyses, *clients(topic), alone=one_consumer, settled=settled)

@@ -32,7 +32,7 @@ _SUMMARIES: Mapping[str, str] = {
 def check_store_read(
     call: Call, store: Component, capability: Capability, analyses: Analyses, *writers: Component
 ) -> Breach | Satisfied | Undetermined:
-    """Return whether a read of the store breaks or keeps the capability, or leaves it open.
+    """Return whether a read from the datastore breaches or satisfies the capability, or leaves it undetermined.
 
     That depends on the quorums, the declared `consistency`, the technology, and whether one node serves all reads.
     """
@@ -76,7 +76,7 @@ def check_store_read(
 
 
 def single_node_reason(call: Call, store: Component, analyses: Analyses) -> str:
-    """Return why the node that takes the writes of a record also answers its reads, or "" if that is not known."""
+    """Return why a record's reads and writes go to the same node, or "" if they aren't known to."""
     if has_trait(store, "leaders", analyses) or does(store, "lets-each-node-vote") or reads_replicas(call, store):
         return ""
     if (call.spec.reads_from or stated(store.spec, "reads_from")) == "primary":
@@ -87,7 +87,7 @@ def single_node_reason(call: Call, store: Component, analyses: Analyses) -> str:
 
 
 def _check_cache_read(cache: Cache, capability: Capability) -> Satisfied | Undetermined:
-    """Return whether a read of the cache keeps the capability or leaves it open."""
+    """Return whether a read from the cache satisfies the capability or leaves it undetermined."""
     # A cache keeps no order: a slow reader can put an old value back after its removal, and entries expire at different
     # times.
     if capability in ("MonotonicReads", "CausalOrder"):
@@ -106,7 +106,7 @@ def _check_cache_read(cache: Cache, capability: Capability) -> Satisfied | Undet
 def _check_quorum_read(
     call: Call, store: Datastore, capability: Capability, summary: str, analyses: Analyses, *writers: Component
 ) -> Breach | Satisfied | Undetermined:
-    """Return whether a store whose read and write quorums overlap keeps the capability, also across regions."""
+    """Return whether overlapping read and write quorums provide the capability, including across regions."""
     levels = stated_levels(store, analyses) if does(store, "writes-on-every-node") else {}
     local_levels = [(name, field) for name, field in levels.values() if name.startswith("LOCAL_")]
     if (

@@ -41,14 +41,14 @@ def full_audit_trail(requirement: Requirement, journey: Journey, analyses: Analy
         *(topic for topic in journey.topics if topic not in dead_letter_topics),
         *sorted(journey.written(), key=_name),
     ]
-    forgetting = [(place, reason) for place in places if (reason := _why_history_is_lost(place)) is not None]
-    if not places or len(forgetting) < len(places):
+    without_history = [(place, reason) for place in places if (reason := _why_history_is_lost(place)) is not None]
+    if not places or len(without_history) < len(places):
         return
-    place, (field, how) = forgetting[0]
+    place, (field, explanation) = without_history[0]
     yield Breach(
         at=place,
         field=field,
-        message=f"'{place.label}' {how}, and nothing else in the flow keeps the change history",
+        message=f"'{place.label}' {explanation}, and nothing else in the flow keeps the change history",
         summary=f"'{place.label}' discards change history",
         remedy="Write every change to a dedicated, uncompacted log, and retain it for as long as audits require.",
         severity=ERROR,
@@ -60,7 +60,7 @@ def _name(component: Component) -> str:
 
 
 def _why_history_is_lost(place: Component) -> tuple[str, str] | None:
-    """Return the field by which a topic or store discards past changes, and a phrase for how; None if there is none."""
+    """Return (field, explanation) if a topic or datastore discards past changes, or None."""
     if isinstance(place, Topic):
         if place.spec.cleanup in ("compact", "compact-delete"):
             return "cleanup", f"keeps only the latest message per key (`cleanup: {place.spec.cleanup}`)"

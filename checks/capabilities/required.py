@@ -263,7 +263,7 @@ def _breach_finding(breach: Breach, requirements: Iterable[Requirement]) -> Find
 
 
 def _requirer_text(requirements: list[Requirement]) -> str:
-    """Return who has these requirements, for a message: "the system", or the first few flows."""
+    """Return who declares these requirements: "the system", or the names of the first few flows."""
     flows = [requirement.at.name for requirement in requirements if isinstance(requirement.at, Flow)]
     if len(flows) < len(requirements):
         return "the system"

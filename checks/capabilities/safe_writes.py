@@ -129,8 +129,8 @@ def _check_linearizability(store: Datastore, call: Call, read: Call, analyses: A
             related=(access,),
         )
         return with_settings_remedy(breach, answer)
-    if (rivals := multi_leader_breach(store, call, answer, analyses)) is not None:
-        return rivals
+    if (leader_conflict := multi_leader_breach(store, call, answer, analyses)) is not None:
+        return leader_conflict
     if store.spec.conflict_resolution == "last-write-wins" and not conditional:
         return Breach(
             at=store,
@@ -160,9 +160,9 @@ def _check_linearizability(store: Datastore, call: Call, read: Call, analyses: A
 
 
 def multi_leader_breach(store: Datastore, call: Call, answer: Answer, analyses: Analyses) -> Breach | None:
-    """Return a breach if several leaders of the store accept writes without asking each other.
+    """Return a breach if several leaders of the datastore accept writes without coordinating.
 
-    No condition, key or transaction holds between such leaders.
+    Conditional writes, idempotency keys and transactions don't work across such leaders.
     """
     if not has_trait(store, "leaders", analyses) or agrees_on_each_write(store) or "leaders" in answer.despite:
         return None
@@ -200,12 +200,12 @@ def serializable_transaction(requirement: Requirement, journey: Journey, analyse
             )
             yield with_settings_remedy(breach, answer)
             continue
-        rivals = None if answer.lost else multi_leader_breach(store, call, answer, analyses)
+        leader_conflict = None if answer.lost else multi_leader_breach(store, call, answer, analyses)
         # Linearizability only covers a single record, so it doesn't prove that transactions are isolated.
         if consistency == "linearizable" and answer.lost and answer.lost[0].is_default:
             yield Undetermined(store, (f"settings.{answer.lost[0].key}",))
             continue
-        yield rivals or check_by_technology(
+        yield leader_conflict or check_by_technology(
             answer, store, summary, writer, field="consistency", claimed=consistency is not None
         )
     stores = [store for _, store in _first_writes(journey)]

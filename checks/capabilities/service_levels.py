@@ -87,7 +87,7 @@ def sub_millisecond_read(requirement: Requirement, journey: Journey, analyses: A
 
 
 def _p99_lower_bound(component: Component) -> tuple[str, float | None]:
-    """Return the field and seconds of the p99, or else of the highest lower percentile; ("", None) without any."""
+    """Return (field, seconds) for the highest declared latency percentile up to p99, or ("", None)."""
     for field in ("latency.p99", "measured.latency_p99", "latency.p95", "latency.p90", "latency.p50"):
         seconds = stated(component.spec, field)
         if isinstance(seconds, int | float):
@@ -96,7 +96,7 @@ def _p99_lower_bound(component: Component) -> tuple[str, float | None]:
 
 
 def _round_trip_from_farthest_caller(call: Call, target: Component, analyses: Analyses) -> float | None:
-    """Return the seconds from the caller's worst region to the nearest copy of the target, or None if unknown."""
+    """Return the worst round trip, in seconds, from a caller's region to the target's nearest region, or None."""
     geography = analyses.geography
     trips = [geography.nearest(region, geography.regions(target)) for region in geography.regions(call.caller)]
     return max((trip for trip in trips if trip is not None), default=None)
@@ -280,7 +280,7 @@ def elastic_capacity(requirement: Requirement, journey: Journey, analyses: Analy
 
 
 def multi_tenancy(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Breach | Unknown]:
-    """Yield a breach of MultiTenancy for each component in which one tenant can take the share of all others."""
+    """Yield a breach of MultiTenancy for each component in which one tenant can starve the others."""
     for component in journey.components:
         if stated(component.spec, "tenancy.isolation") == "none" and stated(component.spec, "tenancy") != "none":
             if is_limited_by_tenant(component):

@@ -59,18 +59,18 @@ def exactly_once_effect(requirement: Requirement, journey: Journey, analyses: An
 
 
 def _unreliable_idempotency_breach(call: Call, store: Datastore, analyses: Analyses) -> Iterator[Breach]:
-    """Yield a breach if the technology or the several leaders of the store make an idempotency key unreliable."""
+    """Yield a breach if the datastore's technology or multi-leader setup makes idempotency keys unreliable."""
     # A key or a condition only stops a duplicate if the same node decides on both attempts.
     answer = answer_of(store, "ExactlyOnceEffect", "writes", analyses, call.caller)
     summary = f"writes to {name_targets(call)} may be duplicated"
     if answer.lost:
         yield technology_breach(answer.lost[0], store.label, summary, Related(call, "writes here"))
-    elif (rivals := multi_leader_breach(store, call, answer, analyses)) is not None:
-        yield rivals._replace(summary=summary)
+    elif (leader_conflict := multi_leader_breach(store, call, answer, analyses)) is not None:
+        yield leader_conflict._replace(summary=summary)
 
 
 def _check_repeated_write(call: Call, analyses: Analyses) -> Iterator[Hop]:
-    """Yield whether a resend of the call can do its write twice; nothing if the call does not write."""
+    """Yield whether resending the call can duplicate a write. Yield nothing for a read-only call."""
     spec = call.spec
     if not call.may_write:
         return
@@ -111,7 +111,7 @@ def _check_repeated_write(call: Call, analyses: Analyses) -> Iterator[Hop]:
 
 
 def _expired_key_breach(edge: Call | Consume, analyses: Analyses) -> Breach | Unknown | None:
-    """Return a breach if an idempotency key expires before the last repeat can come, or Unknown if it may."""
+    """Return a breach if a duplicate can arrive after its idempotency key expires, or Unknown if that's unclear."""
     field = ttl_field(edge)
     window = key_window(edge)
     if window is None:
@@ -147,7 +147,7 @@ def _repeat_horizon(edge: Call | Consume, analyses: Analyses) -> float:
 
 
 def _check_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Hop]:
-    """Yield whether the consumer can do the work of a message twice."""
+    """Yield whether the consumer can process a message twice."""
     if consume.topic is not None:
         gap = missing(consume.topic, "ExactlyOnceEffect", "messages", analyses, consume.consumer)
         if gap is not None:
@@ -196,7 +196,7 @@ def _check_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Ho
 
 
 def _check_writes_outside_broker(consume: Consume) -> Iterator[Hop]:
-    """Yield a breach or open hop for each write of a consumer that `delivery: exactly-once` does not cover."""
+    """Yield a breach or `Undetermined` for each consumer write that `delivery: exactly-once` doesn't cover."""
     topic = consume.topic
     if topic is None or topic.spec.delivery != "exactly-once":
         return

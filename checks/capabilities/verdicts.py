@@ -71,7 +71,7 @@ class Verdict(NamedTuple):
         return "holds" if all(isinstance(hop, Satisfied) for hop in self.hops) else "not known"
 
     def needs(self, hop: Undetermined | Unknown) -> tuple[str, ...]:
-        """Return the routes of the fields that would decide an open hop, or that of the requirement if none can."""
+        """Return the routes of the fields that would decide an undetermined hop, or of `requires` if none would."""
         if isinstance(hop, Unknown):
             return hop.fields
         return (unknown_at(hop.at, *hop.fields) if hop.fields else unknown_at(self.requirement.at, "requires")).fields
@@ -86,7 +86,7 @@ def verdicts(system: System, analyses: Analyses) -> Iterator[Verdict]:
 
 
 def verdicts_of(requirement: Requirement, analyses: Analyses, journeys: dict[Entrance, Journey]) -> list[Verdict]:
-    """Return the verdict of one requirement for each entrance. `journeys` keeps the paths for other requirements."""
+    """Return one requirement's verdict for each entrance. `journeys` is a cache shared between requirements."""
     by_entrance = []
     for entrance in entrances(requirement):
         route = journeys.get(entrance) or journeys.setdefault(entrance, journey(entrance))

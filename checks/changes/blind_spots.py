@@ -164,6 +164,7 @@ def _self_excuse_finding(manifest: LessStated) -> FileFinding:
 
 
 def _keep_or_measure(manifest: LessStated) -> Fix | str:
+    """Return the advice to restore the old value, or to record that the new one was measured."""
     restore = "Restore the old value and resolve the hidden finding"
     if not manifest.origins:
         return f"{restore}."

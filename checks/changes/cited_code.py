@@ -89,6 +89,7 @@ def cited_code_changed(code: ChangedCode) -> Iterator[FileFinding]:
 
 
 def _ways_to_match(code: ChangedCode) -> Fix:
+    """Return the alternative fixes that make the code and the manifest agree again."""
     update = f"set {listed_fields(code.settings)}" if code.settings else "set the new value"
     condition = "If it moved to FILE:LINE," if code.is_gone else "If it still holds,"
     return Fix(

@@ -1,4 +1,4 @@
-"""Finds the values and the deletions that knowledge/cuts.tsv names."""
+"""Finds cuts: edits and deletions that are only safe under a condition, as listed in knowledge/cuts.tsv."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ def _schedulers_with_new_autoscaler(revisions: Revisions) -> Iterator[Cut]:
 
 
 def _cuts_of_backup_jobs(revisions: Revisions) -> Iterator[Cut]:
-    """Yield a cut for each backup job that runs much less often, or no longer dumps what it did."""
+    """Yield a cut for each backup job that runs much less often, or stops dumping a database engine."""
     for old, new in revisions.kept_objects:
         values = object_values(old, new) if guarded.is_backup_job(old) else []
         for value in values:
@@ -123,7 +123,7 @@ def _is_for_existing_store(setting: Resource, revisions: Revisions) -> bool:
 
 
 def _meets_row_condition(name: str, value: ValuePair, all_values: Sequence[ValuePair]) -> bool:
-    """Return whether the value meets the further condition of the row `name`. Most rows have none."""
+    """Return whether the edit meets the extra condition for the row `name` of cuts.tsv. Most rows have none."""
     match name:
         case "maximum":
             return _equals_minimum(value)
@@ -155,8 +155,8 @@ def _equals_minimum(value: ValuePair) -> bool:
 def _exceeds_memory(value: ValuePair) -> bool:
     """Return whether the size now reaches the container's memory limit, and did not before."""
     limit = level_of(value.nearest("resources", "limits", "memory") or value.nearest("mem_limit")) or ""
-    before, after = (ratio("size", limit, level_of(side) or "") or 0 for side in (value.before, value.after))
-    return before < 1 <= after
+    old_share, new_share = (ratio("size", limit, level_of(side) or "") or 0 for side in (value.before, value.after))
+    return old_share < 1 <= new_share
 
 
 def _item_names(items: Part) -> set[str | None]:
@@ -181,12 +181,13 @@ def _is_filtered(value: ValuePair) -> bool:
     """Return whether the expiry rule applies only to a prefix, a tag or older versions."""
     # Such a filter shows that the author has chosen what may expire.
     rules = (section for key, section in zip(value.keys, value.sections[1:], strict=False) if "rule" in key.lower())
-    stated = (pair for rule in rules for pair in changed_values(rule.with_value(None), rule) if pair.after.value)
-    return any(word in path_of(pair.keys) for pair in stated for word in _FILTERS)
+    # Comparing a rule with an absent value lists all of its settings.
+    settings = (pair for rule in rules for pair in changed_values(rule.with_value(None), rule) if pair.after.value)
+    return any(word in path_of(pair.keys) for pair in settings for word in _FILTERS)
 
 
 def _follows_port(other: ValuePair, port: ValuePair) -> bool:
-    """Return whether the `other` changed value gets the new port number too, as the other end of the connection."""
+    """Return whether `other` changes to the same new port, which suggests that both ends were updated."""
     if other is port:
         return False
     numbers = re.findall(r"\d+", other.after.text() or "")
@@ -216,7 +217,7 @@ def _cut_by_lost_workload(workload: Resource, revisions: Revisions) -> str | Non
 
 
 def _is_left_empty(group: Resource, revisions: Revisions) -> bool:
-    """Return whether a listener still forwards to a target group, and nothing else names that group."""
+    """Return whether a listener still forwards to a target group that no longer has any targets."""
     users = guarded.attached_to(group, revisions.after)
     is_routed = any("listener" in user.type for user in users)
     return is_routed and not any(user.type.endswith(_TARGETS) for user in users)

@@ -174,6 +174,7 @@ def _deleted_store_findings(
     )
     event = "is removed from the configuration, so the next deploy deletes it"
     remedy = "To keep the data, " + remedy + "."
+    # The renamed resource, or else another instance of the same `count` or `for_each` block.
     sibling = new or next(
         (resource for resource in revisions.after.resources if resource.address.block == address.block), None
     )
@@ -280,7 +281,7 @@ def _relocated_store_findings(
     old: Resource, new: Resource, store: Store, revisions: Revisions
 ) -> Iterator[FileFinding]:
     """Yield a finding if the store moves to another region or stack, where it starts empty."""
-    # Its attributes stay the same, but the tool that deploys looks for it elsewhere.
+    # Its attributes are unchanged, but the deployment tool now looks for it elsewhere.
     for name, before, after in (("region", _aws_region(old), _aws_region(new)), ("stack", old.stack, new.stack)):
         if before and after and before != after and store.kind != "certificate":
             yield FileFinding(

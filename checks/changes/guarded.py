@@ -23,7 +23,7 @@ _AUTOSCALING = re.compile(r"(?i)auto_?scal|hpa|keda")
 
 
 def least_replicas(workload: Object, production: Production) -> Part:
-    """Return the field with the workload's fewest replicas: its autoscaler's minimum, or else its own count.
+    """Return the field that sets the workload's minimum replicas: its autoscaler's, or else `spec.replicas`.
 
     An absent field means 1.
     """
@@ -114,7 +114,7 @@ def may_remain(deleted: Object | Resource, revisions: Revisions) -> bool:
 
 
 def is_replaced(deleted: Object | Resource, revisions: Revisions) -> bool:
-    """Return whether the change adds a thing of the deleted type, or any autoscaler for a deleted autoscaler."""
+    """Return whether the change adds something of the deleted type. All autoscalers count as one type."""
     types = _MINIMUMS.keys() if deleted.address.type in _MINIMUMS else {deleted.address.type}
     return any(change.before is None and change.address.type in types for change in revisions.changes)
 

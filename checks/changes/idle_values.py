@@ -90,7 +90,7 @@ def value_without_effect(revisions: Revisions) -> Iterator[FileFinding]:
 
 
 def _unread_value_findings(revisions: Revisions) -> Iterator[FileFinding]:
-    """Yield a finding for each chart value that no template reads after the change, and that is new or was read."""
+    """Yield a finding for each Helm value that no template uses, unless it was already unused in the base."""
     before = _chart_values(revisions.before)
     old_unread_paths = {value.path for value in _unread_values(before)}
     old_unread_paths.update(value.path for value in before if value.read == "unknown")
@@ -142,7 +142,7 @@ def _chart_values(production: Production) -> list[ChartValue]:
 
 
 def _unread_values(values: list[ChartValue]) -> list[ChartValue]:
-    """Return the values that are read by none of the releases that get their file."""
+    """Return the Helm values that are unused in every release that loads their file."""
     read_states = {(value.origin.file.name, value.path, value.read) for value in values}
 
     def is_read(value: ChartValue) -> bool:

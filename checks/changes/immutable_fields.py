@@ -130,7 +130,7 @@ def _value_or_default(item: Object, field: str) -> Part:
 
 
 def _may_be_recreated(item: Object) -> bool:
-    """Return whether a deploy may delete and create the object, and not update it."""
+    """Return whether a deploy may recreate the object instead of updating it in place."""
     annotations = item.part["metadata"]["annotations"]
     if not is_certain(item.part["metadata"]["name"]) or annotations.is_unknown:
         return True

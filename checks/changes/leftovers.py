@@ -1,4 +1,4 @@
-"""Stores whose loss is only information: logs with a short retention, and dead-letter queues without sources."""
+"""Finds resources whose loss is minor: logs with a short retention, and dead-letter queues without sources."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from archlint.production.values import Value
 _SHORT_DAYS = 7
 _DEAD_LETTER_KEY = re.compile(r"(?i)redrive_?policy|dead_?letter|destination_?config|event_?invoke_?config")
 _SETTINGS = ("aws_sqs_queue_redrive_policy", "aws_lambda_function_event_invoke_config")
-"""Resources that only state a setting of the source."""
+"""Resource types that configure dead-lettering for another resource, which is the real source."""
 
 
 def severity_of_loss(old: Resource, store: Store, revisions: Revisions) -> int:

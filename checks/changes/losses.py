@@ -42,6 +42,7 @@ def is_on(resource: Resource, safeguard: str, default: bool) -> bool | None:
     value = attribute(resource, safeguard)
     if value is None or value.is_hidden:
         return None
+    # Only the last word counts, as in `DELETE_PROTECTION_ENABLED`.
     word = (value.text() or "").rpartition("_")[2].lower()
     return word in ("true", "active", "enabled", "protected") if value else default
 
@@ -100,7 +101,7 @@ def describe_dependants(old: Address, revisions: Revisions) -> str:
 
 
 def needed_by(impact: Impact) -> str:
-    """Return a sentence that names the flows that stop, or else the users, with ". " in front, or ""."""
+    """Return a sentence to append that names the flows that go down, or else the dependants, or ""."""
     if impact.flows:
         return f". Losing this resource takes down {name_flows(impact.flows, MAX_NAMED)}"
     return f". This resource was used by {name_list(impact.users)}" if impact.users else ""

@@ -130,11 +130,11 @@ def _lost_consumer_findings(before: Links, after: Links, revisions: Revisions) -
     """Yield a finding for each queue that is still written, but has lost its last consumer or worker."""
     if revisions.reads_less or not before.has_consumers:
         return
-    jobs: dict[tuple[Consumer, ...], list[QueueLink]] = {}
+    job_queues_by_workers: dict[tuple[Consumer, ...], list[QueueLink]] = {}
     for old, new in paired(before.queues, after.queues, revisions):
         # A former consumer may keep the address of its queue.
-        former = {consumer.name for consumer in old.consumers}
-        writers = [writer for writer in new.writers if writer not in former]
+        former_consumers = {consumer.name for consumer in old.consumers}
+        writers = [writer for writer in new.writers if writer not in former_consumers]
         if new.consumers or not (old.consumers and writers):
             continue
         if any(_is_out_of_sight(consumer, revisions) for consumer in old.consumers):
@@ -143,8 +143,8 @@ def _lost_consumer_findings(before: Links, after: Links, revisions: Revisions) -
             yield _unread_queue_finding(new, writers, old.consumers)
         # A worker that still runs may only have a command that the draft does not know.
         elif not any(after.is_running(revisions.new_address(worker.address)) for worker in old.consumers):
-            jobs.setdefault(old.consumers, []).append(new)
-    for workers, links in jobs.items():
+            job_queues_by_workers.setdefault(old.consumers, []).append(new)
+    for workers, links in job_queues_by_workers.items():
         yield _no_worker_finding(links, workers)
 
 
@@ -301,6 +301,8 @@ def _has_lost_host(old: AddressLink, new: AddressLink, after: Links, revisions: 
     # If the old target is removed too, its replacement may be defined outside these files.
     if not after.is_running(revisions.new_address(old.target)):
         return False
+    # The host is only certainly missing if these files should define it: it's a bare name, or in the caller's
+    # namespace.
     _, _, domain = new.host.partition(".")
     if new.user.format == KUBERNETES and domain:
         return domain.partition(".")[0] == new.user.scope and not revisions.after.unread

@@ -124,6 +124,7 @@ def _missing_name_findings(broken: list[Reference], revisions: Revisions) -> Ite
 
 
 def _group_by_target(uses: list[Reference]) -> dict[tuple[str, str, str], list[Reference]]:
+    """Group references by (scope, kind, name). A host name with a domain means the same in every scope."""
     grouped: dict[tuple[str, str, str], list[Reference]] = {}
     for use in uses:
         scope = "" if use.kind == "host" and "." in use.name else use.user.scope

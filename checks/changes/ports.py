@@ -95,7 +95,7 @@ def _port_uses_of_route(route: Object, production: Production) -> Iterator[PortU
 
 
 def _declared_ports(workload: Workload) -> tuple[Part, ...]:
-    """Return the numbers and names of all ports of the workload's containers, and the lists that are unknown."""
+    """Return the numbers and names of the workload's container ports, plus any `ports` list that is unknown."""
     lists = [container["ports"] for container in workload.containers]
     known = (port[key] for ports in lists for port in ports.each() for key in ("containerPort", "name"))
     return (*known, *(ports for ports in lists if ports.is_unknown))

@@ -45,7 +45,7 @@ def _command_of(probe: Part) -> Part:
 
 
 def _cannot_fail(command: Part) -> bool:
-    """Return whether a command is `NONE`, only succeeds, or ends with `|| true`."""
+    """Return whether a health check command is `NONE`, always succeeds like `exit 0`, or ends with `|| true`."""
     words = [item.text() for item in (command.each() if command.is_list else (command,))]
     if None in words:
         return False

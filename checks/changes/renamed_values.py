@@ -48,9 +48,9 @@ def renamed_variables(revisions: Revisions) -> Iterator[RenamedVariable]:
 
 
 def renamed_inputs(revisions: Revisions) -> Iterator[str]:
-    """Yield each new input key, with its file, that takes over the value of a deleted key.
+    """Yield "KEY in FILE" for each new input that has the value of a deleted one, which suggests a rename.
 
-    This covers only the inputs whose reader is not known.
+    This only covers the inputs of charts and modules that archlint didn't read.
     """
     for old, new in revisions.kept_inputs:
         if new.is_rendered or new.is_of_service:
@@ -103,9 +103,9 @@ def _successor_name(name: str, value: Part, old_default: Part | None, defaults: 
     `defaults` has the names that newly take their default. Return None if there is no such key, or if its default
     equals the value that production gave.
     """
-    likeness = {other: SequenceMatcher(None, name.lower(), other.lower()).ratio() for other in defaults}
-    for other in sorted(defaults, key=lambda other: -likeness[other]):
-        has_same_default = bool(old_default and plain(old_default) == plain(defaults[other]))
-        if has_same_default or likeness[other] >= _MIN_SIMILARITY or name in other:
-            return None if plain(value) == plain(defaults[other]) else other
+    similarity = {candidate: SequenceMatcher(None, name.lower(), candidate.lower()).ratio() for candidate in defaults}
+    for candidate in sorted(defaults, key=lambda candidate: -similarity[candidate]):
+        has_same_default = bool(old_default and plain(old_default) == plain(defaults[candidate]))
+        if has_same_default or similarity[candidate] >= _MIN_SIMILARITY or name in candidate:
+            return None if plain(value) == plain(defaults[candidate]) else candidate
     return None

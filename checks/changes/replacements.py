@@ -50,7 +50,7 @@ def undecided_attributes(old: Resource, new: Resource, store: Store) -> Iterator
         if values is None:
             continue
         before, after = _with_default(old, name, *values)
-        # The cloud has chosen the old value, such as a key or a zone. Only the state says whether it is the same.
+        # The provider chose the old value, such as a key or a zone, so only the state file shows whether it changes.
         is_first_stated = bool(after and not before) and store.replaced_by.get(name) == "stated"
         if is_first_stated or is_undecided(before.part, after.part):
             yield key_in_file(name, before.origin)
@@ -94,7 +94,7 @@ def _takes_default(resource: Resource, name: str) -> bool:
 
 
 def _replaces_by_value(store: Store, name: str, before: Value, after: Value) -> bool | None:
-    """Return whether this pair of old and new value replaces the store, or None if the values do not decide it."""
+    """Return whether a rule for this specific old and new value forces replacement, or None without such a rule."""
     old = before.template() if before and not after else _lowercase_text(before)
     new = _lowercase_text(after)
     if old is None or new is None or old == new:
@@ -140,5 +140,5 @@ def _refers_to_another_resource(before: Value, after: Value, revisions: Revision
 
 
 def _normalised_spelling(text: str | None) -> str:
-    """Return the last part of a link in lower case without spaces: `westeurope` for `West Europe`."""
+    """Return the text after the last slash, in lower case and without spaces: `westeurope` for `West Europe`."""
     return (text or "").rpartition("/")[2].replace(" ", "").lower()

@@ -21,6 +21,7 @@ def template_feeds(start: Origin, releases: Sequence[Inputs]) -> Iterator[Feed]:
     """Yield a template's line, and the variables, named templates and Helm values that it reads."""
     helpers = [file for release in releases for file in release.helpers]
     origins = [start]
+    # The list grows during the loop, so definitions are followed transitively.
     for origin in origins:
         yield feed_at(origin, code_at(origin))
         for release in releases:

@@ -36,7 +36,7 @@ def edited_unknown_safeguards(revisions: Revisions) -> Iterator[str]:
 
 
 def _differing(old: Sequence[Feed], new: Sequence[Feed]) -> list[Feed]:
-    """Return the inputs that were added or removed, or else those that changed places."""
+    """Return the inputs that were added or removed, or if there are none, those that were reordered."""
     balance = Counter(feed.fingerprint for feed in old)
     balance.subtract(feed.fingerprint for feed in new)
     if any(balance.values()):

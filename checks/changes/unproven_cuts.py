@@ -1,4 +1,4 @@
-"""A change whose harm depends on what no file says: the load, the data, or the other end of a connection."""
+"""Reports changes whose safety depends on facts outside the files: the load, the data or a connection's other end."""
 
 from __future__ import annotations
 

@@ -63,7 +63,7 @@ def object_values(old: Object, new: Object) -> list[ValuePair]:
 
 
 def resource_values(old: Resource, new: Resource) -> list[ValuePair]:
-    """Return the resource's changed attributes that a deploy applies, and its changed rules for deploys."""
+    """Return the resource's changed attributes and lifecycle settings, except those in `ignore_changes`."""
     if new.address.format == COMPOSE:  # its settings are among the inputs
         return []
     attributes = changed_values(old.body.part, new.body.part)
@@ -74,7 +74,7 @@ def resource_values(old: Resource, new: Resource) -> list[ValuePair]:
 
 
 def _deploy_rules(resource: Resource) -> Part:
-    """Return the resource's rules for deploys as one mapping, such as `create_before_destroy` and `UpdatePolicy`."""
+    """Return the resource's lifecycle settings, such as `create_before_destroy` and `UpdatePolicy`, as a mapping."""
     body = resource.body.part
     rules = Fields()
     rules.put("create_before_destroy", body.with_value(resource.creates_first))
@@ -176,7 +176,7 @@ def _replaced_scalar(lists: ValuePair) -> Iterator[ValuePair]:
 
 
 def _keys_in_effect(before: Part, after: Part) -> list[str]:
-    """Return the keys of both mappings, or only their switches if either mapping is disabled."""
+    """Return the keys to compare. If either mapping is disabled, only switches such as `enabled` count."""
     keys = dict.fromkeys(key for section in (before, after) for key, _ in section.items())
     if is_disabled(before) or is_disabled(after):
         return [key for key in keys if key in _SWITCHES]

@@ -123,7 +123,7 @@ def _mounting_workload(item: Object, revisions: Revisions) -> Address:
 
 def compose_findings(old: Resource, new: Resource, revisions: Revisions) -> Iterator[FileFinding]:
     """Yield a finding if a Compose service gets another volume in place of its named one, and so starts empty."""
-    # Docker keeps a volume that is no longer named.
+    # Docker doesn't delete a volume that the file no longer mentions.
     before = old.get("name").part
     after = new.get("name").part
     if before and differs(before, after):

@@ -89,13 +89,14 @@ def _all_unavailable_weakenings(item: Object, values: Iterable[ValuePair], revis
             continue
         workloads = guarded.guarded_objects(item, revisions.after) or [item]
         counts = [guarded.least_replicas(workload, revisions.after) for workload in workloads]
+        # An unknown replica count is treated as infinite, so it's never reached.
         total = sum((count or value.nearest("replicas")).integer() or math.inf for count in counts)
         if (value.before.integer() or 1) < total <= (value.after.integer() or 0):
             yield Weakening(safeguard, item.address, value, is_certain=True)
 
 
 def _changed_replica_count(old: Object, new: Object, revisions: Revisions) -> Iterator[ValuePair]:
-    """Yield the old and new fewest replicas of a workload, if they differ. An autoscaler's minimum counts."""
+    """Yield a workload's old and new minimum replica count if they differ, taking autoscalers into account."""
     before = guarded.least_replicas(old, revisions.before)
     after = guarded.least_replicas(new, revisions.after)
     # If fewer files are read after the change, an autoscaler may be in one of the unread files.
@@ -152,6 +153,7 @@ def _names_retired_dead_letter_queue(weakening: Weakening, old: Resource, revisi
 
 def provides_safeguard(tree: Part, safeguard: str) -> bool:
     """Return whether any value in the tree provides the safeguard."""
+    # Comparing the tree with an absent value makes all of its values count as added.
     return safeguard in _added_safeguards(changed_values(tree.with_value(None), tree))
 
 
@@ -161,6 +163,7 @@ def _added_safeguards(values: Iterable[ValuePair]) -> set[str | None]:
 
 
 def _input_weakenings(old: Inputs, new: Inputs, revisions: Revisions) -> Iterator[Weakening]:
+    """Yield the weakenings in a service's settings, a chart's values or a module's inputs."""
     if new.is_of_service:
         yield from _weakenings_among(new.address, changed_values(old.values, new.values), knows_defaults=True)
         return
@@ -180,7 +183,10 @@ def _changes_objects(revisions: Revisions) -> bool:
 
 
 def _weakenings_among(address: Address, changed: Iterable[ValuePair], *, knows_defaults: bool) -> Iterator[Weakening]:
-    """Yield a weakening for each of the changed values that lowers a safeguard."""
+    """Yield a weakening for each changed value that lowers a safeguard.
+
+    With `knows_defaults`, an absent value counts as its platform's default. Otherwise it is unknown.
+    """
     values = list(changed)
     added = _added_safeguards(values)
     for value in values:

@@ -285,7 +285,7 @@ def _throughput_contradictions(service: Service) -> Iterator[Contradiction]:
 
 
 def _store_count_contradictions(store: Datastore | Cache | Broker) -> Iterator[Contradiction]:
-    """Yield a contradiction for more copies than nodes, a quorum above the copies, or too many reserved connections."""
+    """Yield a contradiction if replicas exceed nodes, a quorum exceeds replicas, or reserved connections the limit."""
     nodes = store.spec.nodes
     factor = stated(store.spec, "replication.factor")
     if isinstance(factor, int) and nodes is not None and factor > nodes and not does(store, "shares-its-storage"):
@@ -317,7 +317,7 @@ def _store_count_contradictions(store: Datastore | Cache | Broker) -> Iterator[C
 
 
 def _copy_contradictions(topic: Topic) -> Iterator[Contradiction]:
-    """Yield a contradiction for more copies of a topic than its broker has nodes. LIM101 reports that for Kafka."""
+    """Yield a contradiction if a topic has more replicas than its broker has nodes. LIM101 covers Kafka."""
     copies = topic.spec.replication_factor
     nodes = topic.broker.spec.nodes
     if copies is not None and nodes is not None and copies > nodes and does(topic, "keeps-partitions") is False:
@@ -346,7 +346,7 @@ def _heartbeat_contradictions(store: Datastore | Cache | Broker) -> Iterator[Con
 
 
 def _share_contradictions(service: Service) -> Iterator[Contradiction]:
-    """Yield a contradiction if the operations have more than all requests of the service."""
+    """Yield a contradiction if the shares of the service's operations add up to clearly more than 100%."""
     total = sum(operation.share or 0.0 for operation in service.operations.values())
     if total > TOLERANCE:
         yield Contradiction(
@@ -520,7 +520,7 @@ def _lost_messages(publish: Publish, analyses: Analyses) -> Iterator[Contradicti
 
 
 def _size_contradictions(publish: Publish) -> Iterator[Contradiction]:
-    """Yield a contradiction if the publisher's messages are larger than the largest one of their topic."""
+    """Yield a contradiction if the publisher's `size` exceeds the topic's `message_size`."""
     size = publish.spec.size
     topic = publish.topic
     if size is None or topic is None or topic.spec.message_size is None:

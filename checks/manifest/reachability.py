@@ -26,7 +26,7 @@ def _can_be_unreachable(component: Component) -> bool:
     layers = component.system.document.layers
     if layers is not None and layers.is_exported:
         return False  # its files show only a part of the calls
-    # Clients and jobs start work, and traffic takes a network without naming it.
+    # Clients and jobs need no caller, and traffic can pass through a network without referring to it.
     if isinstance(component, Client | Job | Network):
         return False
     system = component.system

@@ -162,7 +162,7 @@ def _rooms_for_data(store: Datastore | Cache | Broker) -> Iterator[AvailableSpac
     where = f" across {show(nodes, 'nodes')}" if nodes and nodes > 1 else ""
     disk = stated(store.spec, "disk.size")
     if isinstance(store, Datastore):
-        # With a growth, OPS041 says when the disk is full.
+        # If `growth` is set, OPS041 forecasts when the disk fills up instead.
         has_forecast = store.spec.growth is not None and store.spec.size is not None
         disk = None if has_forecast or is_enlarged(store) else disk_of(store)
     if disk:
@@ -218,6 +218,7 @@ def _contents_of_instance(caller: Caller) -> Iterator[NeededSpace]:
 
 
 def _batches(consumer: Caller) -> Iterator[NeededSpace]:
+    """Yield the memory needed for one full batch from each topic that the consumer reads in batches."""
     for consume in consumer.consumes:
         count = stated(consume.spec, "batch.size") or consume.spec.batch
         if consume.topic is None or not isinstance(count, int):

@@ -132,7 +132,7 @@ def derived_and_stated_load_differ(component: Component, analyses: Analyses) -> 
 
 
 def _rate_below_requests(publish: Publish, analyses: Analyses) -> Iterator[Finding]:
-    """Yield a finding if the `rate` of a publish, which the checks use, is below what its requests publish."""
+    """Yield a finding if a declared publish `rate` is below the rate that `share` and `per_request` imply."""
     rate = publish.spec.rate
     publisher = publish.publisher
     if not rate or not has_rate_and_share(publish):
@@ -181,7 +181,7 @@ def _is_contradicted(component: Component, measured: float, part: str) -> bool:
 
 
 def _remedy_for_measured_load(component: Component, field: str, ratio: float) -> Remedy:
-    """Return the remedy for a measured load of which the callers send `ratio` times as much."""
+    """Return the fix for a measured load that differs from its callers' load. `ratio` is sent / measured."""
     if ratio < LESS:
         return f"Add the missing callers of '{component.label}', or raise the rates of the declared ones."
     if component.entered_by:

@@ -128,7 +128,7 @@ def golden_signals_missing(system: System, analyses: Analyses) -> Iterator[Findi
 
 
 def _unwatched_disk_share(store: Component) -> float | None:
-    """Return the used share of a datastore's disk; None if unknown, or if the disk has an alert or grows."""
+    """Return a datastore's disk utilisation, or None if it's unknown or the disk has an alert or autoscales."""
     if not isinstance(store, Datastore) or stated(store.spec, "disk.alert_at") is not None or is_enlarged(store):
         return None
     disk = disk_of(store)
@@ -136,13 +136,16 @@ def _unwatched_disk_share(store: Component) -> float | None:
 
 
 def _connection_share(store: Component) -> float | None:
-    """Return the share of a datastore's connections that pools may take or that was measured; None if unknown."""
+    """Return the share of a datastore's connection limit that may be in use, or None if it's unknown.
+
+    This is the larger of the pool sizes during a deploy and the declared peak.
+    """
     limit = connection_limit(store) if isinstance(store, Datastore) else None
     if limit is None or not limit.usable:
         return None
     pooled = sum(pool.deploying for pool in pools_at(store))
-    measured = (stated(store.spec, "connections.peak") or 0) * limit.parts
-    share = max(pooled, measured) / limit.usable
+    declared_peak = (stated(store.spec, "connections.peak") or 0) * limit.parts
+    share = max(pooled, declared_peak) / limit.usable
     return share or None
 
 
@@ -219,7 +222,7 @@ def alerts_without_runbooks(system: System, analyses: Analyses) -> Iterator[Find
 
 @dataclass(frozen=True, slots=True)
 class _ManualRecovery:
-    """A recovery that people must do by hand. `limit` is a phrase that says within which time."""
+    """A recovery that must be done by hand. `limit` is a phrase such as " within its RTO of 5m", or ""."""
 
     at: Element
     field: str

@@ -131,22 +131,24 @@ def no_backup(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
 
 def _backup_remedy(store: Datastore) -> Remedy:
     method = "Take daily backups with point-in-time recovery"
-    times = "every: 1d, point_in_time: 5m"
+    schedule = "every: 1d, point_in_time: 5m"
     if keeps_objects(store):
         method = "Enable object versioning"
-        times = "every: 1h"
+        schedule = "every: 1h"
     elif behaves(store, "restores-from-snapshots") or coordinates(store) or is_search_index(store):
         method = "Take hourly snapshots"
-        times = "every: 1h"
-    backup = f"backup: {{{times}, retention: 35d, location: other-region}}"
+        schedule = "every: 1h"
+    backup = f"backup: {{{schedule}, retention: 35d, location: other-region}}"
     return f"{method}, and keep a copy in another region (" + quoted_edit(backup) + ")."
 
 
 def _no_point_in_time_findings(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if a DynamoDB, RDS or Cloud SQL store has no point-in-time recovery."""
     # A team that sets a backup interval or an `rpo` has decided how much data it can lose.
-    is_chosen = stated(store.spec, "backup.every") or stated(store.spec, "rpo") or store.spec.tier == "best-effort"
-    if is_chosen or stated(store.spec, "backup.point_in_time") != NONE:
+    accepts_data_loss = (
+        stated(store.spec, "backup.every") or stated(store.spec, "rpo") or store.spec.tier == "best-effort"
+    )
+    if accepts_data_loss or stated(store.spec, "backup.point_in_time") != NONE:
         return
     if runs(store, "dynamodb") and not stated(store.spec, "backup.retention"):
         yield Finding(

@@ -62,7 +62,7 @@ CODE_CHANGE_NAMES = (
 def _affected_flows_and_budget(
     system: System, spec: ChangeSpec, analyses: Analyses
 ) -> tuple[list[Flow], Allowance | None]:
-    """Return the important flows that a bad change stops, and their smallest error budget, or None without any."""
+    """Return the important flows that a bad change takes down, and their smallest error budget, if any."""
     flows = stopped_flows(spec, system, analyses.promises.important_in(system))
     budgets = [budget for flow in flows if (budget := allowance_of(flow))]
     return flows, min(budgets, key=lambda budget: budget.allowed, default=None)
@@ -159,7 +159,10 @@ def all_at_once_deploy(system: System, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _fast_deploy_findings(system: System, name: str, strictest: Allowance, analyses: Analyses) -> Iterator[Finding]:
-    """Yield a finding if a deploy ends before an alert can come, and the restore exceeds the error budget."""
+    """Yield a finding if a deploy finishes before an alert can fire, and recovery exceeds the error budget.
+
+    `name` is a key of the `changes` section, and `strictest` is the smallest error budget of the affected flows.
+    """
     spec = system.manifest.changes[name]
     if goes_in_turn(spec) or strictest.flow.entry is None:
         return
@@ -215,7 +218,7 @@ def _fast_deploy_findings(system: System, name: str, strictest: Allowance, analy
 
 
 def _replaces_all(component: Component) -> bool:
-    """Return whether the component is a service whose deploy does not pause, as a canary deploy does."""
+    """Return whether the component is a service that deploys to all instances without a canary stage."""
     return isinstance(component, Service) and stated(component.spec, "deploy.strategy") != "canary"
 
 
@@ -307,7 +310,7 @@ def _deploy_rollback_findings(service: Service, analyses: Analyses) -> Iterator[
 
 
 def _change_rollback_findings(system: System, analyses: Analyses) -> Iterator[Finding]:
-    """Yield a finding for each class of changes that has no rollback and can stop an important flow."""
+    """Yield a finding for each `changes` entry that has no rollback and can take down an important flow."""
     classes = {name: spec for name, spec in classes_of(system).items() if not is_of_database(name, spec)}
     if not any(spec.rollback is not None for spec in classes.values()):
         raise NotApplicable
@@ -495,24 +498,25 @@ def _is_staged(spec: ChangeSpec) -> bool:
 
 
 def _large_first_step_finding(system: System, name: str, share: float, restore: float, strictest: Allowance) -> Finding:
-    cost = share * restore
+    """Return the finding for a rollout whose bad changes affect `share` of users for `restore` seconds."""
+    budget_used = share * restore
     allowed = strictest.allowed
     flow = strictest.flow
 
     spec = system.manifest.changes[name]
-    is_first = not isinstance(spec.steps, list) or share == float(spec.steps[0])
-    field = "steps" if is_first else "bake"
-    stage = "in its first rollout stage" if is_first else "before an alert fires"
+    is_first_stage = not isinstance(spec.steps, list) or share == float(spec.steps[0])
+    field = "steps" if is_first_stage else "bake"
+    stage = "in its first rollout stage" if is_first_stage else "before an alert fires"
     return Finding(
         at=_change_element(system, name),
         field=field,
         message=(
             f"Each '{name}' change reaches {show(share, 'fraction')} of users {stage}. A bad change uses "
-            f"{show(cost, 's')} of error budget ({show(share, 'fraction')} of users x {show(restore, 's')} to "
+            f"{show(budget_used, 's')} of error budget ({show(share, 'fraction')} of users x {show(restore, 's')} to "
             f"recover), but the '{flow.name}' flow only has {show(allowed, 's')} {strictest.period}"
         ),
         summary=f"one bad '{name}' change exceeds the error budget",
-        exposure=cost / allowed if allowed else None,
+        exposure=budget_used / allowed if allowed else None,
         evidence=(
             Evidence("users affected", share, "fraction"),
             Evidence("time to restore", restore, "s"),

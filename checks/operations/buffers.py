@@ -160,12 +160,12 @@ def _producer_buffer_finding(publish: Publish, topic: Topic, endurance: Lasting,
     """Return the finding for a publisher's buffer that is full before the outage of the broker ends."""
     severity = ERROR if outage.usual and not is_disposable(topic) else WARNING
     if endurance.size is None or endurance.rate is None:
-        enough = at_least(outage.seconds, "s")
+        minimum = at_least(outage.seconds, "s")
         advised = round_up(MARGIN * outage.seconds, "s")
         size_text, field = "", "buffer.time"
     else:
-        enough = at_least(outage.seconds * endurance.rate, "B")
-        advised = round_up(MARGIN * enough.value, "B")
+        minimum = at_least(outage.seconds * endurance.rate, "B")
+        advised = round_up(MARGIN * minimum.value, "B")
         size_text = f" ({show(endurance.size, 'B')} at {show(endurance.rate, 'B/s')})"
         field = "buffer" if isinstance(publish.spec.buffer, float | int) else "buffer.size"
     return Finding(
@@ -184,7 +184,7 @@ def _producer_buffer_finding(publish: Publish, topic: Topic, endurance: Lasting,
         assumes=(
             f"'{topic.broker.label}' is recovered manually. If not, set its `own.repair`" if outage.is_assumed else ""
         ),
-        clears=(Clear(field, enough.value, enough.text, severity),),
+        clears=(Clear(field, minimum.value, minimum.text, severity),),
         remedy=either(
             advise_outbox(publish),
             f"Buffer on disk, and raise `{field}` to " + edit(field, advised.text),
@@ -238,10 +238,10 @@ def _full_queue_finding(consume: Consume, topic: Topic, endurance: Lasting, outa
     messages = outage.seconds * (endurance.rate or 0.0)
     size = topic.spec.max_size
     message_size = topic.spec.message_size
-    by_size = topic.spec.max_length is None and isinstance(size, float | int) and message_size
-    field = "max_size" if by_size else "max_length"
-    enough = at_least(math.ceil(messages) * given(message_size), "B") if by_size else at_least(messages)
-    advised = round_up(MARGIN * enough.value, "B" if by_size else "")
+    is_limited_by_bytes = topic.spec.max_length is None and isinstance(size, float | int) and message_size
+    field = "max_size" if is_limited_by_bytes else "max_length"
+    minimum = at_least(math.ceil(messages) * given(message_size), "B") if is_limited_by_bytes else at_least(messages)
+    advised = round_up(MARGIN * minimum.value, "B" if is_limited_by_bytes else "")
     return Finding(
         at=topic,
         field=field,
@@ -255,7 +255,7 @@ def _full_queue_finding(consume: Consume, topic: Topic, endurance: Lasting, outa
         exposure=outage.seconds / endurance.seconds if endurance.seconds else None,
         evidence=_buffer_evidence(endurance, outage, "messages", "/s"),
         formula="length / messages per second >= outage",
-        clears=(Clear(field, enough.value, enough.text, WARNING, topic),),
+        clears=(Clear(field, minimum.value, minimum.text, WARNING, topic),),
         remedy=(
             f"Raise `{field}` on '{topic.short_label}' to "
             + edit(field, advised.text)

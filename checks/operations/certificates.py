@@ -154,7 +154,7 @@ def _unwatched_renewal_finding(place: Element, end: datetime.date) -> Finding:
 
 
 def _stalled_renewal_finding(place: Element, end: datetime.date) -> Finding:
-    """Return the finding for a certificate that is so near its expiry that its automatic renewal may have stopped."""
+    """Return the finding for a certificate that expires so soon that automatic renewal may have failed."""
     return Finding(
         at=place,
         field="expires",

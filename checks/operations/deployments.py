@@ -216,7 +216,7 @@ def recreate_behind_service(service: Service | Datastore | Cache | Broker, analy
 
 
 def _is_dispensable(service: Service | Datastore | Cache | Broker) -> bool:
-    """Return whether the service has callers, each continues without it, and it has no flow or SLO."""
+    """Return whether the service has no flow or SLO, and has callers that can all work without it."""
     if service.entered_by or service.spec.slo not in (None, "none"):
         return False
     # A dependency at startup says nothing about requests.
@@ -541,6 +541,7 @@ def _priority(component: Component) -> float | None:
         return float(name.replace("_", ""))
     except ValueError:
         ranks = [_RANKS[word] for word in words_of_name(name, digits="drop", camel_case=False) if word in _RANKS]
+    # If several words match, as in `default-critical`, the one furthest from the default wins.
     return max(ranks, key=abs) if ranks else None
 
 

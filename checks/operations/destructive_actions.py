@@ -114,11 +114,11 @@ def destructive_action_unguarded(subject: System | Datastore, analyses: Analyses
 
 def _replacement_finding(store: Datastore) -> Finding:
     """Return the finding for a retained store that a replacement deletes with its data."""
-    is_saved = stated(store.spec, "backup.point_in_time") != NONE and backup_of(store) != NONE
+    may_have_backup = stated(store.spec, "backup.point_in_time") != NONE and backup_of(store) != NONE
     return Finding(
         at=store,
         field="settings.UpdateReplacePolicy",
-        severity=INFO if is_saved else WARNING,
+        severity=INFO if may_have_backup else WARNING,
         message=(
             f"'{store.label}' is retained when removed from its stack, but not when replaced. A change that forces "
             "replacement, such as a new key or name, deletes it and its data"
@@ -173,6 +173,7 @@ def _unguarded_command_findings(system: System) -> Iterator[Finding]:
     for index, guard in enumerate(guards):
         if _is_guarded(guard) or _is_guarded_by_targets(guard, system):
             continue
+        # The command is unguarded, so any of these fields that is set must be ineffective.
         disabled_fields = [name for name in (*BOUND_FIELDS, *SAFETY_FIELDS) if stated(guard, name) is not None]
         if not disabled_fields:
             has_unknown = True
@@ -184,10 +185,16 @@ def _unguarded_command_findings(system: System) -> Iterator[Finding]:
 
 def _is_guarded(guard: Any) -> bool:
     """Return whether the command has a limit, a minimum, a retention, a dry run or soft deletion."""
-    is_all = isinstance(guard.limit, float) and guard.limit >= 1  # a float is a fraction, and an int a count
-    is_bounded = (guard.limit not in (None, NONE) and not is_all) or guard.minimum not in (None, NONE, 0)
-    is_kept = bool(guard.retention) and guard.soft is not False
-    return is_bounded or is_kept or any(stated(guard, name) is True for name in SAFETY_FIELDS)
+    limit_allows_everything = (
+        isinstance(guard.limit, float) and guard.limit >= 1
+    )  # a float is a fraction, and an int a count
+    is_bounded = (guard.limit not in (None, NONE) and not limit_allows_everything) or guard.minimum not in (
+        None,
+        NONE,
+        0,
+    )
+    retains_data = bool(guard.retention) and guard.soft is not False
+    return is_bounded or retains_data or any(stated(guard, name) is True for name in SAFETY_FIELDS)
 
 
 def _is_guarded_by_targets(guard: Any, system: System) -> bool:
@@ -197,7 +204,7 @@ def _is_guarded_by_targets(guard: Any, system: System) -> bool:
 
 
 def _withstands(target: Component, guard: Any) -> bool:
-    """Return whether deletion protection, soft deletion or versions protect the target against the command."""
+    """Return whether deletion protection, soft deletion or versioning protects the target from the command."""
     action = guard.action.lower()
     deletes = any(word in action for word in ("delet", "remove", "clean"))
     destroys = any(word in action for word in ("destroy", "terraform", "teardown", "terminate"))
@@ -205,8 +212,8 @@ def _withstands(target: Component, guard: Any) -> bool:
     # resource.
     if destroys or (deletes and re.search(f"({'|'.join(WHOLE_RESOURCES)})s?(?![a-z])", action)):
         return bool(switch_for("deletion-protection", target))
-    is_kept = stated(target.spec, "delete.mode") == "soft" or keeps_versions(target)
-    return is_kept and guard.soft is not False and deletes
+    keeps_deleted_records = stated(target.spec, "delete.mode") == "soft" or keeps_versions(target)
+    return keeps_deleted_records and guard.soft is not False and deletes
 
 
 def _unguarded_command_finding(place: Guard, field: str) -> Finding:

@@ -191,7 +191,7 @@ def _advise_missing_alert(store: Datastore) -> Remedy:
 
 
 def _describe_filling(forecast: Forecast) -> str:
-    """Return a predicate such as "is projected to fill up in 2027-04", with the days left if these are few."""
+    """Return a phrase such as "is projected to fill up in 2027-04", or with a number of days if that is soon."""
     filling = f"is {forecast.projected_to('fill', 'filled')} up"
     if forecast.is_past or not forecast.is_within(COUNTED_DAYS * DAY / MONTH):
         return f"{filling} {forecast.when()}"
@@ -320,18 +320,18 @@ def _no_alert_finding(store: Datastore | Broker) -> Finding:
 
     growth_limit = setting_for("disk-grows-to", store)
     alarm = meant_for(store)
-    is_fixed = growth_limit is not None and not bytes_in(growth_limit)
-    fixed_text = " and no storage autoscaling" if is_fixed else ""
+    has_fixed_size = growth_limit is not None and not bytes_in(growth_limit)
+    fixed_text = " and no storage autoscaling" if has_fixed_size else ""
     return Finding(
         at=store,
         field="disk.alert_at",
-        severity=WARNING if is_fixed else INFO,
+        severity=WARNING if has_fixed_size else INFO,
         message=(
             f"'{store.label}' has no disk space alert{fixed_text}. If the disk fills up, writes fail without warning"
         ),
         summary=f"'{store.label}' has no disk space alert",
         remedy="Add an alarm on `FreeStorageSpace`, or enable storage autoscaling (`MaxAllocatedStorage`)."
-        if is_fixed
+        if has_fixed_size
         else _advise_alert(),
         caused_by=alarm and Related(*alarm),
     )

@@ -37,7 +37,7 @@ from archlint.plugin import (
 
 
 def is_probed(service: Service) -> bool:
-    """Return whether a deep probe, which also tests dependencies, can take instances of the service out."""
+    """Return whether a deep probe, which also tests dependencies, can restart or remove the service's instances."""
     return any(probe.deep for probe in ending_probes(service))
 
 
@@ -124,8 +124,9 @@ def health_check_can_remove_everything(service: Service, analyses: Analyses) -> 
 
 
 def _deep_probe_finding(service: Service, probe: object, dependency: Component, shallow: Remedy) -> Finding:
+    """Return the finding for a probe that fails with a dependency. `shallow` is the advice to stop testing it."""
     restarts = is_replaced_by_any_probe(service) or kind_of(probe) == "liveness"
-    keep = (
+    fail_open = (
         "Keep routing traffic when all instances are unhealthy ("
         + _on_probes("when_all_fail: keep", [probe], service)
         + ")"
@@ -139,7 +140,7 @@ def _deep_probe_finding(service: Service, probe: object, dependency: Component, 
             f"{'restarts' if restarts else 'stops receiving traffic'}"
         ),
         summary=f"'{service.label}' health check depends on '{dependency.label}'",
-        remedy=either(shallow, "" if restarts else keep),
+        remedy=either(shallow, "" if restarts else fail_open),
         related=(Related(dependency, "all instances depend on it"),),
     )
 
@@ -159,7 +160,7 @@ def _on_probes(statement: str, probes: Sequence[object], service: Service) -> Re
 
 
 def _shared_dependency(service: Service) -> Component | None:
-    """Return the dependency that a deep probe most likely asks, or None if the service has none."""
+    """Return the dependency that a deep probe most likely tests, or None if the service has none."""
     # A deep probe fails even for a dependency that requests could do without.
     edges = [edge for edge in service.outgoing if edge.targets and (edge.fails_requests or edge.kind == "call")]
     if not edges:

@@ -127,7 +127,7 @@ def _shared_domain_findings(
 ) -> Iterator[Finding]:
     """Yield a finding for each tool that is in the same failure domain as a component that users need."""
     for tool in tools:
-        # Only the tools that work from outside count: nobody deploys to a place that is lost.
+        # Only tools that must work from outside the failed domain count. Nobody deploys to a zone that is down.
         references = list(_tool_dependencies(system, tool)) if tool in FROM_OUTSIDE else []
         if not references:
             continue
@@ -138,12 +138,12 @@ def _shared_domain_findings(
         user_domains = (
             primaries(needed) if tool == "failover_controller" else lost_with(needed, analyses.single_failures)
         )
-        places = [*tool_domains, *(place for place in user_domains if references == [place.name])]
-        domain = next((place for place in places if place in user_domains), None)
+        candidate_domains = [*tool_domains, *(place for place in user_domains if references == [place.name])]
+        domain = next((place for place in candidate_domains if place in user_domains), None)
         if domain is not None:
             where = domain.quoted_label
             tool_name = _TOOL_NAMES[tool]
-            moved = f"'{tool_domains[domain].label}'" if domain in tool_domains else tool_name
+            what_to_move = f"'{tool_domains[domain].label}'" if domain in tool_domains else tool_name
             yield Finding(
                 at=Element(system, "independence", ("operations", "independence"), independence),
                 field=tool,
@@ -153,7 +153,7 @@ def _shared_domain_findings(
                     "during that outage"
                 ),
                 summary=f"losing {where} breaks {tool_name}",
-                remedy=f"Run {moved} outside {where}.",
+                remedy=f"Run {what_to_move} outside {where}.",
                 related=(Related(user_domains[domain], "users depend on it"),),
                 key=_key_of_domain(domain),
             )
@@ -206,6 +206,7 @@ def _key_of_domain(domain: Domain) -> str:
 
 
 def _severity_of_loss(tool: str, component: Component) -> Severity:
+    """Return the severity of losing an incident tool, such as `paging`, along with the component."""
     if tool == "deploy" and stated(component.spec, "plane") == "control":
         return INFO
     if tool == "rollback" and is_platform(component):

@@ -172,7 +172,10 @@ def _offline_change_findings(store: Datastore, element: Element, analyses: Analy
 
 
 def _migrates(spec: ChangeSpec, store: Datastore) -> bool:
-    """Return whether a class of changes applies to the store: it names the store, a caller of it, or nothing."""
+    """Return whether a `changes` entry migrates the datastore's schema.
+
+    It does if its `consumers` are unset or include the datastore. If they list no datastore, a caller counts too.
+    """
     # Objects and files have no schema.
     if keeps_objects(store) or behaves(store, "is-a-file-system"):
         return False
@@ -303,7 +306,7 @@ def multi_leader_across_continents(store: Datastore, analyses: Analyses) -> Iter
 
 
 def _writing_regions(store: Datastore, analyses: Analyses) -> set[str]:
-    """Return the regions of all callers that may write to the store; empty if those of any writer are unknown."""
+    """Return the regions of the datastore's possible writers, or an empty set if any writer's are unknown."""
     writers = [call.caller for call in store.incoming_calls if call.may_write]
     places = [analyses.geography.regions(writer) for writer in writers]
     return {region for regions in places for region in regions} if all(places) else set()
@@ -415,7 +418,7 @@ def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Find
 
 
 def _target_load(edge: Call | Publish, target: Component, analyses: Analyses) -> Derived[float]:
-    """Return the peak load of the target: for a store, its reads or its writes, according to the edge."""
+    """Return the target's peak load. For a datastore or cache, only the edge's kind of access counts."""
     if isinstance(target, Datastore | Cache):
         is_read = isinstance(edge, Call) and edge.reads
         return analyses.load.reads(target) if is_read else analyses.load.writes(target)
@@ -425,7 +428,10 @@ def _target_load(edge: Call | Publish, target: Component, analyses: Analyses) ->
 def _free_capacity(
     edge: Call | Publish, target: Component, analyses: Analyses, *, is_nominal: bool = False
 ) -> Derived[float]:
-    """Return the requests or messages a second that the target can take on top of its known peak load."""
+    """Return the requests or messages per second that the target can handle on top of its known peak load.
+
+    `is_nominal` ignores uneven load on a topic's consumers, and a datastore's other kinds of work.
+    """
     peak = _target_load(edge, target, analyses)
     load = peak.value if isinstance(peak, Known) else 0.0
     if isinstance(target, Topic):

@@ -129,7 +129,7 @@ def _resolve_references(system: System, references: Iterable[str]) -> tuple[list
 def _shared_zone(
     system: System, references: Iterable[str], hosts: list[Component], has_foreign: bool
 ) -> tuple[str, Component] | None:
-    """Return the only zone of the monitoring and the first watched component that runs only there, or None."""
+    """Return (zone label, component) if monitoring and a monitored component are confined to one zone, or None."""
     known_zones = {zone for component in system.components.values() for zone in zones(component)}
     places = {reference for reference in references if reference in known_zones}
     places.update(zone for component in hosts for zone in zones(component))
@@ -149,7 +149,7 @@ def _shared_zone(
 def _shared_domain(
     system: System, monitoring: Any, hosts: list[Component], analyses: Analyses
 ) -> tuple[str, Component] | None:
-    """Return a failure domain that holds all of the monitoring and a component that users need, and that component."""
+    """Return (domain label, component) if one failure domain holds monitoring and a component that users need."""
     from archlint.analysis.operations.tools import lost_with, needed_by_users
 
     if monitoring.out_of_band or not (monitoring.domains or monitoring.runs_on):
@@ -205,6 +205,7 @@ def _serves_only_monitoring(component: Component, hosts: list[Component]) -> boo
     """
     monitoring_needs = shared_graph().needed_by(hosts, with_timers=True)
     users = [component]
+    # Walk up through the dependants. The list grows during the loop.
     for user in users:
         if user.entered_by or user not in monitoring_needs or getattr(user, "consumes", None):
             return False
@@ -217,7 +218,7 @@ def _serves_only_monitoring(component: Component, hosts: list[Component]) -> boo
 
 
 def _is_monitoring_tool(component: Component, hosts: list[Component]) -> bool:
-    """Return whether the component has a monitoring technology, or other users make only optional calls to it."""
+    """Return whether the component runs monitoring software, or only gets optional calls from outside `hosts`."""
     if _runs_monitoring(component):
         return True
     users = [edge for edge in component.incoming if edge.source not in hosts]

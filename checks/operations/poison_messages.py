@@ -209,7 +209,7 @@ def _dead_letter_queues_of(topic: Topic) -> list[Topic]:
 
 
 def _single_delivery_finding(subject: Consume | Topic, topic: Topic, field: str) -> Finding:
-    """Return the finding for an SQS queue that sends a message to the dead letters after one delivery."""
+    """Return the finding for an SQS queue that dead-letters a message after its first delivery."""
     name = topic.name.rpartition("/")[2]
     return Finding(
         at=subject,
@@ -283,9 +283,9 @@ def _may_have_no_consumer(topic: Topic) -> bool:
     That is plausible if the system may publish to it, and does declare consumers for other topics.
     """
     broker_edges = topic.broker.incoming if len(topic.broker.topics) == 1 else ()
-    is_filled = any(edge.kind == "publish" for edge in topic.incoming)
-    is_filled |= any(edge.kind == "depends_on" and isinstance(edge.source, Service) for edge in broker_edges)
-    return is_filled and any(other.consumers for other in topic.system.topics.values())
+    may_have_publisher = any(edge.kind == "publish" for edge in topic.incoming)
+    may_have_publisher |= any(edge.kind == "depends_on" and isinstance(edge.source, Service) for edge in broker_edges)
+    return may_have_publisher and any(other.consumers for other in topic.system.topics.values())
 
 
 def _short_dead_letter_retention_findings(topic: Topic, queues: list[Topic]) -> Iterator[Finding]:
@@ -375,12 +375,12 @@ def _consumer_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding
 
 
 def _lets_others_pass(consume: Consume) -> bool:
-    """Return whether other messages pass a failed message while it waits for its next delivery."""
+    """Return whether later messages are processed while a failed message waits for redelivery."""
     return bool(consume.spec.retry_delay) and not (consume.topic and keeps_order(consume.topic, consume.consumer))
 
 
 def _broker_gives_up(consume: Consume, topic: Topic, analyses: Analyses) -> bool:
-    """Return whether the broker's own limit ends the retries, because the manifest doesn't lift it."""
+    """Return whether the broker's default delivery limit applies, because the manifest doesn't override it."""
     has_default_limit = behaves(topic, "drops-failed-messages") or bool(usual_deliveries(consume, analyses.measures))
     return has_default_limit and deliveries_of(consume) is None
 
@@ -392,6 +392,7 @@ def _fate_of_failed_message(topic: Topic) -> str:
 
 
 def _poison_message_finding(consume: Consume, analyses: Analyses, *, crashes: bool) -> Finding:
+    """Return the finding for a consumer that doesn't dead-letter poison messages. `crashes` means they crash it."""
     consumer = consume.consumer
     topic = consume.topic
     has_callers = bool(consumer.entered_by) or any(
@@ -554,6 +555,7 @@ def poison_message_blocks(consume: Consume, analyses: Analyses) -> Iterator[Find
 
 def _shorter_block_remedy(consume: Consume, deliveries: int, lease: float, allowed: float) -> Remedy:
     """Return the advice that makes all deliveries of a bad message fit into the `allowed` seconds."""
+    # First try lowering only the number of deliveries, but not below 3.
     for fewer in range(min(deliveries, dead_letter_queues.DELIVERIES), 2, -1):
         if not exceeds(time_of_deliveries(consume, fewer, lease), allowed):
             return (

@@ -72,7 +72,7 @@ SHORT_START = 30.0
 
 
 def _slow_balancer_probes(service: Service) -> list[Slow]:
-    """Return the probes that remove an instance from its balancer and wait less than some requests take."""
+    """Return the probes that remove an instance from its load balancer, and time out on slow requests."""
     probes = [
         probe
         for probe in removing_probes(service)
@@ -83,7 +83,7 @@ def _slow_balancer_probes(service: Service) -> list[Slow]:
 
 
 def _may_be_restarted(service: Service) -> bool:
-    """Return whether a probe can restart an instance, or remove it from its balancer for a slow answer."""
+    """Return whether a probe can restart an instance, or remove it from its load balancer for being slow."""
     return bool(restarting_probes(service) or _slow_balancer_probes(service))
 
 
@@ -213,7 +213,7 @@ def _slow_liveness_probe(service: Service, probe: Any, *, scheduled: bool) -> Sl
 
 
 def _probes_a_dependency(service: Service, slow: Slow) -> bool:
-    """Return whether the probe asks a dependency that all instances share. Another check reports that."""
+    """Return whether the probe tests a dependency that all instances share, which OPS023 reports."""
     return slow.probe.deep is True and any(edge.fails_requests for edge in service.outgoing)
 
 

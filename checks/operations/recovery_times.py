@@ -65,7 +65,7 @@ LOSS_PHRASES = {
 
 
 class Repair(NamedTuple):
-    """The `seconds` that a store without a failover is down after it has `lost` an instance or a domain."""
+    """The downtime of a datastore without failover. `lost` is what failed, such as "instance" or "zone"."""
 
     lost: str
     rto: float
@@ -184,6 +184,7 @@ def _repairs_without_failover(store: Component, restored: set[str], analyses: An
     if stated(store.spec, "failover") != NONE or not has_leader:
         return
     for kind, route, rto in promised_times(store):
+        # A single `rto` for all failures is checked against a zone outage.
         lost = "zone" if route == "rto" else kind
         failure = failures.of_instance(store) if lost == "instance" else failures.of_domain(Domain(lost, ""))
         if failure is None or lost in restored:
@@ -223,7 +224,7 @@ def _no_failover_finding(store: Component, repair: Repair) -> Finding:
 
 
 def _is_reported_elsewhere(recovery: Recovery) -> bool:
-    """Return whether one step alone is too slow and another check reports it: a restore after damage, or the TTL."""
+    """Return whether a restore after corruption (OPS013) or the DNS TTL (OPS051) exceeds the RTO by itself."""
     has_own_check = {"DNS": True, "restore": recovery.kind == "corruption" or recovery.route == "rto"}
     return any(
         has_own_check.get(step.name, False) and step.seconds is not None and exceeds(step.seconds, recovery.promised)
@@ -232,7 +233,7 @@ def _is_reported_elsewhere(recovery: Recovery) -> bool:
 
 
 def _advise_shorter_step(step: str, field: str, time_left: float, *, is_manual: bool) -> Remedy:
-    """Return the advice to shorten the longest step of a recovery to the seconds that the other steps leave."""
+    """Return the advice to shorten a recovery step to `time_left`, the RTO minus the other steps in seconds."""
     if time_left <= 0:
         return f"Speed up every recovery step, starting with the {STEP_NAMES[step]} step (`{field}`)"
     change = f"Speed up the {STEP_NAMES[step]}"
@@ -249,13 +250,13 @@ def _advise_shorter_step(step: str, field: str, time_left: float, *, is_manual: 
 def _late_recovery_finding(store: Component, recovery: Recovery) -> Finding:
     steps = [step for step in recovery.steps if step.seconds]
     longest = max(steps, key=lambda step: step.seconds or 0.0)
-    only_dns = not exceeds(recovery.without("DNS"), recovery.promised)
-    severity = WARNING if only_dns or stated(store.spec, "tier") == "best-effort" else ERROR
+    is_late_only_by_dns = not exceeds(recovery.without("DNS"), recovery.promised)
+    severity = WARNING if is_late_only_by_dns or stated(store.spec, "tier") == "best-effort" else ERROR
     total = show(recovery.total, "s")
     rto = show(recovery.promised, "s")
     steps_text = " + ".join(f"{STEP_NAMES[step.name]} {show(step.seconds or 0.0, 's')}" for step in steps)
-    is_switch = recovery.by == "failover" and not fails_over_within_region(store, recovery.kind)
-    manual = is_switch and stated(store.spec, "failover.automatic") is False
+    is_cross_region = recovery.by == "failover" and not fails_over_within_region(store, recovery.kind)
+    manual = is_cross_region and stated(store.spec, "failover.automatic") is False
     prefix = "at least " if "failover.time" in recovery.missing else ""
     loss_text = LOSS_PHRASES.get(recovery.kind, f"losing a {recovery.kind}")
     is_store_field = not longest.field.startswith(_SHARED_STEPS)

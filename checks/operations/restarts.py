@@ -92,7 +92,7 @@ def _host(component: Component) -> str | None:
 
 
 def _stays_down_finding(components: list[Component], analyses: Analyses) -> Finding:
-    """Return one finding for components of a host that nothing restarts, at the component that users miss first."""
+    """Return one finding for a host's components that aren't restarted, located at the most important one."""
 
     def is_needed(component: Component) -> bool:
         """Return whether an important flow, or a component that always restarts, needs the component."""
@@ -110,7 +110,7 @@ def _stays_down_finding(components: list[Component], analyses: Analyses) -> Find
     for other in others:
         if not other.has_imported("restart"):
             restarts += implied_edit("restart", "always", other)
-    here = "" if first.has_imported("restart") else ", and " + restarts + " in this manifest"
+    manifest_advice = "" if first.has_imported("restart") else ", and " + restarts + " in this manifest"
     return Finding(
         at=first,
         field="restart",
@@ -118,7 +118,7 @@ def _stays_down_finding(components: list[Component], analyses: Analyses) -> Find
         message=f"{subject} restart automatically, so {effect} down after a crash or reboot",
         summary=f"{short_subject} restart automatically",
         exposure=len(components) if others else None,
-        remedy="Set a restart policy (`restart: unless-stopped` in Compose" + here + ").",
+        remedy="Set a restart policy (`restart: unless-stopped` in Compose" + manifest_advice + ").",
         related=tuple(Related(other, "doesn't restart automatically", "restart") for other in others),
         cause="nothing starts it again",
     )

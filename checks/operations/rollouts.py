@@ -50,7 +50,7 @@ MAX_NAMED = 3
 
 @dataclass(frozen=True, slots=True)
 class _AffectedFlow:
-    """A flow that a change can stop, and the first component of the flow that takes the change."""
+    """A flow that a bad change can take down. `taker` is the flow's first component that receives the change."""
 
     flow: Flow
     taker: Component
@@ -256,7 +256,7 @@ def _has_single_instance(component: Component) -> bool:
 
 
 def _on_bad_input(spec: ChangeSpec, taker: Component) -> str | None:
-    """Return the `on_bad_input` of the change, or else that of the component which takes it."""
+    """Return the change's `on_bad_input`, falling back to that of `taker`, the component that receives it."""
     return spec.on_bad_input or getattr(taker.spec, "on_bad_input", None)
 
 

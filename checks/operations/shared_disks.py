@@ -106,6 +106,7 @@ def _crowded_store_findings(component: Component, analyses: Analyses) -> Iterato
     """Yield a finding for each datastore in the component's `disk.shared_with` whose disk it can fill."""
     for store, neighbour in crowded_by(component, analyses.measures):
         alerts = [outcome.value for outcome in map(alert_of, (component, store)) if isinstance(outcome, Known)]
+        # If it's unknown whether there is an alert, only report a neighbour with unlimited retention.
         if not any(alerts) and (alerts or neighbour.forever):
             finding = _shared_disk_finding(store, neighbour, may_have_alert=not alerts)
             yield replace(finding, at=component, concerns=(component, *finding.concerns))

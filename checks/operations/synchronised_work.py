@@ -148,6 +148,7 @@ def _longest_wait(herd: Herd, reached: Reached) -> float:
 
 
 def _herd_overload_finding(call: Call, herd: Herd, worst: Reached, deadline: float) -> Finding:
+    """Return the finding for a thundering herd. `worst` is its most overloaded target, and `deadline` is in seconds."""
     exceeds_maximum = exceeds(worst.rate, worst.most)
     target = worst.component
     served = worst.most if exceeds_maximum else worst.now

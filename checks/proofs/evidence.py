@@ -224,7 +224,7 @@ def evidence_stale(system: System, analyses: Analyses, options: Age) -> Iterator
 
 
 def _is_stale_proof(system: System, path: Path, day: datetime.date, analyses: Analyses, days: int) -> bool:
-    """Return whether the proof of a control is older than `days`, and matters enough to be reported here."""
+    """Return whether the safeguard at `path`, last tested on `day`, is overdue and important enough to report."""
     if (analyses.today - day).days <= days:
         return False
     if path[-1] in ("backup", "restore_test", "game_day"):
@@ -247,7 +247,7 @@ def _is_stale_proof(system: System, path: Path, day: datetime.date, analyses: An
 
 
 def _serves_a_flow(component: Component, analyses: Analyses) -> bool:
-    """Return whether work of a flow with an objective reaches the component, also as a message or a fallback."""
+    """Return whether a flow with an SLO reaches the component, including through messages or fallbacks."""
     waiting = [component]
     seen = {component}
     for current in waiting:

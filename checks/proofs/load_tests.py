@@ -268,7 +268,7 @@ def _keyed_components(system: System) -> Iterator[Element]:
 
 
 def _required_rates(system: System, analyses: Analyses) -> dict[Element, float]:
-    """Return the rate at which each important flow must meet its objective; without such flows, each service.
+    """Return the request rate that each important flow must handle, or without such rates, each service.
 
     Raises NotApplicable if there is none.
     """

@@ -253,7 +253,7 @@ def _unreconciled_stores(system: System) -> list[Datastore]:
 
 
 def _is_covered_by_names(store: Datastore, names: list[str]) -> bool:
-    """Return whether `names` has the store, or a component that may write to it."""
+    """Return whether `names` includes the datastore, or a component that may write to it."""
     # The data of a service is that of the stores which it writes.
     writers = (call.caller for call in store.incoming_calls if call.may_write)
     return any(component.name in names for component in (store, *writers))

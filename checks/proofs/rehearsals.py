@@ -130,9 +130,9 @@ def _target_label(call: Call | DependsOn) -> str:
 
 
 def _untried_controls(system: System, analyses: Analyses) -> Iterator[tuple[Call | DependsOn, str, str]]:
-    """Yield each breaker or fallback that an objective relies on and that no test or incident has exercised.
+    """Yield (call, field, label) for each untested circuit breaker or fallback that an SLO relies on.
 
-    Each comes as the call, the field of the control, and its name in words.
+    A real incident counts as a test.
     """
     edges: list[Call | DependsOn] = [
         *system.calls,
@@ -141,7 +141,7 @@ def _untried_controls(system: System, analyses: Analyses) -> Iterator[tuple[Call
     for call in edges:
         if isinstance(call.owner, Client) or not analyses.promises.concern(call.owner):
             continue
-        for field, words, scenario in CONTROLS:
+        for field, label, scenario in CONTROLS:
             control: Any = stated(call.spec, field)
             if control in (None, NONE) or (field == "fallback" and control.use in (None, NONE)):
                 continue
@@ -152,7 +152,7 @@ def _untried_controls(system: System, analyses: Analyses) -> Iterator[tuple[Call
             )
             proof = latest(of_control(control, field), *rehearsals)
             if proof.last is None:
-                yield call, field, words
+                yield call, field, label
 
 
 @check("PRF020", "no-chaos", severity=INFO, mentions=("verification",), harm=2, when=1)
@@ -218,7 +218,7 @@ def no_chaos(system: System, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _flow_surviving_zone_loss(system: System, analyses: Analyses) -> tuple[Flow, list[str]]:
-    """Return the first important flow that survives the loss of a zone, and these zones; none if they are unnamed.
+    """Return the first important flow that survives a zone outage, and the zones it can lose, if they're named.
 
     Raises NotApplicable if there is no such flow.
     """
@@ -240,7 +240,7 @@ def _first_zone_text(zones: list[str]) -> str:
 
 
 def _zone_loss_was_rehearsed(system: System) -> bool:
-    """Return whether a chaos test, an experiment or a game day has taken a zone away."""
+    """Return whether a chaos test, an experiment or a game day has simulated a zone or region outage."""
     for kind in ("chaos", "game_day"):
         exercise = stated(system.manifest.verification, kind)
         if exercise in (None, NONE):

@@ -29,7 +29,7 @@ _FIELDS_OF_ONE_BLOCK = (
 
 @dataclass(frozen=True, slots=True)
 class TranslatedBlock:
-    """The fields that the keys of a block state, the keys for which no field is known, and advice on those."""
+    """Another tool's block as manifest fields, with the keys that have no known field and advice on those."""
 
     meanings: tuple[FieldMeaning, ...]
     left_out: tuple[str, ...]

@@ -126,7 +126,7 @@ class FieldMeaning:
 
     @property
     def slot(self) -> SchemaNode:
-        """Return the place of the meant field in the language."""
+        """Return the schema node of the intended field."""
         slot = self.start.below(self.route)
         assert slot is not None
         return slot
@@ -377,7 +377,7 @@ def _with_description(meaning: FieldMeaning) -> FieldMeaning:
 
 
 def element(route: str) -> SchemaNode:
-    """Return the place of an item by the keys that lead to it, such as `services.calls`."""
+    """Return the schema node for an item of a collection, such as a call for `services.calls`."""
     slot = MANIFEST
     for key in route.split("."):
         field = slot.fields[key]

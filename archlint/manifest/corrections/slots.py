@@ -65,7 +65,7 @@ class SchemaNode:
 
     @cached_property
     def fields(self) -> Mapping[str, SchemaNode]:
-        """Return the node of each field below this node, by key."""
+        """Return the schema of each field of this mapping, by key."""
         if self.parent is None:
             return {
                 key: SchemaNode(load(key), self, key, kind.description, kind.required) for key, kind in SECTIONS.items()
@@ -79,12 +79,12 @@ class SchemaNode:
 
     @cached_property
     def list_item(self) -> SchemaNode | None:
-        """Return the node of an item if this node takes a list, else None."""
+        """Return the schema of an item if this is a list, or None."""
         return next((SchemaNode(arm.items, self, ANY_NAME) for arm in self.arms if get_origin(arm.type) is list), None)
 
     @cached_property
     def named_item(self) -> SchemaNode | None:
-        """Return the node of an item if this node takes a mapping of names, else None."""
+        """Return the schema of an item if this is a mapping of names, such as `services`, or None."""
         return next((SchemaNode(arm.items, self, ANY_NAME) for arm in self.arms if get_origin(arm.type) is dict), None)
 
     @cached_property
@@ -143,7 +143,7 @@ class SchemaNode:
         return self.parent is not None and can_read(self.plan, long_form(self.plan, value))
 
     def below(self, path: Path) -> SchemaNode | None:
-        """Return the node at a path below this node; None if the language has no such node."""
+        """Return the descendant at a relative path, or None if the schema has no such path."""
         if not path:
             return self
         step = path[0]

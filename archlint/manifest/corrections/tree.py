@@ -31,7 +31,7 @@ class CorrectedTree:
         return value_at(self.data, path)
 
     def connect(self, meant: Path, written: Path) -> None:
-        """Record which written path a corrected path comes from. Of several joined values, the first counts."""
+        """Link a corrected path to the path where it was written. If several values merge, the first is its source."""
         if self.at(meant) is ABSENT:
             self._written[meant] = written
         self._meant[written] = meant
@@ -57,7 +57,7 @@ class CorrectedTree:
         self._tree.put(path, value)
 
     def _expand_short_forms(self, path: Path) -> bool:
-        """Turn each single value above `path` into its mapping. Return False if one is lost, as `none` is."""
+        """Expand each scalar above `path` to a mapping. Return False if that discards a value, such as `none`."""
         is_kept = True
         for length in range(1, len(path)):
             outer = self.at(path[:length])

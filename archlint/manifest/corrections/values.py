@@ -41,7 +41,7 @@ class ValueGuess:
 
 
 def guess(slot: SchemaNode, value: object) -> ValueGuess | None:
-    """Return the valid value that `value` most likely means at this place; None if there is no guess."""
+    """Return the valid value that `value` most likely means for the schema node `slot`, or None."""
     if slot.accepts(value):
         return ValueGuess(value, is_certain=True)
     return next((candidate for candidate in _candidates(slot, value) if slot.accepts(candidate.value)), None)
@@ -64,6 +64,7 @@ def _candidates(slot: SchemaNode, value: object) -> Iterator[ValueGuess]:
 
 
 def _guesses_from_mapping(slot: SchemaNode, mapping: dict[str, object]) -> Iterator[ValueGuess]:
+    """Yield the mapping with each of its values corrected, or `[]` for `{}` where a list is expected."""
     if slot.list_item and not mapping:
         yield ValueGuess([])
     if mapping.keys() <= slot.fields.keys():
@@ -186,7 +187,7 @@ def _duration_units(slot: SchemaNode, number: float) -> tuple[str, str]:
 
 
 def _guess_text(slot: SchemaNode, value: object) -> Iterator[ValueGuess]:
-    """Yield the value as a text, a technology or a name, if the place takes text."""
+    """Yield the value as a string, a technology or a valid name, if the field accepts text."""
     if slot.note(Text) is None:
         return
     if not isinstance(value, str):
@@ -207,7 +208,7 @@ def _as_technology(text: str) -> str:
 
 
 def _guess_field(slot: SchemaNode, value: object) -> Iterator[ValueGuess]:
-    """Yield the value as a field of the place's mapping: `db: postgresql` is `db: {technology: postgresql}`."""
+    """Yield the value as one field of the expected mapping: `db: postgresql` is `db: {technology: postgresql}`."""
     if slot.model is None:
         return
     if {"min", "max"} <= slot.fields.keys() and (bounds := _BOUNDS.fullmatch(str(value))):

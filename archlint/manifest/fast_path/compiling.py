@@ -85,6 +85,7 @@ def plan_of(annotation: Any, metadata: tuple[Any, ...] = ()) -> Plan:
     """
     origin = get_origin(annotation)
     arguments = get_args(annotation)
+    # A named type alias keeps its definition in `__value__`.
     if hasattr(annotation, "__value__"):
         return plan_of(annotation.__value__, metadata)
     if origin is Annotated:
@@ -169,7 +170,7 @@ def _by_kind_plan(alternatives: tuple[Any, ...]) -> Plan:
 
 
 def _spellings(note: Any) -> Iterable[tuple[Any, Any]]:
-    """Return the pairs of another spelling and the word that it means, for a status code or a version."""
+    """Return (alternative spelling, canonical value) pairs for a status code or a version."""
     if isinstance(note, StatusCode | VersionNumber):
         return note.spellings.items()
     raise TypeError(f"no reader for a vocabulary with {note}")

@@ -126,7 +126,7 @@ class _Fields(dict[str, tuple[str, Reader]]):
 
 
 def _has_free_text(plan: Plan) -> bool:
-    """Return whether the value is any text, or a list of such texts. Names and nested models are not."""
+    """Return whether the plan accepts arbitrary text, or a list of it. Names and nested models don't count."""
     if plan[0] == "by kind":
         return any(_has_free_text(arm) for _, arm in plan[1])
     return _has_free_text(plan[1]) if plan[0] == "list" else plan == _FREE_TEXT
@@ -140,7 +140,7 @@ def _names_places(model: str, key: str) -> bool:
 
 
 def _read_without_secrets(read: Reader, stated: Any) -> Any:
-    """Read a value, and hide the credentials in its texts. No command can then print them; the file keeps them."""
+    """Read a value and redact its credentials, so that no command can print them."""
     from archlint.manifest.text.credentials import without_credentials
 
     value = read(stated)

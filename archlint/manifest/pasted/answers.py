@@ -110,7 +110,7 @@ class AnswerRecorder:
         return rejections
 
     def _commit(self, answers: Mapping[PastedLine, PastedAnswer], answered: Document) -> None:
-        """Make `answered` the current manifest. Raises RejectionError, and then changes nothing."""
+        """Make `answered` the current manifest, or raise RejectionError and change nothing."""
         _reject_invalid(answered)
         joined = self._join(answered) if self._join else None
         if joined and self._joined and answered.data != self.manifest.data:
@@ -151,7 +151,7 @@ def _added(path: Path, value: Any, manifest: Document, joined: Document) -> tupl
 
 
 def _excerpt(manifest: Document, path: Path) -> Document:
-    """Return the manifest without the components, topics and settings that the path doesn't lead through."""
+    """Return just enough of the manifest to validate `path`, without unrelated components, topics and settings."""
     sections = (manifest.data or {}).items()
     data = {key: value for key, value in sections if key == path[0] or SECTIONS[key].shape == "one"}
     return replace(manifest, data=_without_siblings(data, path, 0))
@@ -193,6 +193,7 @@ def problem_of(line: PastedLine, document: Document, rejection: RejectionError |
 
 
 def _path_of(line: PastedLine, data: dict[str, Any]) -> Path:
+    """Return the manifest path that an answer sets. Raises RejectionError if its route isn't allowed."""
     try:
         steps = parse_route(line.route)
         if any(step.any for step in steps):

@@ -81,6 +81,7 @@ def _is_own_line(part: PastedLine, document: Document) -> bool:
     if any(space in SPECIAL_SPACES for space in document.text[part.start - part.column : part.start][:2]):
         return False
     if document.data is None:
+        # The file doesn't parse, so try it only up to the end of this line.
         document = read(document.text[: part.end].encode(), document.name)
     if document.data is None:
         # After an earlier syntax error, only a clear answer counts.
@@ -135,13 +136,14 @@ def _is_own_key(part: PastedLine, path: Path, document: Document) -> bool:
 
 
 def _leads_to_field(part: PastedLine, document: Document) -> bool:
-    """Return whether the route leads into a declared component, or to a field that the language has."""
+    """Return whether the line's route points into a declared component, or to a valid manifest field."""
     try:
         names = tuple(step.name or "" for step in parse_route(part.route))
     except FieldPathError:
         return False
     if len(names) < 2 or names[0] not in SECTIONS:
         return False
+    # A field is at `services.web.replicas` in a section of named elements, and otherwise at `system.name`.
     depth = 3 if SECTIONS[names[0]].shape == "named" else 2
     if len(names) < depth:
         return False

@@ -255,7 +255,7 @@ class ManifestTreeBuilder:
         return self._check_key(text, is_plain, container, node)
 
     def _check_key(self, text: str, is_plain: bool, container: Any, node: int) -> _Key:
-        """Return the key to store the value under. Report duplicates and non-names; mark `x-` blocks for removal."""
+        """Return the key to store the value under. Report duplicate or non-string keys, and set `x-` blocks aside."""
         if text in container:
             path = self._next_value_path(container, text)
             self._duplicates.append((len(self.nodes.starts) - 1, node, text, path))
@@ -296,7 +296,7 @@ class ManifestTreeBuilder:
         return value
 
     def _read_tagged_scalar(self, event: Any, path: Path) -> Any:
-        """Return the value that a scalar's tag gives it. Report an unknown or unfit tag, and return the text."""
+        """Convert a scalar as its tag says. If the tag is unknown or doesn't fit, report it and return the text."""
         if not event.tag.startswith(CORE):
             self._report("MAN001", _NO_TAGS, path, self._last_tag_place(), "value")
             return event.value
@@ -351,13 +351,13 @@ class ManifestTreeBuilder:
     def _start_collection(self, event: Any, container: Any, key: _Key, node: int) -> _Frame:
         """Add a new mapping or list to its container, and return the new container, key and node."""
         nodes = self.nodes
-        entered = len(nodes.starts)
+        new_node = len(nodes.starts)
         nodes.starts.append(event.start_mark.index)
         nodes.ends.append(event.end_mark.index)
-        nodes.extents[entered] = OPEN
+        nodes.extents[new_node] = OPEN
         is_mapping = type(event) is MappingStartEvent
         if is_mapping:
-            nodes.mappings.add(entered)
+            nodes.mappings.add(new_node)
         if len(self._stack) >= MAX_DEPTH:
             self._stop_reading(f"nested more than {MAX_DEPTH} levels deep", self._next_value_path(container, key))
         if key is _AWAITING_KEY:
@@ -370,7 +370,7 @@ class ManifestTreeBuilder:
         else:
             container[key] = value
         self._stack.append((container, key, node))
-        return value, _AWAITING_KEY if is_mapping else None, entered
+        return value, _AWAITING_KEY if is_mapping else None, new_node
 
     def _collection_as_key(self, container: Any, node: int) -> _Key:
         """Report a mapping or list that is written as a key, and return a placeholder key."""
@@ -396,6 +396,7 @@ class ManifestTreeBuilder:
         anchor = self._open.pop(node, None)
         if anchor is not None:
             anchor.open = False
+            # Count the nodes written in the anchor, plus those that its aliases expand to.
             anchor.size = len(self.nodes.starts) - node + self._expanded - anchor.expanded
             anchor.last_extension = len(self.extensions)
 
@@ -421,7 +422,7 @@ class ManifestTreeBuilder:
     # -- aliases
 
     def _read_alias(self, event: Any, container: Any, key: _Key, node: int) -> _Key:
-        """Put a copy of the anchor's value where an alias is, or report the alias. Return the next current key."""
+        """Replace an alias with a copy of its anchor, or report it. Return the `key` with which `_build` continues."""
         alias = len(self.nodes.starts)
         self.nodes.starts.append(event.start_mark.index)
         self.nodes.ends.append(event.end_mark.index)
@@ -447,7 +448,7 @@ class ManifestTreeBuilder:
         return None if key is None else _AWAITING_KEY
 
     def _skip_node(self, container: Any, key: _Key, node: int) -> _Key:
-        """Leave the last node out of the tree, and return the next current key."""
+        """Leave the last node out of the tree, and return the `key` with which `_build` continues."""
         if key is None:
             self.nodes.skipped.add(len(self.nodes.starts) - 1)
             return None

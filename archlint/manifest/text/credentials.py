@@ -153,6 +153,7 @@ def _credential_spans(
     """Yield the start and end of each credential in the text. Spans may overlap."""
     if re.fullmatch(_SHORT_NAME, text) is not None:
         return
+    # Blank out contacts such as `#team-auth`, which only look like secrets. Positions stay the same.
     if "#" in text or "@" in text or "teams.microsoft" in text:
         text = re.sub(_CONTACT, lambda contact: " " * len(contact[0]), text)
     lowered = text.lower()
@@ -226,7 +227,7 @@ def _is_word_of_sentence(name: re.Match[str]) -> bool:
 
 
 def _has_no_value(name: re.Match[str], components: frozenset[str]) -> bool:
-    """Return whether the text after a name is not its value, although the name may be that of a secret."""
+    """Return whether a secret-like name has no value after it, as with `auth` in `{to: auth, timeout: 1s}`."""
     text = name.string
     if re.compile(_NEXT_ENTRY).match(text, name.end(1)) is not None or text.startswith(_EMPTY_MAPPINGS, name.end()):
         return True
@@ -254,6 +255,7 @@ def _closing_quote(text: str, position: int, escape: str, quote: str) -> int:
         backslashes_start = end
         while backslashes_start > position and text[backslashes_start - 1] == "\\":
             backslashes_start -= 1
+        # An odd number of backslashes escapes the quote.
         if (end - backslashes_start) % 2 == 0:
             return end
         position = end + 1

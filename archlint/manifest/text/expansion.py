@@ -17,7 +17,7 @@ class Anchor:
     node: int
     value: Any
     path: Path
-    raw: bool  # it stands in an x- block: nulls and x- keys are still in it
+    raw: bool  # it is in an x- block, so it still contains nulls and x- keys
     expanded: int  # nodes that aliases had brought in before it; from its end on, those inside it
     first_extension: int
     last_extension: int = 0

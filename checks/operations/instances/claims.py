@@ -123,7 +123,7 @@ def _is_pinned_to_same_node(component: Component) -> bool:
 
 
 def _shared_volume_finding(group: tuple[Component, ...], volume: str, remedy: Remedy) -> Finding:
-    """Return the finding for several components that mount a one-node volume and may run on different nodes."""
+    """Return the finding for components that share a ReadWriteOnce volume but may run on different nodes."""
     first, second, *rest = group
     names = (
         f"'{first.label}', '{second.label}' and {len(rest)} more" if rest else f"'{first.label}' and '{second.label}'"
@@ -160,24 +160,26 @@ def _shared_volume_remedy(group: tuple[Component, ...]) -> Remedy:
 
 
 def _replicas_volume_finding(component: Component, volume: str, analyses: Analyses) -> Finding | None:
-    """Return a finding if several replicas of the component can mount a one-node volume."""
+    """Return a finding if several replicas of the component need the same ReadWriteOnce volume."""
     max_replicas = greatest(component)
     if not isinstance(max_replicas, Known) or max_replicas.value <= 1:
         return None
-    is_apart = stated(component.spec, "scheduling.anti_affinity") == "required"
-    is_together = _is_pinned_to_same_node(component) and not is_apart
-    if is_apart:
+    needs_separate_nodes = stated(component.spec, "scheduling.anti_affinity") == "required"
+    shares_one_node = _is_pinned_to_same_node(component) and not needs_separate_nodes
+    if needs_separate_nodes:
         effect = "Anti-affinity forces them onto different nodes, so only one of them starts"
-    elif is_together:
+    elif shares_one_node:
         effect = "They all run on the same node, so losing that node takes them all down"
     else:
         effect = "Pods scheduled on any other node never start"
     name = component.label
     count = show(max_replicas.value, instances_field(component))
     remedy: Remedy = either(_SHARE_FILES, "Use a separate volume for each replica")
-    is_harmless = is_together and not analyses.promises.concern(component)
+    is_harmless = shares_one_node and not analyses.promises.concern(component)
     if _owns_its_files(component):
-        effect += "" if is_apart else ". Servers on one node open the same data files, which can corrupt them"
+        effect += (
+            "" if needs_separate_nodes else ". Servers on one node open the same data files, which can corrupt them"
+        )
         remedy = either(
             "Run a single instance, and set `deploy.strategy` to `recreate`, with no rolling update settings",
             "Use a separate volume for each replica, and configure replication",
@@ -189,14 +191,14 @@ def _replicas_volume_finding(component: Component, volume: str, analyses: Analys
         severity=INFO if is_harmless else WARNING,
         message=f"Up to {count} of '{name}' share {volume}, {ONE_NODE}. {effect}",
         summary=f"'{name}' replicas share a ReadWriteOnce volume",
-        mistake=not is_together or _owns_its_files(component),
+        mistake=not shares_one_node or _owns_its_files(component),
         remedy=remedy,
         key="replicas",
     )
 
 
 def _rolling_volume_finding(component: Component, volume: str) -> Finding | None:
-    """Return a finding if a deploy starts a new instance while the old one still has a one-node volume."""
+    """Return a finding if a deploy starts a new instance while the old one holds a ReadWriteOnce volume."""
     if isinstance(component, Job) or not overlaps(component) or not keeps_all_old(component):
         return None
     effects = []

@@ -80,6 +80,7 @@ def shared_data_directory(production: Production) -> Iterator[FileFinding]:
 
 
 def _several_servers_finding(first: DataDirectory, others: list[DataDirectory]) -> FileFinding:
+    """Return the finding for workloads that share a data directory, or without `others`, for replicas that do."""
     users = [first, *others]
     names = listed_names([user.workload.name for user in users])
     servers = names if others else f"{first.servers} replicas of {names}"

@@ -183,7 +183,7 @@ def _remedy(component: Component, setting: Setting, processes: int, limit_field:
     if fitting_size is None:
         return "Raise " + higher_limit + "."
     lower_setting = _lower_setting(component, setting, in_notation_of(setting, fitting_size))
-    if setting.key == "maxmemory":  # a lower one evicts keys
+    if setting.key == "maxmemory":  # lowering it evicts keys, so suggest that second
         return either("Raise " + higher_limit, lower_setting)
     return either(lower_setting, "Raise " + higher_limit)
 
@@ -205,7 +205,10 @@ def _lower_setting(component: Component, setting: Setting, value: str) -> Remedy
 
 
 def _with_lower_option(options: str, setting: Setting, value: str) -> str:
-    """Return a list of options with a lower value for the setting, and for a higher initial heap."""
+    """Return an option string such as `-Xms4g -Xmx4g` with the setting lowered to `value`.
+
+    An initial heap size (`-Xms`) above the new value is lowered too.
+    """
 
     def lower(option: re.Match[str]) -> str:
         prefix, old = option.groups()

@@ -105,7 +105,7 @@ def hung_run_stops_its_schedule(job: Job, analyses: Analyses) -> Iterator[Findin
 
 
 def _is_frequent(job: Job) -> bool:
-    """Return whether the job runs each week, then usually at least once an hour, and is not best-effort."""
+    """Return whether the job typically runs at least hourly, never pauses over a week, and isn't best-effort."""
     schedule = schedule_of(job)
     if schedule is None or job.spec.tier == "best-effort":
         return False

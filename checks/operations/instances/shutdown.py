@@ -92,7 +92,7 @@ def shutdown_outlasts_grace_period(service: Service, analyses: Analyses) -> Iter
 
 
 def _no_stop_delay_finding(service: Service) -> Finding:
-    """Return the finding for a service that gets the stop signal while its balancer still sends requests."""
+    """Return the finding for a service that gets SIGTERM while its load balancer still sends it requests."""
     return Finding(
         at=service,
         field="deploy.stop_delay",
@@ -133,15 +133,15 @@ def _grace_period_findings(service: Service, delay: float, shutdown: float) -> I
     """Yield a finding if the preStop wait and the shutdown, in seconds, do not fit in the grace period or barely do."""
     drain = need(service, "deploy.drain")
     grace = 0.0 if drain == NONE else drain
-    is_used_up = bool(delay) and not exceeds(grace, delay)
-    if not is_used_up and not exceeds(delay + shutdown, grace):
+    delay_fills_grace_period = bool(delay) and not exceeds(grace, delay)
+    if not delay_fills_grace_period and not exceeds(delay + shutdown, grace):
         if not shutdown and delay > TIGHT_SECONDS and not exceeds(grace - delay, TIGHT_SECONDS):
             yield _short_remaining_grace_finding(service, delay, grace)
         return
     name = service.label
     period = show(grace, "s")
     wait_text = f"waits {show(delay, 's')} in preStop"
-    if is_used_up:
+    if delay_fills_grace_period:
         message = (
             f"'{name}' {wait_text} before it receives SIGTERM, but its grace period is {period}. That leaves no time "
             "to finish in-flight requests and jobs"
@@ -151,18 +151,18 @@ def _grace_period_findings(service: Service, delay: float, shutdown: float) -> I
             f"'{name}' {f'{wait_text} and then ' if delay else ''}takes up to {show(shutdown, 's')} to shut down, "
             f"but is killed after its {period} grace period. Every deploy can interrupt in-flight work"
         )
-    enough = math.ceil(delay + (shutdown or SPARE_SECONDS))
+    advised_grace = math.ceil(delay + (shutdown or SPARE_SECONDS))
     yield Finding(
         at=service,
-        field="deploy.stop_delay" if is_used_up else "deploy.shutdown",
+        field="deploy.stop_delay" if delay_fills_grace_period else "deploy.shutdown",
         message=message,
         summary=f"'{name}' is killed before its shutdown finishes",
         mistake=True,
         exposure=(delay + shutdown) / grace if grace else None,
         evidence=(Evidence("time to stop", delay + shutdown, "s"), Evidence("grace period", grace, "s")),
         formula="time to stop = stop_delay + shutdown",
-        clears=() if not shutdown else (Clear("deploy.drain", enough, f"{enough}s", WARNING),),
-        remedy="Set `deploy.drain` to " + edit("deploy.drain", f"{enough}s") + " or more.",
+        clears=() if not shutdown else (Clear("deploy.drain", advised_grace, f"{advised_grace}s", WARNING),),
+        remedy="Set `deploy.drain` to " + edit("deploy.drain", f"{advised_grace}s") + " or more.",
         related=(Related(service, f"is killed after {period}", "deploy.drain"),),
         cause="killed in its shutdown",
     )

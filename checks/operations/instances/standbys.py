@@ -104,7 +104,7 @@ def standby_missing_on_the_database(store: Datastore, analyses: Analyses) -> Ite
 
 
 def _is_managed_primary(store: Datastore) -> bool:
-    """Return whether the store is an RDS or Cloud SQL database, and no replica of another."""
+    """Return whether the datastore is an RDS or Cloud SQL database that isn't a replica."""
     return runs(store, *_MANAGED) and store.spec.replica_of is None
 
 

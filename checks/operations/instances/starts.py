@@ -238,7 +238,7 @@ def restart_changes_version(component: Service | Datastore | Cache | Broker, ana
 
 
 def _keeps_data(component: Service | Datastore | Cache | Broker) -> bool:
-    """Return whether the component is a store that keeps data on disk which no source can fill again."""
+    """Return whether the component keeps data on disk that can't be rebuilt from another source."""
     if isinstance(component, Service) or has_a_source(component) or component.spec.tier == "best-effort":
         return False
     persistent = stated(component.spec, "disk.persistent")
@@ -358,7 +358,7 @@ def _probe_kills_migration_finding(service: Service, analyses: Analyses) -> Find
 
 
 def _concurrent_migration_finding(service: Service, tag: str | None) -> Finding:
-    """Return the finding for instances that each migrate the database at their start. `tag` is a moving image tag."""
+    """Return the finding for instances that each run migrations at startup. `tag` is a mutable image tag."""
     name = service.label
     start_count = started_together(service)
     if tag:

@@ -187,8 +187,8 @@ def _versions_with_known_support(component: Versioned) -> Iterator[tuple[str, st
     technology = known_technology(component)
     if run is not None and technology is not None:
         engine = run.lineage[1] if len(run.lineage) > 1 else ""
-        service = None if engine else named_setting(component, "managed_by")
-        product = (str(service.value), run.slug) if service else (run.slug, engine)
+        managed_by = None if engine else named_setting(component, "managed_by")
+        product = (str(managed_by.value), run.slug) if managed_by else (run.slug, engine)
         if support := support_of(run.slug):
             yield "technology", run.slug, support
         elif support := support_of(*product, release_of(component) or ()):
@@ -200,17 +200,19 @@ def _versions_with_known_support(component: Versioned) -> Iterator[tuple[str, st
 
 def _upgrade_target(component: Versioned, field: str, support: Support, today: datetime.date) -> Remedy:
     """Return a phrase that names the version to upgrade to: if possible, the first with a year of support left."""
-    ends = later_versions(support)
-    lasting = [version for version, end in ends.items() if end >= today + WORTH_AN_UPGRADE]
-    supported = [version for version, end in ends.items() if end >= today + ENDS_SOON]
+    support_ends = later_versions(support)
+    long_supported = [version for version, end in support_ends.items() if end >= today + WORTH_AN_UPGRADE]
+    supported = [version for version, end in support_ends.items() if end >= today + ENDS_SOON]
     if supported:
-        version = lasting[0] if lasting else max(supported, key=ends.__getitem__)
+        version = long_supported[0] if long_supported else max(supported, key=support_ends.__getitem__)
         product = str(component.spec.technology).partition("@")[0]
         upgrade = implied_edit(field, f"{product}@{version}" if field == "technology" else version)
-        return f"`{version}` (supported until {ends[version]}) or later" + upgrade
+        return f"`{version}` (supported until {support_ends[version]}) or later" + upgrade
     # The newest versions often have no end date yet, and so no row in the table.
-    last = next(reversed(ends), ".".join(map(str, support.release)))
-    return manual_step(f"the latest release (newer than `{last}`)", changes=field) if last else "a supported runtime"
+    newest = next(reversed(support_ends), ".".join(map(str, support.release)))
+    return (
+        manual_step(f"the latest release (newer than `{newest}`)", changes=field) if newest else "a supported runtime"
+    )
 
 
 def _has_others_of_its_kind(component: Versioned) -> bool:
