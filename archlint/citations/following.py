@@ -86,7 +86,7 @@ class Follower:
         return (file for file in map(self._new, paths) if not file.problem)
 
     def _moved(self, span: CodeSpan, file: CodeFile) -> FollowedSpan | None:
-        """Find where the span or its enclosing definition has moved, in this file or another. Return None if nowhere."""
+        """Return where the span or its enclosing definition has moved, in this file or another, or None."""
         definition = _head_of_definition(span)
         parent = _parents(span.file, span.lines.start)[:1]
         # As a cheap filter, only search other files that contain the code's longest word.

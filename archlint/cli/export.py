@@ -85,7 +85,7 @@ def command(
 
 
 def _accepted_risks(request: Request, system: str, output: str | None) -> tuple[list[AcceptedRisk], list[str]]:
-    """Check the system among the others. Return the risks that it accepts, and notes on those that may be missing."""
+    """Run the checks, and return the system's accepted risks and notes on any that may be missing."""
     from archlint.engine.session import run
 
     request = replace(request, lists_accepted=True)
@@ -143,7 +143,7 @@ def _reject_other_file(path: str, system: str) -> None:
 
 
 def _notes(system: System, catalogue: Catalogue, of_plugins: Container[str], output: str | None) -> Iterator[str]:
-    """Yield what the teams that read the export will miss."""
+    """Yield notes on what other teams won't get from this export."""
     from archlint.engine.teams.exporting import settings_left_out
 
     if keys := settings_left_out(system.document, catalogue, of_plugins):

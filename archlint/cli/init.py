@@ -110,7 +110,7 @@ def _live_manifest_text(folder: str, sources: tuple[str, ...], name: str | None,
 
 
 def _from_value(folder: str, sources: tuple[str, ...]) -> str | dict[str, object]:
-    """Return the value of the manifest's `from` that the command line's sources and options mean."""
+    """Return the manifest's `from` value that is equivalent to the command line's sources and options."""
     from archlint.files.boundary import root_of, why_outside
 
     options = click.get_current_context().params

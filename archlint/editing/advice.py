@@ -25,7 +25,7 @@ from archlint.manifest.text.writing import as_json, flow
 from archlint.records import dataclass
 
 _NOT_IN_THE_TREE = re.compile(r"#|\bx-")
-"""What starts a comment or a block of a plugin. A value that is written again has neither."""
+"""Matches the start of a comment or an `x-` block, which rewriting a value would lose."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,7 +98,7 @@ class _QuickFixWriter:
         return path
 
     def _exchange(self, old: Path, field: Mapping[str | int, object]) -> Edit:
-        """Return the change that writes a field in place of the key and the value at a path."""
+        """Return the edit that replaces the entry at `old`, both key and value, with `field`."""
         spans = self._document.spans
         node = spans.node(old)
         assert node is not None

@@ -22,7 +22,7 @@ DATES = ("proven", "failed")
 
 
 def recorded(document: Document, results: Iterable[ExperimentResult]) -> tuple[str, list[ExperimentResult]]:
-    """Return the text with the results' dates, and the results that couldn't be written, as into a short form.
+    """Return the manifest's text with the results' dates, and the results that have nowhere to be written.
 
     Raises UsageError if the manifest would be invalid.
     """
@@ -35,6 +35,7 @@ def recorded(document: Document, results: Iterable[ExperimentResult]) -> tuple[s
         if isinstance(existing_date, str) and existing_date > result.date.isoformat():
             continue  # an old journal must not overwrite a newer date
         if result.rate is not None:
+            # Round up to three decimals, ignoring floating-point noise.
             rounded_up = math.ceil(result.rate * 1000 - 1e-6) / 1000
             values["peak"] = f"{rounded_up:.3f}".rstrip("0").rstrip(".") + "/s"
             if control is not None and value_at(document.data, (*control, "duration")) is not ABSENT:

@@ -75,7 +75,7 @@ def _accepted_code(audited: AuditedCitation, locator: Locator) -> CodeSpan | Non
 
 
 def _leads_to(citation: CodeCitation, span: CodeSpan, value: CitedValue, locator: Locator) -> bool:
-    """Return whether the citation finds the span without any history."""
+    """Return whether the citation resolves to the span without consulting the git history."""
     found = cited_span(locator.file_of(value), citation)
     return found is not None and found.file.path == span.file.path and found.lines.start == span.lines.start
 

@@ -58,7 +58,7 @@ class Removal:
 
 
 class Fixer:
-    """Applies fixes to the own manifests of a request, and collects what the user must be told about them."""
+    """Applies fixes to the user's own manifests, and collects the notes to show about them."""
 
     def __init__(self, request: Request, registry: Registry) -> None:
         self.request, manifests = read_with_others(request)

@@ -160,17 +160,17 @@ def _with_short_forms(root: Schema) -> Schema:
             field = definitions[name]["properties"][key]
             field["enum"] = [*field["enum"], *words]
 
-    shorter = {name: _with_short_form(name, definitions) for name, model in all_models().items() if model.SHORT}
+    with_short_form = {name: _with_short_form(name, definitions) for name, model in all_models().items() if model.SHORT}
 
     def allow_short_forms(schema: Schema) -> Schema:
         if any(_is_single_value(arm, definitions) for arm in schema.get("anyOf", ())):
             return schema  # the value alone has a meaning of its own, as in `partition_key: user_id`
-        if schema.get("$ref", "").removeprefix(_DEFINITIONS) in shorter:
+        if schema.get("$ref", "").removeprefix(_DEFINITIONS) in with_short_form:
             return {**schema, "$ref": schema["$ref"] + OR_SHORT}
         return each_subschema(schema, allow_short_forms)
 
     root = each_subschema(root, allow_short_forms)
-    definitions = root.pop("$defs") | {name + OR_SHORT: schema for name, schema in shorter.items()}
+    definitions = root.pop("$defs") | {name + OR_SHORT: schema for name, schema in with_short_form.items()}
     return {**root, "$defs": dict(sorted(_reachable_definitions(root, definitions).items()))}
 
 

@@ -44,7 +44,7 @@ class Arm:
 
     @property
     def names_components(self) -> bool:
-        """Return whether this is a mapping from names that a team chooses to models, not to plain values."""
+        """Return whether this type maps user-chosen names to models, as `services` does."""
         return get_origin(self.type) is dict and any(arm.model for arm in arms(self.items))
 
 
@@ -68,7 +68,7 @@ def fields(model: type[BaseModel]) -> dict[str, FieldInfo]:
 
 
 def step(arm: Arm, part: str | int) -> tuple[Arm, ...]:
-    """Return the alternatives that are allowed under one key or index; empty if nothing is."""
+    """Return the types that the type `arm` allows under a key or index, or () if it allows none."""
     if arm.model:
         info = fields(arm.model).get(str(part))
         return arms(info.annotation, tuple(info.metadata)) if info else ()

@@ -22,7 +22,7 @@ def only_spelling(word: str, known: Iterable[str]) -> str | None:
     known = list(known)
     word_letters = letters(word)
     close = [other for other in known if letters(other) == word_letters]
-    # Most words are far off, and this is quick to tell. Two typos add at most two letters, and drop at most two.
+    # A fast filter: two typos add at most two distinct letters, and drop at most two.
     near = [other for other in known if len(_alphabet(word) ^ _alphabet(other)) <= 4]
     for typos in (1, 2):
         close = close or [other for other in near if _is_typo(word_letters, letters(other), typos)]
@@ -45,7 +45,7 @@ def is_plural_pair(word: str, other: str) -> bool:
 
 @lru_cache(maxsize=4096)
 def letters(word: str) -> str:
-    """Return the word in small letters and without separators."""
+    """Return the word in lower case, without separators."""
     return re.sub(r"[-_. ]", "", word.lower())
 
 
@@ -55,10 +55,7 @@ def _alphabet(word: str) -> frozenset[str]:
 
 
 def _are_numbered_siblings(word: str, other: str) -> bool:
-    """Return whether the names are two things of one kind, not a typo: `db1` and `db2`, `web-a` and `web-b`.
-
-    So are `p95` and `p99`.
-    """
+    """Return whether two names differ deliberately, like `db1` and `db2`, `web-a` and `web-b`, or `p95` and `p99`."""
     if letters(word) == letters(other):
         return False
     is_lettered = all(re.search(r"[-_./0-9][a-z]$", name) for name in (word, other)) and word[-1] != other[-1]

@@ -191,7 +191,7 @@ def _parse_range(low: str, high: str, text: str, dimension: Dimension, worst: Wo
 
 
 def _unit_of_first(number: str, unit: str, last: Unit, text: str, dimension: Dimension) -> str:
-    """Return the unit of a range's first end, where it is not spelled like the unit of the last end."""
+    """Return the full unit of a range's lower bound, such as `/s` in `800..1500/s`. `last` is the upper bound's."""
     if unit == "":
         if last.scale and float(number):
             raise UnitError(

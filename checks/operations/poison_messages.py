@@ -555,7 +555,7 @@ def poison_message_blocks(consume: Consume, analyses: Analyses) -> Iterator[Find
 
 def _shorter_block_remedy(consume: Consume, deliveries: int, lease: float, allowed: float) -> Remedy:
     """Return the advice that makes all deliveries of a bad message fit into the `allowed` seconds."""
-    # First try lowering only the number of deliveries, but not below 3.
+    # Prefer lowering only the number of deliveries, but not below 3.
     for fewer in range(min(deliveries, dead_letter_queues.DELIVERIES), 2, -1):
         if not exceeds(time_of_deliveries(consume, fewer, lease), allowed):
             return (

@@ -70,7 +70,7 @@ class Nodes:
 
 
 class ChildEntry(NamedTuple):
-    """A child of a collection: its key (None for an item of a list), its value, and the alias of a `<<`."""
+    """The node numbers of a child's key (None in a list), its value, and the `<<` alias that supplies it, if any."""
 
     key: int | None
     value: int
@@ -307,12 +307,13 @@ class SpanIndex:
                 break
             path = (*path, step)
             current = entry.value
+            # Stop if the node is this entry's key, or the start of this list item.
             if node < current or (entry.key is None and self.nodes.starts[current] == self.nodes.starts[node]):
                 break
         return path
 
     def _child_containing(self, node: int, collection: int) -> tuple[str | int, ChildEntry | None]:
-        """Return the key or index and the entry of the collection's child that contains the node, else no entry."""
+        """Return (key or index, entry) for the child that contains the node. The entry is None if no child does."""
         children = self._entries_of(collection)
         order = self._orders.get(collection)
         if order is None:
