@@ -96,5 +96,6 @@ def _changed_with_value(locator: Locator, value: CitedValue) -> bool:
 
 
 def _declared_in(version: ManifestVersion, value: CitedValue) -> list[object]:
+    """Return the values that the citation's route names in one version of the manifest."""
     data = merge_defaults(read(version.content, version.path).data or {})
     return [value_at(data, path) for path in values_named(value.route, value.holder, data)]

@@ -111,6 +111,7 @@ class CodeChange:
                 yield span
 
     def _changes_code_of(self, file: CodeFile) -> bool:
+        """Return whether the change edits the file's code. If the file can't be read, any edit counts."""
         if file not in self._edited:
             return False
         return bool(file.problem) or file.path in self._filtered or _code_of(file) != _code_of(self.after(file.path))
@@ -157,13 +158,13 @@ class CodeChange:
 
     @cached_property
     def _edited(self) -> list[CodeFile]:
-        """Return the older version of each file that the change edits or deletes."""
+        """Return the base version of each file that the change edits or deletes."""
         files = map(self.before, self.changed)
         return [file for file in files if file.problem not in (Unreadable.MISSING, Unreadable.OUTSIDE)]
 
     @cached_property
     def _filtered(self) -> set[str]:
-        """Return the changed files whose older text only a git filter could give."""
+        """Return the changed files whose base version can't be read without running a git filter."""
         return {path_from_root(path, self.root) for path in self._revision.filtered} if self._revision else set()
 
     def new_work(self, head: Locator, manifests: Sequence[str], exclude: Sequence[Rules]) -> list[WorkInCode]:

@@ -96,6 +96,7 @@ class Locator:
 
     def lacks_number(self, value: CitedValue, span: CodeSpan) -> bool:
         """Return whether a plain `read` origin declares numbers, and its code has none of them."""
+        # In a plain origin, the citation comes straight after `read` or `read from`.
         is_plain_read = value.is_read and not value.has_remark and value.start <= len("read from ")
         if not is_plain_read or has_schedule(span):
             return False
@@ -131,6 +132,7 @@ class Locator:
         return Follower(old, timeline.files, lambda: self._destinations(commit))
 
     def _destinations(self, commit: str) -> list[str]:
+        """Return the files that cited code may have moved to since the commit."""
         return [path for path in self._timeline.changed_since(commit) if path in self.served]
 
     @cached_property

@@ -134,6 +134,7 @@ def _matches(rows: Sequence[_WorkPattern], lines: Sequence[str]) -> Iterator[tup
 
 
 def _rows_for(file: CodeFile) -> list[_WorkPattern]:
+    """Return the patterns for the file's language, without those whose `file_words` it doesn't contain."""
     lowered = file.text.lower()
     return [row for row in _rows_of(file.language) if any(word in lowered for word in row.file_words)]
 
@@ -217,8 +218,8 @@ def _is_named_as_job(file: CodeFile) -> bool:
     words = words_of_name(name.rpartition(".")[0], digits="drop")
     if not file.language.is_source or not words or name.startswith("__") or not any(file.signatures):
         return False
-    is_filed = any(folder.lower() in word_set("folder of jobs") for folder in folders[-1:])
-    return is_filed or words[-1] in word_set("file of a job")
+    is_in_job_folder = any(folder.lower() in word_set("folder of jobs") for folder in folders[-1:])
+    return is_in_job_folder or words[-1] in word_set("file of a job")
 
 
 def _is_moved(file: CodeFile, changes: Sequence[tuple[CodeFile, CodeFile]]) -> bool:

@@ -46,5 +46,5 @@ def _traces(error: BaseException) -> Iterator[str]:
 
 def _safe_message(error: BaseException) -> str:
     """Return ": message" without its quoted parts if Python itself worded the error; else an empty text."""
-    is_constant = type(error).__module__ == "builtins" and isinstance(error, _WORDED_BY_PYTHON)
-    return f": {_QUOTED.sub('...', str(error))}" if is_constant and str(error) else ""
+    is_worded_by_python = type(error).__module__ == "builtins" and isinstance(error, _WORDED_BY_PYTHON)
+    return f": {_QUOTED.sub('...', str(error))}" if is_worded_by_python and str(error) else ""

@@ -234,9 +234,11 @@ def _encoding(stream: TextIO) -> str:
 
 def _columns(stream: TextIO) -> int:
     """Return the terminal's width, or that in the variable COLUMNS, but at least 40. Return 0 in a pipe."""
-    stated = os.environ.get("COLUMNS", "")
+    from_environment = os.environ.get("COLUMNS", "")
     try:
-        columns = int(stated) if stated.isdecimal() else os.get_terminal_size(stream.fileno()).columns
+        columns = (
+            int(from_environment) if from_environment.isdecimal() else os.get_terminal_size(stream.fileno()).columns
+        )
     except (OSError, ValueError):
         return 0
     return columns and max(_MIN_COLUMNS, columns)

@@ -228,7 +228,7 @@ def print_source_errors(report: Report) -> None:
 
 
 def print_gaps(report: Report) -> None:
-    """Print what an answer leaves out because it was not read. Raises UsageError if a whole system was not."""
+    """Print the files that the analysis couldn't read. Raises UsageError if a whole system is missing."""
     print_source_errors(report)
     if report.inventory is not None and (report.gaps or report.inventory.of("unread")):
         from archlint.report.inventory import what_was_not_read

@@ -224,7 +224,7 @@ def _field_page(topic: str, registry: Registry, exact: bool = False) -> Explanat
 
 
 def _synonym_page(topic: str, registry: Registry) -> Explanation | None:
-    """Return the page for a common term that the manifest language says with another field, or None."""
+    """Return the page for a common term that has another name in manifests, or None."""
     from archlint.report.pages.synonym_page import explanation_of_synonym
 
     return explanation_of_synonym(topic, registry.checks)

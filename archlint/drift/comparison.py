@@ -111,8 +111,8 @@ class _Comparison:
         for (source, target), path in drafted_edges.items():
             if (source, target) not in declared_edges and (target, source) not in declared_edges:
                 message = f"'{source}' depends on '{target}' in the source files but not in the manifest"
-                at = self._manifest.components[source].path
-                yield self._drift("only-in-source", at, source, message, self._finished.origin(path))
+                component_path = self._manifest.components[source].path
+                yield self._drift("only-in-source", component_path, source, message, self._finished.origin(path))
         if not drafted_edges:
             return
         for (source, target), path in declared_edges.items():

@@ -112,10 +112,10 @@ def live_manifest_drift(joined: Document, finished: FinishedDraft) -> Iterator[D
     assert joined.layers is not None
     for copy in joined.layers.copies:
         if not copy.is_same:
-            stated = without_credentials(copy.stated)
+            declared = without_credentials(copy.stated)
             route = format_route(copy.path, joined.data)
-            message = f"`{route}` is {stated} in the manifest but {copy.drafted} in the source files"
-            yield _drift("differs", joined, copy.path, message, finished, copy.by, (stated, copy.drafted))
+            message = f"`{route}` is {declared} in the manifest but {copy.drafted} in the source files"
+            yield _drift("differs", joined, copy.path, message, finished, copy.by, (declared, copy.drafted))
     for orphan in joined.layers.orphans:
         message = f"'{orphan.name}' is in the manifest but not in the source files"
         yield _drift("only-in-manifest", joined, orphan.path, message, finished, ())

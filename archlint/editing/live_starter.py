@@ -101,7 +101,7 @@ def _question_lines(system: System, imported: Imported, redraft: Redraft) -> Ite
 
 
 def _application_questions(system: System, proxy: Component | None, stores: Sequence[Component]) -> Iterator[str]:
-    """Yield the questions of a platform, whose applications other repositories deploy. `proxy` is its entry."""
+    """Yield the questions for a platform whose applications are deployed elsewhere. `proxy` is its entry point."""
     name = "my-app" if "app" in system.components else "app"
     if proxy is None:
         yield "# 1. No applications were found. Which ones run on this platform, and what load do they get?"
@@ -146,9 +146,10 @@ def _main_flow_lines(entries: Sequence[Component]) -> Iterator[str]:
     note = f"users also reach {listed_names(other_names, most=_MAX_NAMES)}" if other_names else ""
     yield "flows:"
     yield "  main:"
-    is_shown = any(drafted.entry is entry for drafted in system.flows.values())
+    is_entry_in_files = any(drafted.entry is entry for drafted in system.flows.values())
     yield _with_comment(
-        f"    entry: {scalar(entry.name)}", note if is_shown else "a guess, because no file shows the entry point"
+        f"    entry: {scalar(entry.name)}",
+        note if is_entry_in_files else "a guess, because no file shows the entry point",
     )
     yield _with_comment("    # peak: 100/s", "1. What is the request rate in the busiest minute of the month?")
     if system.datastores or system.brokers or system.externals:

@@ -200,7 +200,7 @@ class Project:
         return start, []
 
     def _undeclared_drafted_names(self, marked: Document) -> list[str]:
-        """Return the unused drafted names, if the cursor is at a component's name or after `deployed`."""
+        """Return the imported names that the manifest lacks, if the cursor is at a component's name or `deployed`."""
         declared = {symbol: path for symbol, path in definitions(marked) if symbol.kind == "component"}
         unused = {
             drafted.name: path

@@ -63,20 +63,20 @@ def questions_of(report: Report) -> tuple[Question, ...]:
 
     An evaluation that needs several fields is split between them, so a field that is enough by itself ranks higher.
     """
-    waiting: dict[str, _FieldDemand] = {}
+    demands: dict[str, _FieldDemand] = {}
     for group in report.not_evaluated:
         for name in group.needs:
             for component in group.components:
                 route = _route(component, name)
-                needs = waiting.setdefault(_route_with_wildcards(route), _FieldDemand(name))
+                needs = demands.setdefault(_route_with_wildcards(route), _FieldDemand(name))
                 needs.checks.add(group.code)
                 needs.components[component] = None
                 needs.routes[route] = None
                 needs.count += 1
                 needs.weight += 1 / len(group.needs)
     questions = []
-    for pattern in sorted(waiting, key=lambda pattern: (-waiting[pattern].weight, pattern)):
-        needs = waiting[pattern]
+    for pattern in sorted(demands, key=lambda pattern: (-demands[pattern].weight, pattern)):
+        needs = demands[pattern]
         route = next(iter(needs.routes)) if len(needs.routes) == 1 else pattern
         questions.append(Question(route, needs.name, tuple(sorted(needs.checks)), tuple(needs.components), needs.count))
     return tuple(questions)

@@ -45,6 +45,7 @@ def _new_keys(corrections: Collection[Correction]) -> _NewKeys:
 
 
 def _new_path(path: Path, new_keys: _NewKeys) -> Path:
+    """Return the path with each renamed key on it replaced by its new name."""
     return tuple(new_keys.get(path[: index + 1], step) for index, step in enumerate(path))
 
 

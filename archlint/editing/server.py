@@ -221,6 +221,7 @@ def _completion(ls: Server, params: types.CompletionParams) -> list[types.Comple
 def _code_actions(ls: Server, params: types.CodeActionParams) -> list[types.CodeAction]:
     """Return the automatic fixes for the selected lines, then the Fixes of the findings there."""
     file = _manifest_name(params.text_document.uri)
+    # LSP counts lines from 0, and archlint from 1.
     lines = range(params.range.start.line + 1, params.range.end.line + 2)
     try:
         return [*_corrections(ls, file, lines), *_advised_changes(ls, file, lines)] if file else []

@@ -31,18 +31,18 @@ def edited(manifest: Loaded, values: Mapping[Path, object]) -> EditedManifest:
     A path may end with the next index of a list.
     """
     document = manifest.document
-    places = Insertions(document, FinishedDraft({}))
+    insertions = Insertions(document, FinishedDraft({}))
     changed = {path: value for path, value in values.items() if value_at(document.data, path) != value}
     left_out = [
         path
         for path in changed
-        if not places.can_extend(_written_path(places, _longest_existing_prefix(document, path)))
+        if not insertions.can_extend(_written_path(insertions, _longest_existing_prefix(document, path)))
     ]
     changed = {path: value for path, value in changed.items() if path not in left_out}
     if not changed:
         return EditedManifest(manifest, left_out)
     added = {path: value for path, value in changed.items() if value_at(document.data, path) is ABSENT}
-    replaced = {_written_path(places, path): value for path, value in changed.items() if path not in added}
+    replaced = {_written_path(insertions, path): value for path, value in changed.items() if path not in added}
     texts = {path: _text_in_same_style(document, path, value) for path, value in replaced.items()}
     trees = _group_by_holder(document, added)
     blocks = {
@@ -104,9 +104,9 @@ def _fields_as_block(document: Document, path: Path, fields: Mapping[Any, Any]) 
     place = document.spans.key_place(path)
     step = indent_step(document)
     indent = " " * (place.column - 1) if place else step
-    lead = ("\r\n" if "\r\n" in document.text else "\n") + indent + step
+    line_prefix = ("\r\n" if "\r\n" in document.text else "\n") + indent + step
     lines = (line for name in fields for line in render(name, fields[name], (*path, name), FinishedDraft({}), step))
-    return "".join(lead + line for line in lines)
+    return "".join(line_prefix + line for line in lines)
 
 
 def _group_by_holder(document: Document, values: Mapping[Path, object]) -> dict[Path, dict[str | int, Any]]:

@@ -140,7 +140,7 @@ def _paths_named(route: str, holder: Path, data: dict[str, Any]) -> list[Path]:
 def _paths_found(
     find: Callable[[str, dict[str, Any]], list[Path]], route: str, holder: Path, data: dict[str, Any]
 ) -> list[Path]:
-    """Return the full paths that `find` resolves an `origins` route to, starting from the element at `holder`."""
+    """Return the full paths that `find` resolves an `origins` route to, relative to the element at `holder`."""
     paths = [(*holder, *path) for path in find(route, value_at(data, holder))]
     if paths or holder != _SYSTEM:
         return paths
@@ -153,6 +153,7 @@ def imported_origin(document: Document, path: Path) -> ValueOrigin | None:
 
     For a joined document, it is the place where the deployment files set the field.
     """
+    # The first two steps of a path are the section and the component, so a field has at least three.
     if document.layers is not None and len(path) > 2 and path in document.layers.places:
         return ValueOrigin(path, f"read {document.layers.places[path]}")
     place = document.spans.key_place(path) if len(path) > 2 else None

@@ -201,6 +201,7 @@ def _assign(tree: TreeCopy, applied: Applied, assignment: Assignment) -> None:
     removes = assignment.value is REMOVE
     paths = (_paths_to_remove if removes else _paths_to_set)(tree.data, assignment)
     applied.assumptions.append(_describe_assignment(tree.data, paths, assignment))
+    # Go backwards, so that removing a list item doesn't shift the paths that are still to come.
     for path in reversed(paths):
         if removes:
             tree.remove(path)

@@ -41,9 +41,9 @@ def scale_loads(tree: TreeCopy, factor: Decimal) -> None:
         except FieldPathError:
             continue
         for path in paths:
-            stated = value_at(tree.data, path)
-            if isinstance(stated, str) and _RATE.fullmatch(stated.strip()):
-                tree.put(path, _multiply_quantity(stated, factor))
+            declared = value_at(tree.data, path)
+            if isinstance(declared, str) and _RATE.fullmatch(declared.strip()):
+                tree.put(path, _multiply_quantity(declared, factor))
 
 
 def _multiply_quantity(text: str, factor: Decimal) -> str:

@@ -143,6 +143,7 @@ def _loss_of_names(analyses: Analyses, names: list[str], kind: str | None, *, sl
     domains = list[Any]()
     instances = dict[Any, int]()
     for text in names:
+        # `web:2` means two instances of web, unless the colon is part of a name.
         name, colon, count = (text, "", "") if text in by_name or kind else text.partition(":")
         element = by_name.get(name)
         if element is None:

@@ -91,8 +91,8 @@ def _write_runbook(folder: GeneratedFolder, texts: Mapping[str, str], is_part: b
 
     pages = {name: text for name, text in texts.items() if name.endswith(".md") and name != INDEX}
     # An index and alerts for some components must not replace those for all.
-    is_among_others = is_part and any(folder.named_in(name) - set(texts) for name in texts if name not in pages)
-    folder.write(pages if is_among_others else texts)
-    if is_among_others:
+    covers_other_pages = is_part and any(folder.named_in(name) - set(texts) for name in texts if name not in pages)
+    folder.write(pages if covers_other_pages else texts)
+    if covers_other_pages:
         show_notes(["the index and alerts also cover other pages, so they weren't updated; omit --of to update them"])
     to_stdout(f"wrote {len(pages)} page{'s' * (len(pages) != 1)} to {folder.path}; start with {folder.index}\n")

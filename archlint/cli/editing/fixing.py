@@ -73,7 +73,10 @@ def fixable_errors(request: Request) -> int:
 
 
 def _changes(request: Request, verb: str) -> tuple[list[tuple[Source, Source]], list[tuple[str, str]], list[Removal]]:
-    """Return each file that the fixes change, before and after, the lines to print by file, and the removals."""
+    """Compute all fixes without writing them.
+
+    Return the (before, after) pair of each changed file, the (file name, line) pairs to print, and the removals.
+    """
     if request.is_what_if:
         raise UsageError("--fix and --diff can't be used with --set or --scale-load")
     registry = load_registry(rules=request.rules, deferred=True)

@@ -71,14 +71,14 @@ class GeneratedFolder:
         """
         authors = {name: author_of(self._path(name), self.command, text) for name, text in texts.items()}
         user_files = [] if self.force else [name for name in keep if authors[name].is_user]
-        written = {self._path(name): name for name in texts if name not in user_files}
-        _reject_inputs(written, self._inputs)
+        names_by_path = {self._path(name): name for name in texts if name not in user_files}
+        _reject_inputs(names_by_path, self._inputs)
         old_index_files = self.named_in(INDEX)
         if not self.force:
-            _reject_user_files({path: authors[name] for path, name in written.items()})
+            _reject_user_files({path: authors[name] for path, name in names_by_path.items()})
             if INDEX in texts:
                 self._reject_other_manifests()
-        to_files({path: self._with_mark(name, texts[name]) for path, name in written.items()})
+        to_files({path: self._with_mark(name, texts[name]) for path, name in names_by_path.items()})
         if INDEX in texts:
             show_notes(self._remove_outdated(texts, old_index_files))
         return user_files

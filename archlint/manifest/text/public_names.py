@@ -63,6 +63,7 @@ class PublicNames:
         return self._is_mention(name) and all(literal.end() <= name.start() for literal in literals)
 
     def _is_quoted_mention(self, name: re.Match[str]) -> bool:
+        """Return whether the match is a declared name in single quotes followed by prose: `'auth': calls hang`."""
         is_quoted = name.string.startswith(("':", "',"), name.end(1))
         continues_as_prose = re.compile(_PROSE).match(name.string, name.end()) is not None
         return is_quoted and continues_as_prose and self._is_mention_in_prose(name)
@@ -101,6 +102,7 @@ def texts_in(data: object, is_secret_key: Callable[[str], bool]) -> Iterator[str
 def _entries(data: object) -> list[tuple[str, object]]:
     """Return each value of a tree with its key, which is "" for the root and for list items."""
     entries = [("", data)]
+    # The list grows during the loop, which visits the tree breadth first.
     for _, node in entries:
         if isinstance(node, list):
             entries += [("", item) for item in node]

@@ -42,7 +42,7 @@ def extendable(path: Path, value: Any) -> Any:
 
 
 def _long_form_below(plan: Plan, path: Path, value: Any) -> Any:
-    """Return the long form of a value that is at `path` below the value that `plan` reads."""
+    """Return the long form of a nested value. `plan` is that of an ancestor, and `path` leads down from there."""
     if not path:
         return long_form(plan, value)
     match plan:

@@ -64,12 +64,12 @@ class _Scanner:
 
     def _read_table_header(self) -> Path:
         """Read `[table]` or `[[table]]`, and return the table's path."""
-        width = 2 if self.text.startswith("[[", self.at) else 1
-        self.at += width
+        bracket_count = 2 if self.text.startswith("[[", self.at) else 1
+        self.at += bracket_count
         path = self._read_dotted_key(())
         self._skip(_SPACE)
-        self.at += width
-        if width == 1:
+        self.at += bracket_count
+        if bracket_count == 1:
             return path
         self._last_table_index[path] = self._last_table_index.get(path, -1) + 1
         return (*path, self._last_table_index[path])
@@ -85,9 +85,9 @@ class _Scanner:
         """Read `a."b c".d` and return its path. Parents that no table has named yet get their place here."""
         self._skip(_SPACE)
         while True:
-            token = self._take(_KEY)
-            path = (*self._current_table_of(path), _unquote_key(self.text[token[0] : token[1]]))
-            place = self._place(*token)
+            span = self._take(_KEY)
+            path = (*self._current_table_of(path), _unquote_key(self.text[span[0] : span[1]]))
+            place = self._place(*span)
             self.found.setdefault(path, EntryPlaces(place, place))
             dot = _DOT.match(self.text, self.at)
             if dot is None:
