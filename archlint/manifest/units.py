@@ -75,7 +75,7 @@ class UnitError(ValueError):
 
 
 class Ranged(float):
-    """A range such as `800..1500/s`. As a number it is its worst end for the field that sets it."""
+    """A range such as `800..1500/s`. As a number, it is whichever end is the worst case for its field."""
 
     low: float
     high: float
@@ -191,7 +191,7 @@ def _parse_range(low: str, high: str, text: str, dimension: Dimension, worst: Wo
 
 
 def _unit_of_first(number: str, unit: str, last: Unit, text: str, dimension: Dimension) -> str:
-    """Return the unit of a range's first end, where it is not spelled like the unit of the last end."""
+    """Return the full unit of a range's lower bound, such as `/s` in `800..1500/s`. `last` is the upper bound's."""
     if unit == "":
         if last.scale and float(number):
             raise UnitError(
