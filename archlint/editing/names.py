@@ -141,5 +141,6 @@ class _OccurrenceFinder:
             for group, name in ((2, head[2]), (3, f"{head[2]}/{head[3]}")):
                 if (symbol := Symbol(self._system, _SECTIONS[head[1]], name)) in self._defined:
                     yield Occurrence(symbol, self._document.name, start + head.start(group), start + head.end(group))
-        if link := item_of(route, EDGE_KEYS):
+        link = item_of(route, EDGE_KEYS)
+        if link is not None and link.name != "*":
             yield from self._names_in_reference("component", link.name, start + link.name_offset)

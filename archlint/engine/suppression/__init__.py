@@ -3,7 +3,7 @@
 Every ignore comment, waiver or baseline entry that matches a finding counts as used, and the report names
 the first. An ignore comment also suppresses the other locations with the same cause (`one_cause.py`).
 
-A system's `Site` is its project and production environment. `Reach` (`reach.py`) decides whether a
+A system's `Site` is its project and production environment. `SuppressionScope` (`reach.py`) decides whether a
 suppression applies there. A suppression that names no environment is shared, and the gate
 (`deciding/existing_suppressions.py`) limits it to what it covered in the base commit.
 
