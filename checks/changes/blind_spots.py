@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.fix import Alternative, Fix
+from archlint.fix import Fix, either
 from archlint.phrases import as_sentence, first_few
 from archlint.plugin import ERROR, WARNING, Iterator, check
 from archlint.production.blind_spots import LessStated, LostPart, how_to_paste
@@ -168,5 +168,4 @@ def _keep_or_measure(manifest: LessStated) -> Fix | str:
     restore = "Restore the old value and resolve the hidden finding"
     if not manifest.origins:
         return f"{restore}."
-    # Both alternatives share one sentence, because the text report drops a long second one.
-    return Fix((Alternative(restore), Alternative(f"if you measured the new value, {how_to_paste(manifest.origins)}.")))
+    return either(restore, f"If you measured the new value, {how_to_paste(manifest.origins)}")

@@ -125,6 +125,8 @@ def faults_of_wording(fixture: Fixture, finding: ReportedFinding) -> Iterator[st
     first, *others = finding.alternatives
     if not (remedy[:1].isupper() and remedy.endswith((".", "?"))):
         yield "is no sentence"
+    if others and not first.text.endswith("."):
+        yield "has two alternatives in one sentence"
     if len(others) > 1:
         yield "has more than one alternative"
     if any(". Or " in alternative.text for alternative in finding.alternatives) and not fixture.has_files:

@@ -49,6 +49,13 @@ def test_several_documents_of_one_system_have_the_counts_of_a_list_made_by_hand(
     assert [len(service.get("consumes", [])) for _, service in sorted(data["services"].items())] == [1, 0, 0]
 
 
+def test_an_empty_consumer_group_is_left_unset(tmp_path: Path) -> None:
+    operations = receive(bindings={"kafka": {"groupId": {"const": ""}}})
+    document = {"asyncapi": "3.0.0", "info": {"title": "App"}, "servers": KAFKA, "channels": CHANNEL}
+    (service,) = drafted("asyncapi", document | {"operations": operations}, tmp_path)["services"].values()
+    assert [list(consume) for consume in service["consumes"]] == [["from"]]
+
+
 def test_a_subscription_of_version_2_is_what_the_application_sends(tmp_path: Path) -> None:
     channels: dict[str, Any] = {"a": {"subscribe": {}}, "b": {"publish": {}}}
     document = {"asyncapi": "2.0.0", "info": {"title": "App"}, "channels": channels}
