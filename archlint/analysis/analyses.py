@@ -91,6 +91,7 @@ class Analyses:
 
     @cached_property
     def _analyses_by_related_system(self) -> dict[System, Analyses]:
+        """Map each system to the analyses of the group of systems that it is linked to by references."""
         from archlint.analysis.requests.related_systems import related_systems
 
         by_system = {}
@@ -98,6 +99,7 @@ class Analyses:
             analyses = self
             if len(systems) < len(self.systems):
                 analyses = Analyses(systems, self.knowledge, self.today, self.drafted)
+                # Locations and providers are shared, so what unrelated systems declare about them still applies.
                 analyses.geography = self.geography
                 analyses.availability = self.availability
             by_system.update(dict.fromkeys(systems.values(), analyses))
@@ -317,9 +319,10 @@ class Analyses:
         from archlint.analysis.load.rates.known_load import with_defaults
 
         load = with_defaults(self.load)
-        has_assumptions = load.shares or load.forwards or load.for_each_message
-        billed = self.under(load) if has_assumptions else self
-        return Costs(self.systems, self.knowledge, billed.load, billed.transfers)
+        # Where the manifest doesn't say how much is sent, the costs use an assumed load instead of none.
+        uses_default_rates = load.shares or load.forwards or load.for_each_message
+        analyses = self.under(load) if uses_default_rates else self
+        return Costs(self.systems, self.knowledge, analyses.load, analyses.transfers)
 
     @cached_property
     def tiers(self) -> Tiers:
@@ -369,5 +372,7 @@ def with_typical_round_trips(
     typical, geography = analyses._typical
     if not geography.spans_regions(system):
         return None
-    defaults = geography.defaults_around(system)
-    return (typical, defaults) if defaults or geography.adds_places else None
+    default_round_trips = geography.defaults_around(system)
+    if not default_round_trips and not geography.adds_places:
+        return None
+    return typical, default_round_trips

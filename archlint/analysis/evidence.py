@@ -70,16 +70,18 @@ class Evidence:
 
 
 def of_control(control: Any, by: str) -> Evidence:
-    """Return the evidence from the dates that a control declares itself; `by` is the route of the control.
+    """Return the `proven` and `failed` dates of a control, such as a `failover` or `backup` block.
 
-    `none` and short forms declare no dates.
+    `by` is the control's field path. `none` and short forms declare no dates.
     """
     if control is None or control == NONE:
         return Evidence()
     proven = getattr(control, "proven", None)
     # A fingerprint starts with its test's date. It no longer applies once somebody edits `proven` by hand.
-    date, _, fingerprint = (getattr(control, "fingerprint", None) or "").rpartition("-")
-    return Evidence(proven, getattr(control, "failed", None), by, fingerprint if date == str(proven) else "")
+    test_date, _, fingerprint = (getattr(control, "fingerprint", None) or "").rpartition("-")
+    if test_date != str(proven):
+        fingerprint = ""
+    return Evidence(proven, getattr(control, "failed", None), by, fingerprint)
 
 
 def of_rehearsals(system: System, scenario: str, target: Component | None) -> Iterator[Evidence]:
@@ -187,11 +189,18 @@ def verification_of(component: Component, kind: str) -> Any:
 
 
 def shown_at(system: System, path: Path) -> Evidence:
-    """Return the latest evidence for the control at a path; it is empty if no component or call has the control."""
+    """Return the latest test results for the control at a path such as `datastores.db.failover`.
+
+    They are empty unless the control is a direct field of a component or call.
+    """
     component = holder_of(system, path).component
-    holders = () if component is None else (component, *getattr(component, "calls", ()))
-    holder = next((candidate for candidate in holders if candidate.path == path[:-1]), None)
-    return Evidence() if holder is None else of_protection(holder, str(path[-1]))
+    if component is None:
+        return Evidence()
+    parent_path = path[:-1]
+    for holder in (component, *getattr(component, "calls", ())):
+        if holder.path == parent_path:
+            return of_protection(holder, field=str(path[-1]))
+    return Evidence()
 
 
 def latest(*found: Evidence) -> Evidence:
@@ -221,6 +230,7 @@ def _collect_dates(data: Any, path: Path, dates: list[tuple[Path, datetime.date]
 
 def holder_of(system: System, path: Path) -> Element:
     """Return an element for the path, which belongs to the component that contains the path if there is one."""
+    # A path inside a component starts with its section and name, such as ("services", "api").
     component = system.components.get(str(path[1])) if len(path) > 1 else None
     if component is not None and path[: len(component.path)] == component.path:
         return Item(component, component.name, path, None)

@@ -77,6 +77,7 @@ def unmet_cycles(
     for need in unmet(needs):
         for target in need.alternatives:
             step = (need.source, target)
+            # Keep one need for each pair of nodes, preferably one that may close a cycle.
             if step not in steps or (closes(need.why) and not closes(steps[step].why)):
                 steps[step] = need
     for source, target in sorted(steps, key=lambda step: (rank[step[0]], rank[step[1]])):

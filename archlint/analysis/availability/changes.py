@@ -40,7 +40,7 @@ class Change:
 
     @property
     def downtime(self) -> float:
-        """Return the expected seconds of downtime a year, weighted by the users affected, if each step is watched."""
+        """Return the expected seconds of downtime a year if a bad change reaches the smallest share of users."""
         return self.per_year * self.failure_rate * self.restore * self.share.least
 
     @property
@@ -80,9 +80,10 @@ def exposed_share(system: System, spec: ChangeSpec, entry: Component) -> Share:
     steps = [float(step) for step in spec.steps] if isinstance(spec.steps, list) else []
     if not steps:
         steps = [_share_of_one_step(system, spec, entry)]
-    # Without a bake time, the change reaches everyone. If it is merely unset, it may stop at the first step.
-    if spec.bake is None or isinstance(spec.bake, str):
-        return Share(steps[0] if spec.bake is None else 1.0, 1.0)
+    if spec.bake is None:
+        return Share(least=steps[0], most=1.0)  # it is unknown whether the rollout pauses after the first step
+    if isinstance(spec.bake, str):
+        return Share(least=1.0, most=1.0)  # with `bake: none`, it never pauses
     bake = float(spec.bake)
     detection = detection_time(system)
     if detection is None or detection <= bake:

@@ -134,7 +134,8 @@ class SinglePoint:
         """
         if isinstance(self.element, Instance):
             return "instance"
-        if self.element.kind in ("zone", "region") and self.cause != "rescuer":
+        takes_down_failover_target = self.cause == "rescuer"
+        if self.element.kind in ("zone", "region") and not takes_down_failover_target:
             return self.element.kind
         return "domain"
 
@@ -159,7 +160,8 @@ class SinglePoint:
         """Return whether the declared recovery is quick, or the loss costs little error budget and no data."""
         if self.failure is None or self.exposure is None:
             return False
-        return self.failure.shown or (self._costs_little and not self._loses_needed_records)
+        declares_quick_recovery = self.failure.shown
+        return declares_quick_recovery or (self._costs_little and not self._loses_needed_records)
 
     @property
     def matters_only_for_data(self) -> bool:
@@ -176,7 +178,13 @@ class SinglePoint:
         # A lax SLO does not excuse the only node of a store that many requests need.
         if self._is_of_store and any(hit.share >= FEW for hit in self.hits):
             return False
-        return all(self.spent_of(hit) < NEGLIGIBLE * (1 if hit.share < FEW else hit.share) for hit in self.hits)
+        for hit in self.hits:
+            # If many requests fail, the limit shrinks with their share, so the loss counts like a full outage.
+            budget_share_limit = NEGLIGIBLE if hit.share < FEW else NEGLIGIBLE * hit.share
+            is_negligible = self.spent_of(hit) < budget_share_limit
+            if not is_negligible:
+                return False
+        return True
 
     @property
     def _loses_needed_records(self) -> bool:
@@ -228,8 +236,11 @@ class SingleFailures:
         return component in self._used_components
 
     def needs_leader(self, component: Component) -> bool:
-        """Return whether a flow stops while the store has no leader, as replicas do not serve all requests."""
-        return component not in self.losses.read_groups or StoreLeader(component) in self._hits
+        """Return whether requests need the store's leader: it serves all of them, or losing it stops a flow."""
+        serves_reads_without_leader = component in self.losses.read_groups
+        if not serves_reads_without_leader:
+            return True
+        return StoreLeader(component) in self._hits
 
     def instance(self, component: Component) -> SinglePoint | Unknown | None:
         """Return what the loss of one instance stops; None if nothing, Unknown if a missing field decides."""
@@ -248,9 +259,10 @@ class SingleFailures:
     def with_exposed(
         self, exposed: Mapping[Dependency, Reliance], has_instance_loss: Callable[[Component], bool] | None = None
     ) -> SingleFailures:
-        """Return the analysis for a time at which these edges have lost their protections.
+        """Return this analysis for later in an outage, when the caches or buffers on the `exposed` edges have run out.
 
-        A lost instance may have recovered by then, so it only hides its zone's finding if `has_instance_loss` is true.
+        `has_instance_loss` tells for which components a lost instance still matters by then. By default it does for
+        all.
         """
         later = SingleFailures(self.systems, self.promises, self._knowledge)
         later.losses = self.losses.with_exposed(exposed)
@@ -303,10 +315,7 @@ class SingleFailures:
         return {flow: tuple(regions) for flow, regions in by_flow.items()}
 
     def has_domains(self, component: Component) -> bool:
-        """Return whether a domain other than a zone or region may stop the component or its failover target.
-
-        It is also true if the component is the one to change first for any domain.
-        """
+        """Return whether a domain's loss is reported at the component, or it is in a domain such as a host or rack."""
         kinds = (domain.kind for domain in self.losses.shares(component))
         return component in self._domain_points or any(kind not in ("zone", "region") for kind in kinds)
 
@@ -321,7 +330,7 @@ class SingleFailures:
             if not isinstance(redundancy, Known) or share is None or share.whole:
                 return False
             if redundancy.value.needs_promotion and not holds_too_many_voters(redundancy.value, share):
-                return False
+                return False  # it is down for lack of a failover, not of a quorum
         return True
 
     def _domain_points_in_scope(self, component: Component, scope: str) -> tuple[SinglePoint, ...] | Unknown:
@@ -349,21 +358,29 @@ class SingleFailures:
                 followed_together.append((entry, component))
                 continue
             flow = entry if isinstance(entry, Flow) else None
-            requirements = losses.requirements_of(flow) if flow and extent.restricted else losses.requirements
+            has_flow_specific_calls = extent.restricted
+            requirements = losses.requirements_of(flow) if flow and has_flow_specific_calls else losses.requirements
             self._add_hits(requirements, entry, reach(_entrances(component, flow), losses.graph), solution)
-        # Large workspaces are solved in batches. `Together(0)` is a virtual entry that needs the whole batch.
-        for members in _group_by_error_budget(followed_together, self.promises):
-            flows = [(component, entry if isinstance(entry, Flow) else None) for entry, component in members]
-            sources = [source for component, flow in flows for source in _entrances(component, flow)]
-            requirements = losses.followed_as_one([entry for entry, _ in members])
-            self._add_hits(requirements, Together(0), reach(sources, losses.graph), solution)
+        for batch in _group_by_error_budget(followed_together, self.promises):
+            self._add_hits_of_batch(batch, solution)
         return solution
+
+    def _add_hits_of_batch(self, batch: list[tuple[Entry, Component]], solution: _Solution) -> None:
+        """Record the failures that take down any entry of the batch. One search for all keeps large workspaces fast."""
+        sources: list[tuple[Component, Flow | None]] = []
+        for entry, component in batch:
+            flow = entry if isinstance(entry, Flow) else None
+            sources += _entrances(component, flow)
+        requirements = self.losses.followed_as_one([entry for entry, _ in batch])
+        whole_batch = Together(0)  # a virtual entry that needs all the others
+        self._add_hits(requirements, whole_batch, reach(sources, self.losses.graph), solution)
 
     def _add_hits(
         self, requirements: Requirements[Node], entry: Node, reach: Mapping[Component, Reached], solution: _Solution
     ) -> None:
         """Record in `solution` each component, instance or domain whose failure alone takes down the entry."""
         stopped_by_loss = self._stopped_by_loss(reach)
+        # The component at which requests enter is always critical.
         critical: dict[Node, None] = {
             component: None for component, reached in reach.items() if reached.entry is component
         }
@@ -375,39 +392,46 @@ class SingleFailures:
         for node in critical:
             hit = hits[node] if isinstance(node, Component) else _widest_hit(stopped_by_loss[node], hits)
             solution.hits.setdefault(node, []).append(hit)
-            if isinstance(node, Domain):
-                for system, stopped_in_system in self._stopped_by_system(node, stopped_by_loss[node], critical).items():
-                    loss = solution.domains.setdefault((node, system), _DomainLoss([], set()))
-                    loss.hits.append(
-                        hit if stopped_in_system is stopped_by_loss[node] else _widest_hit(stopped_in_system, hits)
-                    )
-                    loss.elsewhere.update(stopped for stopped in stopped_in_system if stopped.system is not system)
+            if not isinstance(node, Domain):
+                continue
+            # A domain is reported once for each system in which it stops something.
+            all_stopped = stopped_by_loss[node]
+            for system, stopped_in_system in self._stopped_by_system(node, all_stopped, critical).items():
+                loss = solution.domains.setdefault((node, system), _DomainLoss(hits=[], elsewhere=set()))
+                loss.hits.append(hit if stopped_in_system is all_stopped else _widest_hit(stopped_in_system, hits))
+                loss.elsewhere.update(stopped for stopped in stopped_in_system if stopped.system is not system)
         solution.used.update(dict.fromkeys(reach))
 
     def _stopped_by_loss(self, components: Iterable[Component]) -> dict[Node, list[Component]]:
         """Map each possible failure to the given components that it takes down, in manifest order."""
         by_loss: dict[Node, list[Component]] = {}
-        for component in sorted(self._manifest_position.keys() & components, key=self._manifest_position.__getitem__):
+        positions = self._manifest_position
+        known_components = positions.keys() & components
+        for component in sorted(known_components, key=positions.__getitem__):
+            # If replicas keep serving reads, losing the leader is a separate failure.
             leader_nodes = (StoreLeader(component),) if component in self.losses.read_groups else ()
             for node in (*leader_nodes, *self.losses.own[component]):
                 by_loss.setdefault(node, []).append(component)
         return by_loss
 
     def _stopped_by_system(
-        self, domain: Domain, users: list[Component], critical: Container[Node]
+        self, domain: Domain, components: list[Component], critical: Container[Node]
     ) -> dict[System, list[Component]]:
         """Return, by system, the needed components that the domain stops.
 
         Alternatives that are lost together stay together.
         """
         # The components are in manifest order, so this means that all are in one system.
-        if users[0].system is users[-1].system:
-            return {users[0].system: users}
+        if components[0].system is components[-1].system:
+            return {components[0].system: components}
         by_system: dict[System, list[Component]] = {}
-        for user in users:
-            if user in critical and self.losses.is_stopped(user, domain):
-                by_system.setdefault(user.system, []).append(user)
-        return by_system or {_alternative_to_move(users).system: users}
+        for component in components:
+            if component in critical and self.losses.is_stopped(component, domain):
+                by_system.setdefault(component.system, []).append(component)
+        if by_system:
+            return by_system
+        # None is critical alone, so they are alternatives for each other.
+        return {_alternative_to_move(components).system: components}
 
     def _error_budget(self, flow: Flow | None) -> Budget | None:
         if flow is not None and flow not in self._budgets:
@@ -464,24 +488,11 @@ class SingleFailures:
         points: dict[Instance | _DomainInSystem, SinglePoint] = {}
         for component in self.losses.components:
             if component in self._single_instance_components:
-                element = Instance(component)
-                failure = self.failure_of(component)
-                share = 1.0 if failure.summed else share_of_one_node(component)
-                hits = tuple(replace(hit, share=hit.share * share) if share < 1 else hit for hit in self._hits[element])
-                points[element] = SinglePoint(
-                    element,
-                    component,
-                    (component,),
-                    "replicas",
-                    hits,
-                    failure,
-                    critical=self.promises.matters(component),
-                    best_effort=self.promises.is_best_effort(component),
-                )
+                points[Instance(component)] = self._instance_point(component)
         # Domains that only matter because they may hold the same leader are merged into the first one's point.
         first_leader_domain: dict[tuple[str, tuple[Component, ...]], _DomainInSystem] = {}
         for place in self._places:
-            domain = place[0]
+            domain, _system = place
             first = place
             point = self._domain_point(place)
             if point is None:
@@ -494,6 +505,27 @@ class SingleFailures:
                 points[first] = replace(points[first], others=(*points[first].others, domain))
         return points | dict(self._costlier_than_explained(points))
 
+    def _instance_point(self, component: Component) -> SinglePoint:
+        """Return the single point of failure for the loss of one of the component's instances."""
+        instance = Instance(component)
+        failure = self.failure_of(component)
+        # One node of a sharded store serves only some requests, but an overall availability is about all of them.
+        is_overall_availability = failure.summed
+        share = 1.0 if is_overall_availability else share_of_one_node(component)
+        hits = tuple(self._hits[instance])
+        if share < 1:
+            hits = tuple(replace(hit, share=hit.share * share) for hit in hits)
+        return SinglePoint(
+            instance,
+            place=component,
+            components=(component,),
+            cause="replicas",
+            hits=hits,
+            failure=failure,
+            critical=self.promises.matters(component),
+            best_effort=self.promises.is_best_effort(component),
+        )
+
     def _may_hold_leader(self, component: Component, domain: Domain) -> bool:
         """Return whether the domain matters only because the leader may be in it, as no `primary` is set."""
         redundancy = self.losses.redundancy(component)
@@ -505,17 +537,23 @@ class SingleFailures:
     def _costlier_than_explained(
         self, points: Mapping[Instance | _DomainInSystem, SinglePoint]
     ) -> Iterator[tuple[_DomainInSystem, SinglePoint]]:
-        """Yield the domains that were left out in favour of a smaller loss, but are more severe than that loss.
+        """Yield the domain failures that `points` omits, although they are more severe than what it reports.
 
-        First come those whose declared availability exceeds an error budget, then those hidden by only a minor loss.
+        For example, a zone is omitted if losing one instance already stops its components. It is added here if its loss
+        is severe and that of the instance isn't.
         """
-        handled = {*points, *((other, point.place.system) for point in points.values() for other in point.others)}
+        handled = set(points)
+        for listed in points.values():
+            handled.update((domain, listed.place.system) for domain in listed.others)
         all_points = list(points.values())
-        for is_bad in (_exceeds_as_stated, is_major):
-            reported = {component for point in all_points if is_bad(point) for component in point.components}
+        # One pass for each meaning of "severe", the stricter one first.
+        for is_severe in (_exceeds_as_stated, is_major):
+            reported = {component for point in all_points if is_severe(point) for component in point.components}
             for place in self._places:
-                point = None if place in handled else self._domain_point(place, reported)
-                if point is not None and is_bad(point) and point.exposure is not None:
+                if place in handled:
+                    continue
+                point = self._domain_point(place, already_reported=reported)
+                if point is not None and is_severe(point) and point.exposure is not None:
                     handled.add(place)
                     reported.update(point.components)
                     all_points.append(point)
@@ -529,34 +567,17 @@ class SingleFailures:
         With `already_reported`, return None if the domain stops only those components.
         """
         losses = self.losses
-        domain = domain_in_system[0]
+        domain, _system = domain_in_system
         loss = self._solution.domains[domain_in_system]
         members = sorted(
             (*self._stopped_by_domain[domain_in_system], *loss.elsewhere), key=self._manifest_position.__getitem__
         )
         down = [member for member in members if member in self._used_components and losses.is_stopped(member, domain)]
-        required = [member for member in down if member in self._hits]
-        if required and already_reported is None and self._are_needed_only_by_own_objectives(required, down):
-            required = []
-        if required:
-            affected = [member for member in required if not self._is_stopped_by_smaller_loss(member, domain)]
-        else:
-            affected = down  # none is needed on its own, so they are alternatives that fail together
-        # Smaller failures explain all the required components, but the domain may still take down a set of
-        # alternatives.
-        if required and not affected and already_reported is None:
-            affected = self._needed_together([member for member in down if member not in required])
-            required = []
-        if already_reported is not None:
-            affected = [
-                member
-                for member in required
-                if is_own(member) and member not in already_reported and member.host not in already_reported
-            ]
+        required, affected = self._required_and_unexplained(down, domain, already_reported)
         affected = self._without_assumed_quorums(affected, domain)
         # Leave out a hosted component, such as a topic, if its host is listed.
-        hosts = set(affected)
-        affected = [member for member in affected if member.host is member or member.host not in hosts]
+        listed = set(affected)
+        affected = [member for member in affected if member.host is member or member.host not in listed]
         if not affected:
             return None
         cause: Cause = "replicas" if required else "alternatives"
@@ -564,12 +585,14 @@ class SingleFailures:
             # The domain also takes down a failover target. List the components that have one first.
             cause = "rescuer"
             affected.sort(key=lambda member: not losses.failover_targets(member, domain))
+
         place = _alternative_to_move(affected) if cause == "alternatives" else affected[0]
         bystanders: tuple[Component, ...] = ()
         if domain.kind == HOST and cause == "replicas":  # everything on the host fails alike, so prefer an entry
             place = min(affected, key=lambda member: (not member.entered_by, member.label))
-            on_host = (member for member in members if member not in hosts and member.host is member)
+            on_host = (member for member in members if member not in listed and member.host is member)
             bystanders = tuple(member for member in on_host if losses.is_stopped(member, domain))
+
         hits = tuple(loss.hits)
         failure = self.failures.of_domain(domain)
         if cause == "replicas" and required == down:
@@ -589,15 +612,46 @@ class SingleFailures:
             best_effort=all(map(self.promises.is_best_effort, affected)),
         )
 
+    def _required_and_unexplained(
+        self, down: list[Component], domain: Domain, already_reported: Set[Component] | None
+    ) -> tuple[list[Component], list[Component]]:
+        """Return which components that go `down` with the domain stop a flow on their own, and which to report.
+
+        The first list is empty if those to report are alternatives for each other, which only matter together.
+        """
+        required = [member for member in down if member in self._hits]
+        if already_reported is not None:
+            unreported = [
+                member
+                for member in required
+                if is_own(member) and member not in already_reported and member.host not in already_reported
+            ]
+            return required, unreported
+        if not required or self._are_needed_only_by_own_objectives(required, down):
+            return [], down
+        unexplained = [member for member in required if not self._is_stopped_by_smaller_loss(member, domain)]
+        if unexplained:
+            return required, unexplained
+        # Smaller failures explain all required components, but the domain may still take down a set of alternatives.
+        return [], self._needed_together([member for member in down if member not in required])
+
     def _without_assumed_quorums(self, lost: list[Component], domain: Domain) -> list[Component]:
-        """Drop each broker that only loses an assumed quorum, if one of its topics already shows the loss."""
+        """Return `lost` without each broker whose voters are only assumed, if one of its topics is listed anyway.
+
+        A broker that is wholly in the domain stays, because it fails whichever nodes vote.
+        """
         brokers = {topic.host for topic in lost if topic.host is not topic and assumed_voters(topic.host)}
-        return [user for user in lost if user not in brokers or self.losses.shares(user)[domain].whole]
+        return [
+            component for component in lost if component not in brokers or self.losses.shares(component)[domain].whole
+        ]
 
     def _are_needed_only_by_own_objectives(self, stopped: list[Component], lost: list[Component]) -> bool:
-        """Return whether the stopped components are alternatives lost together, each needed only as an entry."""
-        is_own_entry = all(hit.entry is user for user in stopped for hit in self._hits[user])
-        return is_own_entry and set(stopped) <= set(self._needed_together(lost))
+        """Return whether each `stopped` component is critical only for the requests that enter at it.
+
+        Each must also be one of a caller's alternatives, all of which are `lost`.
+        """
+        stops_only_itself = all(hit.entry is component for component in stopped for hit in self._hits[component])
+        return stops_only_itself and set(stopped) <= set(self._needed_together(lost))
 
     def _needed_together(self, lost: list[Component]) -> list[Component]:
         """Return the lost components that leave a required dependency with no working alternative."""
@@ -613,16 +667,17 @@ class SingleFailures:
         return [component for component in lost if component in needed]
 
     def first_to_move(self, point: SinglePoint) -> Component:
-        """Return the component to move first: `place`, or one that the worst flow needs if it is over budget.
+        """Return the component that the advice should move out of the failure domain first.
 
-        The finding stays at `place`, by which baselines and waivers identify it.
+        If the loss exceeds an error budget, that is a component which the worst-hit flow needs. Otherwise it is
+        `point.place`. The finding always stays there, because baselines and waivers identify it by that component.
         """
         if point.cause != "replicas" or not point.hits:
             return point.place
-        worst_share = point.spent_of(point.worst)
-        if worst_share <= 1:
+        worst_budget_share = point.spent_of(point.worst)
+        if worst_budget_share <= 1:
             return point.place
-        worst_flows = {hit.flow for hit in point.hits if point.spent_of(hit) == worst_share}
+        worst_flows = {hit.flow for hit in point.hits if point.spent_of(hit) == worst_budget_share}
         for component in point.components:
             if any(hit.flow in worst_flows for hit in self._hits.get(component, ())):
                 return component
@@ -677,7 +732,10 @@ def _widest_hit(components: list[Component], hits: Mapping[Component, Hit]) -> H
 
 
 def is_followed_with_others(size: int, entries: int) -> bool:
-    """Return whether an extent of this size and number of entries is too large to follow each entry alone."""
+    """Return whether it is too slow to analyse each entry point separately.
+
+    `size` is the number of components that an entry point reaches, and `entries` is how many share them.
+    """
     return size > SMALL and size * entries > ONE_BY_ONE
 
 
@@ -689,13 +747,7 @@ def _entries(systems: Mapping[str, System], slo_scope: SloScope) -> tuple[tuple[
         if system not in systems_with_objective:
             entries.update({component: component for component in entries_of_draft(system)})
     # These only become entries if no earlier entry depends on them.
-    candidates = [*slo_scope.critical]
-    for system in systems.values():
-        if system in systems_with_objective:
-            candidates += _entries_without_objective(system, slo_scope)
-    for system in systems.values():
-        candidates += filter(slo_scope.may_be_needed, system.components.values())
-    candidates += [front for system in systems.values() for front in fronts_of(system)]
+    candidates = _further_entry_candidates(systems, slo_scope, systems_with_objective)
     needed = set(entries.values())
     if not needed.issuperset(candidates):
         needed.update(_used_by(list(entries), slo_scope.graph))
@@ -704,6 +756,24 @@ def _entries(systems: Mapping[str, System], slo_scope: SloScope) -> tuple[tuple[
             entries[component] = component
             needed.update(slo_scope.graph.needed_by([component], with_alternatives=True, besides=needed))
     return tuple(entries.items())
+
+
+def _further_entry_candidates(
+    systems: Mapping[str, System], slo_scope: SloScope, systems_with_objective: Container[System]
+) -> list[Component]:
+    """Return the components whose failure matters even if no flow with an SLO needs them.
+
+    In order: critical components, entries of other flows, stores that may be needed, and unavoidable proxies.
+    """
+    candidates = [*slo_scope.critical]
+    for system in systems.values():
+        if system in systems_with_objective:
+            candidates += _entries_without_objective(system, slo_scope)
+    for system in systems.values():
+        candidates += filter(slo_scope.may_be_needed, system.components.values())
+    for system in systems.values():
+        candidates += fronts_of(system)
+    return candidates
 
 
 def _used_by(entries: list[Entry], graph: RequestGraph) -> set[Component]:
@@ -738,8 +808,10 @@ def _entrances(component: Component, flow: Flow | None) -> list[tuple[Component,
 
 def _exceeds_as_stated(point: SinglePoint) -> bool:
     """Return whether the loss exceeds an error budget by declared values, and not by defaults."""
-    is_stated = point.failure is not None and (point.failure.summed or point.failure.has_stated_recovery)
-    return is_stated and point.is_over_budget
+    if point.failure is None:
+        return False
+    has_stated_availability = point.failure.summed
+    return (has_stated_availability or point.failure.has_stated_recovery) and point.is_over_budget
 
 
 def is_major(point: SinglePoint) -> bool:

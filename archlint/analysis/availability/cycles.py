@@ -51,17 +51,20 @@ def dependency_cycles(systems: Mapping[str, System]) -> list[Cycle]:
     in_a_cycle: set[Component] = set()
     blocking_edges = _outgoing_edges_where(components, _is_blocking)
     inevitable = _edges_without_way_out(blocking_edges)
+    # Search ever more edges: blocking calls, then also hard `depends_on`, then all run-time dependencies.
     # Each round is an edge filter, and whether the cycles that it finds are synchronous.
     rounds: list[tuple[Callable[[Dependency], bool], bool]] = [(inevitable.__contains__, True)]
     if hard_dependencies := _outgoing_edges_where(components, lambda edge: edge.kind == "depends_on" and edge.hard):
         rounds.append((inevitable.union(hard_dependencies).__contains__, True))
-    for keep, synchronous in (*rounds, (_may_be_in_cycle, False)):
-        for members in cyclic_components(_graph_of_work(_outgoing_edges_where(components, keep))):
+    rounds.append((_may_be_in_cycle, False))
+
+    for keep, synchronous in rounds:
+        graph = _graph_of_work(_outgoing_edges_where(components, keep))
+        for members in cyclic_components(graph):
             if in_a_cycle.isdisjoint(members):
                 in_a_cycle.update(members)
-                cycles.append(
-                    _build_cycle(members, _outgoing_edges_where(members, keep), rank, synchronous=synchronous)
-                )
+                edges = _outgoing_edges_where(members, keep)
+                cycles.append(_build_cycle(members, edges, rank, synchronous=synchronous))
     return sorted(cycles, key=lambda cycle: rank.get(cycle.members[0], len(rank)))
 
 
@@ -121,8 +124,10 @@ def _edges_without_way_out(blocking_edges: Sequence[Dependency]) -> set[Dependen
     """Return the edges, except those with an alternative target that leads to no cycle."""
     if all(len(edge.targets) == 1 for edge in blocking_edges):
         return set(blocking_edges)
-    unmet_needs = unmet(Need(edge.source, edge.targets, edge) for edge in blocking_edges)
-    return {edge for edge in blocking_edges if len(edge.targets) == 1} | {need.why for need in unmet_needs}
+    single_target_edges = {edge for edge in blocking_edges if len(edge.targets) == 1}
+    # Simulate a cold start: an edge's need stays unmet only if all of its targets wait for a cycle.
+    unmet_needs = unmet(Need(edge.source, edge.targets, why=edge) for edge in blocking_edges)
+    return single_target_edges | {need.why for need in unmet_needs}
 
 
 def _may_be_in_cycle(edge: Dependency) -> bool:
@@ -161,11 +166,12 @@ def _build_cycle(
     """Return the shortest cycle among the members, rotated so that its least used edge comes last."""
     ring = shortest_cycle(_graph_of_work(edges), members) or list(members)
     edges_by_step = _edges_by_ends(edges)
-    steps = [_most_used_edge(edges_by_step[step]) for step in zip(ring, (*ring[1:], ring[0]), strict=True)]
-    starts = (*range(1, len(ring)), 0)  # where the cycle starts if step i comes last
-    # Break ties by the rank of the component that would come first.
-    least_used = min(range(len(ring)), key=lambda i: (*_usage(steps[i]), rank.get(ring[starts[i]], len(rank))))
-    start = starts[least_used]
+    successors = (*ring[1:], ring[0])
+    steps = [_most_used_edge(edges_by_step[step]) for step in zip(ring, successors, strict=True)]
+    # Break ties by the rank of the edge's target, at which the rotated cycle starts.
+    sort_keys = [(_usage(edge), rank.get(target, len(rank))) for edge, target in zip(steps, successors, strict=True)]
+    least_used = sort_keys.index(min(sort_keys))
+    start = (least_used + 1) % len(ring)
     path = (*ring[start:], *ring[:start])
     steps = [*steps[start:], *steps[:start]]
     in_cycle = set(path)

@@ -54,7 +54,7 @@ def _lacks_standby(store: Component) -> bool:
     if replication_of(store).most_copies == 1:
         return True
     if has_two_failovers(store):
-        return False
+        return False  # nodes within a region replace each other, whatever `failover` says about other regions
     if not provider_fails_over(store):
         return behaves(store, "replaces-its-leader")  # such a provider only fails over to a synchronous standby
     return stated(store.spec, "failover") == NONE or stated(store.spec, "failover.automatic") is False

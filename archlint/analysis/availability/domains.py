@@ -38,6 +38,7 @@ class Domain:
     @property
     def quoted_label(self) -> str:
         """Return the label for a sentence, such as "zone 'a'"."""
+        # A draft names an unknown zone after what runs in it: `of-db`.
         if self.kind == "zone" and self.name.startswith("of-"):
             return f"the zone of '{self.name.removeprefix('of-')}'"
         return f"{self.noun} '{self.name}'"
@@ -56,6 +57,7 @@ def label_parts(element: Component | Domain) -> LabelParts:
     """Return the element's `label` with the name kept separate, so that a report can quote it."""
     if not isinstance(element, Domain):
         return "", element.label
+    # A draft names an unknown zone after what runs in it: `of-db`.
     if element.kind == "zone" and element.name.startswith("of-"):
         return "the zone of ", element.name.removeprefix("of-")
     return f"{element.kind.replace('_', ' ').replace('-', ' ')} ", element.name
@@ -77,7 +79,7 @@ class Share:
 
     @property
     def whole(self) -> bool:
-        """Return whether all of the component is in the domain."""
+        """Return whether the domain holds all of the component, as in 3 `places` out `of` 3 zones."""
         return self.places == self.of
 
 
@@ -120,6 +122,7 @@ class Topologies:
         return shares
 
     def _compute_shares(self, component: Component, instances: int | None) -> dict[Domain, Share]:
+        """Return the component's share in each failure domain, from `zones`, `domains`, `region` and `provider`."""
         shares = self._shares_from_zones(component, instances)
         stated_domains = stated(component.spec, "domains")
         if isinstance(stated_domains, dict):
@@ -158,7 +161,8 @@ def _domains_from_zone_name(zone: str) -> tuple[Domain, ...]:
     if zone.count("-") > 1:
         match = re.fullmatch(r"([a-z]{2}(?:-[a-z]+)+-\d)[a-z]|([a-z]+-[a-z]+\d+)-[a-z]", zone)
         if match is not None:
-            return Domain("zone", zone), Domain("region", match[1] or match[2])
+            aws_region, google_region = match.groups()
+            return Domain("zone", zone), Domain("region", aws_region or google_region)
     return (Domain("zone", zone),)
 
 
@@ -181,24 +185,27 @@ def zone_counts(component: Component, instances: int | None) -> dict[str, int | 
     """Return the number of instances in each zone that holds some; a number is None if it isn't set."""
     zones = stated(component.spec, "zones")
     members_by_zone = _members_by_zone(component)
-    member_zones = (
-        {member.zone for member in stated(component.spec, "replication.members")} if members_by_zone else set()
-    )
-    if isinstance(zones, list) and members_by_zone and {*members_by_zone, *member_zones} >= set(zones):
-        return members_by_zone  # more precise than `zones`: they give counts, and may include an arbiter elsewhere
-    if (
-        zones
-        and members_by_zone
-        and _sum_if_all_known(list(members_by_zone.values())) == stated(component.spec, "replication.factor")
-    ):
-        return members_by_zone  # they list every replica of a record, even if the cluster spans more zones
+    if members_by_zone and zones is not None and _members_override_zones(component, members_by_zone, zones):
+        return members_by_zone
     if isinstance(zones, dict):
         return {zone: count for zone, count in zones.items() if count}
     if zones is not None and zones != NONE:
         if instances == 1:
-            return dict.fromkeys(zones, 1)
+            return dict.fromkeys(zones, 1)  # a single instance may run in any of them
         return {zone: share.instances for zone, share in _spread_evenly(zones, instances).items()}
     return members_by_zone
+
+
+def _members_override_zones(component: Component, members_by_zone: Mapping[str, int | None], zones: Any) -> bool:
+    """Return whether `replication.members` says more precisely than `zones` where the replicas are."""
+    member_zones = {member.zone for member in stated(component.spec, "replication.members")}
+    if isinstance(zones, list) and {*members_by_zone, *member_zones} >= set(zones):
+        return True  # they give counts, and may include an arbiter elsewhere
+    if not zones:
+        return False
+    # They may list every replica of a record, even if the cluster spans more zones.
+    member_count = _sum_if_all_known(list(members_by_zone.values()))
+    return bool(member_count == stated(component.spec, "replication.factor"))
 
 
 def _members_by_zone(component: Component) -> dict[str, int | None]:
@@ -238,11 +245,15 @@ def _spread_evenly(names: Iterable[Any], instances: int | None) -> dict[Any, Sha
     """Return the share of each place if the instances are divided evenly among the places with these names."""
     names = list(dict.fromkeys(names))
     if instances is None:
-        return {name: Share(1, len(names)) for name in names}
+        return {name: Share(places=1, of=len(names)) for name in names}
     # With fewer instances than places, the last places stay empty. Any remainder goes to the first ones.
     used = names[:instances]
     per_place, remainder = divmod(instances, len(used)) if used else (0, 0)
-    return {name: Share(1, len(used), per_place + (index < remainder), instances) for index, name in enumerate(used)}
+    shares = {}
+    for index, name in enumerate(used):
+        count = per_place + 1 if index < remainder else per_place
+        shares[name] = Share(places=1, of=len(used), instances=count, total=instances)
+    return shares
 
 
 def _sum_if_all_known(counts: list[int | None]) -> int | None:

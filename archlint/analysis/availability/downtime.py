@@ -100,8 +100,10 @@ class Budget:
 
     def spent_at_once(self, failure: Failure, share: float = 1.0) -> float:
         """Return the share of a window's budget that one failure uses; 0 if it happens less than once a year."""
-        if self.in_window is None or failure.per_year < 1 or failure.summed:
+        if self.in_window is None or failure.per_year < 1:
             return 0.0
+        if failure.summed:
+            return 0.0  # only the total downtime is known, not how long one failure lasts
         return _share_of_budget(failure.recovery * share, self.in_window)
 
 
@@ -120,10 +122,16 @@ class Failures:
         self._rates_by_kind = {rate.element: rate for rate in knowledge.failure_rates()}
 
     def of_instance(self, component: Component) -> Failure:
-        """Return the failure rate and recovery time of all instances whose single loss stops the component."""
+        """Return the failure rate and recovery time of all instances whose single loss stops the component.
+
+        A measured availability takes precedence, then a declared `own` availability, then the default rate.
+        """
         declared = _by_own_availability(component, self._usual_recovery)
         per_instance = self.of_instance_with_successor(component)
-        return per_instance if per_instance.summed or declared is None else declared
+        is_measured = per_instance.summed
+        if is_measured or declared is None:
+            return per_instance
+        return declared
 
     @property
     def _usual_recovery(self) -> float:
@@ -132,7 +140,10 @@ class Failures:
         return recovery.typical
 
     def of_instance_with_successor(self, component: Component) -> Failure:
-        """Return the instance failures that trigger a failover, ignoring `own`, which covers all replicas together."""
+        """Return how often an instance of the component fails, and for how long: as measured, or else by default.
+
+        This is what triggers a failover. A declared `own` availability is ignored, as it is for all replicas together.
+        """
         default_rate = self._rates_by_kind["instance"]
         recovery = self._usual_recovery
         per_year = default_rate.failures_per_year.typical * _indispensable_instances(component)
@@ -141,18 +152,20 @@ class Failures:
         if restart is not None:
             basis = f"stated restart, default rate of {default_rate.name}"
             estimate = Failure(per_year, restart, basis, shown=restart <= recovery, has_stated_recovery=True)
+        return self._measured_failures(component, estimate, recovery) or estimate
+
+    def _measured_failures(self, component: Component, estimate: Failure, recovery: float) -> Failure | None:
+        """Return the measured downtime as failures of `recovery` seconds each, or None to keep the `estimate`."""
         availability = measured_availability(component)
         bound = availability_bound(component)
         # A measurement with no failed request is only a lower bound, so use it only if it beats the estimate.
         if bound is not None and (1 - bound) * YEAR <= estimate.downtime:
             availability = bound
         if availability is None:
-            return estimate
-        measured_per_year = (1 - availability) * YEAR / recovery
-        is_no_worse_than_default = measured_per_year <= per_year and unmeasured_recovery(component, recovery) is None
-        return Failure(
-            measured_per_year, recovery, "measured availability", shown=is_no_worse_than_default, summed=True
-        )
+            return None
+        per_year = (1 - availability) * YEAR / recovery
+        is_no_worse_than_default = per_year <= estimate.per_year and unmeasured_recovery(component, recovery) is None
+        return Failure(per_year, recovery, "measured availability", shown=is_no_worse_than_default, summed=True)
 
     def of_domain(self, domain: Domain) -> Failure | None:
         """Return the failure rate and recovery time of a domain, or None if nothing is known about its kind."""
@@ -201,6 +214,7 @@ def unmeasured_recovery(component: Component, usual: float) -> float | None:
 
 def with_stated_recovery(failure: Failure, lost: Iterable[Component], kind: str) -> Failure:
     """Return the failure, extended to the longest recovery time that any lost component declares."""
+    # A declared or measured availability already includes the recovery time.
     if failure.summed or failure.has_stated_rate:
         return failure
     for component in lost:

@@ -95,7 +95,10 @@ class ExpiringProtections:
             if not isinstance(domain, Domain) or is_wide(domain):
                 continue
             failure = self._failures.failures.of_domain(domain)
-            if failure is None or self._reported_at.get((domain, component.system), component) is not component:
+            if failure is None:
+                continue
+            reported_at = self._reported_at.get((domain, component.system), component)
+            if reported_at is not component:
                 continue
             recovery = with_stated_recovery(failure, [component], domain.kind).recovery
             if self._earliest_expiry[component] < recovery:
@@ -127,16 +130,18 @@ class ExpiringProtections:
     def _of_reduced_answers(self, point: SinglePoint) -> ExpiredProtection | None:
         """Narrow the loss to the flows with a `full_answers` target that it degrades but doesn't take down."""
         stopped = {hit.flow for lost in point.components for hit in self._failures.hits(lost)}
-        hits = tuple(
-            replace(hit, budget=budget)
-            for hit in point.hits
-            if hit.flow is not None and hit.flow not in stopped and (budget := Budget.of_full_answers(hit.flow))
-        )
-        if not hits:
+        degraded_hits = []
+        for hit in point.hits:
+            if hit.flow is None or hit.flow in stopped:
+                continue
+            if budget := Budget.of_full_answers(hit.flow):
+                degraded_hits.append(replace(hit, budget=budget))
+        if not degraded_hits:
             return None
-        point = replace(point, hits=hits)
-        share = format_quantity(given(point.worst.budget).availability, "fraction")
-        return ExpiredProtection(point, 0.0, NO_FULL_ANSWER.shortfall(flow=given(point.worst.flow).name, share=share))
+        point = replace(point, hits=tuple(degraded_hits))
+        target = format_quantity(given(point.worst.budget).availability, "fraction")
+        shortfall = NO_FULL_ANSWER.shortfall(flow=given(point.worst.flow).name, share=target)
+        return ExpiredProtection(point, after=0.0, shortfall=shortfall)
 
     @cached_property
     def _without_reduced_answers(self) -> SingleFailures | None:
@@ -169,12 +174,18 @@ class ExpiringProtections:
         return doubtful, missing
 
     def shortfall_at(self, point: SinglePoint) -> Shortfall | None:
-        """Return why the protection closest to a loss doesn't help even at first, or None if none is declared."""
+        """Return why a measurement, spare node, failover or fallback doesn't remove this single point of failure.
+
+        Only the start of the outage is checked. Returns None if no such protection is declared.
+        """
         failure = point.failure
         is_measured = failure is not None and failure.summed and isinstance(point.element, Instance)
-        if failure and is_measured and (recovery := unmeasured_recovery(point.place, failure.recovery)):
-            return UNMEASURED_RECOVERY.shortfall(recovery=format_duration(recovery))
-        return shortfall_of_nodes(point.place) or self._shortfall(point, self._failures, 0.0)
+        if failure and is_measured:
+            # A declared recovery that exceeds a year's measured downtime can't be part of the measurement.
+            recovery = unmeasured_recovery(point.place, failure.recovery)
+            if recovery:
+                return UNMEASURED_RECOVERY.shortfall(recovery=format_duration(recovery))
+        return shortfall_of_nodes(point.place) or self._shortfall(point, self._failures, seconds=0.0)
 
     def _lapse(self, point: SinglePoint) -> ExpiredProtection:
         """Split the point's outage into the time that protections cover and the rest."""
@@ -212,17 +223,27 @@ class ExpiringProtections:
             nodes = (node for node in (component, StoreLeader(component)) if node in requirements)
             return any(requirements.critical_elements(node, [point.element]) for node in nodes)
 
-        reach = reach_of(point.element) if isinstance(point.element, Domain) else 0
-        outage = Outage(seconds, reach, point.quoted_label, stops)
+        size_of_loss = reach_of(point.element) if isinstance(point.element, Domain) else 0  # 0 is a single instance
+        outage = Outage(seconds, size_of_loss, point.quoted_label, stops)
         shortfall = shortfall_of(cover_of_takeover(point.place), outage)
         if isinstance(shortfall, Shortfall):
             return shortfall
-        for edge in _edges_above(*(lost for lost in point.components if lost in self._protected)):
-            if edge not in self._covers or not failures.hits(edge.source):
+        return self._shortfall_of_callers(point, failures, outage, stops)
+
+    def _shortfall_of_callers(
+        self, point: SinglePoint, failures: SingleFailures, outage: Outage, is_stopped: Callable[[Component], bool]
+    ) -> Shortfall | None:
+        """Return why the nearest protected edge upstream of the loss fails despite its protections, or None."""
+        protected = [lost for lost in point.components if lost in self._protected]
+        for edge in _edges_above(*protected):
+            if edge not in self._covers:
                 continue
+            if not failures.hits(edge.source):
+                continue  # no flow stops with this caller
             verdicts = [shortfall_of(cover, outage) for cover in self._covers[edge]]
             shortfalls = [verdict for verdict in verdicts if isinstance(verdict, Shortfall)]
-            if len(shortfalls) == len(verdicts) and stops(edge.targets[0]):
+            all_fall_short = len(shortfalls) == len(verdicts)
+            if all_fall_short and is_stopped(edge.targets[0]):
                 return shortfalls[0]
         return None
 
@@ -239,9 +260,11 @@ class ExpiringProtections:
             if not item.is_buffered or edge.hard or item.is_relayed:
                 return ()
             return (self._cover_of_buffer(item),)
+        # A required edge without a fallback or cached entries can only switch to another target.
         if edge.hard and edge.kind != "backed_by" and not getattr(item, "fallbacks", None):
             return _other_targets(edge)
         covers = [self._until_full(cover, item) for cover in covers_of(edge)]
+        # The edge is simply optional, so there is nothing that could run out.
         if not covers and not edge.hard:
             return ()
         return (*_other_targets(edge), *covers)
@@ -296,15 +319,18 @@ class ExpiringProtections:
         if (recovery, of_domain) not in self._by_outage:
             ended = (edge for edge, times in self._expiry_times.items() if min(times) < recovery)
             exposed = {edge: reliance_on(edge, self._covers[edge], Outage(recovery)) for edge in ended}
-            later = self._failures.with_exposed(exposed, self._outlasts_its_protections if of_domain else None)
+            # A lost instance only hides the finding for its domain if it outlasts the protections too.
+            has_instance_loss = self._outlasts_its_protections if of_domain else None
+            later = self._failures.with_exposed(exposed, has_instance_loss)
             self._by_outage[recovery, of_domain] = later
         return self._by_outage[recovery, of_domain]
 
     def _outlasts_its_protections(self, component: Component) -> bool:
         """Return whether the loss of one instance stops flows before it has recovered, and is not minor."""
         lapse = self.of_instance(component)
-        points = (self._failures.instance(component), None if lapse is None else lapse.point)
-        return any(isinstance(point, SinglePoint) and not point.is_minor for point in points)
+        at_once = self._failures.instance(component)
+        after_expiry = None if lapse is None else lapse.point
+        return any(isinstance(point, SinglePoint) and not point.is_minor for point in (at_once, after_expiry))
 
     @cached_property
     def _undecided(self) -> SingleFailures:
@@ -317,7 +343,10 @@ class ExpiringProtections:
 
 
 def _other_targets(edge: Dependency) -> tuple[Cover, ...]:
-    """Return a cover for each `any_of` target after the first, and for the first one's bypass if that is flawed."""
+    """Return the protections against losing the edge's first target: each further `any_of` target.
+
+    If that target is a cache with a declared bypass that can't work, add the bypass so that a finding can say why.
+    """
     bypass = cover_of_bypass(edge, edge.targets[0])
     others = [_cover_of_alternative(target) for target in edge.targets[1:]]
     return (*others, bypass) if bypass is not None and bypass.flaw else tuple(others)

@@ -21,7 +21,7 @@ from archlint.system.elements import Component, Dependency, Flow
 EDGES_OF_ONE = 10
 """The number of edges that take as long to follow as one component takes to visit."""
 
-_RESTRICTED = 1
+_FLOW_SPECIFIC_BIT = 1
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,12 +46,13 @@ class Extents:
         self._graph = graph
         self._entering = Counter(entries)
         self._bits_of_entries = 0
-        self._next_bit = _RESTRICTED.bit_length()
+        self._next_bit = _FLOW_SPECIFIC_BIT.bit_length()
         self._connected_entry_bits: dict[Component, int] = {}
         self._below = Closures[Component](self._edges_for_all_flows, self._bits_of_component)
         self.of = cache(self._compute_extent)
 
     def _compute_extent(self, entry: Entry) -> Extent:
+        """Count the components that the entry's requests may reach, and the entries that are connected to them."""
         flow = entry if isinstance(entry, Flow) else None
         first = entry.entry if isinstance(entry, Flow) else entry
         assert first is not None
@@ -59,9 +60,9 @@ class Extents:
         bits = self._below.of(
             starts, lambda component: self._edges_to_needs(component, flow, entered=component is first)
         )
-        # The bitset has one bit per connected entry, one per unit of size, and the `_RESTRICTED` flag.
+        # The bitset has one bit per connected entry, one per unit of size, and the `_FLOW_SPECIFIC_BIT` flag.
         entries = (bits & self._bits_of_entries).bit_count()
-        restricted = bits & _RESTRICTED
+        restricted = bits & _FLOW_SPECIFIC_BIT
         size = bits.bit_count() - entries - restricted
         return Extent(size, max(1, entries), bool(restricted))
 
@@ -74,18 +75,19 @@ class Extents:
         return [(1.0, needed) for needed in may_need(self._graph, component, flow, entered=entered)]
 
     def _bits_of_component(self, component: Component) -> int:
-        """Return the bits of a component: for its size, for its connected entries, and for restricted calls."""
+        """Return a bit mask for the component, such that counting the bits in a union of masks counts nothing twice.
+
+        It has new bits for the work of visiting the component, and one shared bit for each entry that it is connected
+        to.
+        """
         if component not in self._connected_entry_bits:
             members = postorder([component], _neighbours_in_its_system)
             entries = self._new_bits(sum(self._entering[member] for member in members))
             self._bits_of_entries |= entries
             self._connected_entry_bits.update(dict.fromkeys(members, entries))
         size_bits = self._new_bits(1 + len(component.outgoing) // EDGES_OF_ONE)
-        return (
-            size_bits
-            | self._connected_entry_bits[component]
-            | (0 if self._graph.are_for_all(component) else _RESTRICTED)
-        )
+        flow_specific_bit = 0 if self._graph.are_for_all(component) else _FLOW_SPECIFIC_BIT
+        return size_bits | self._connected_entry_bits[component] | flow_specific_bit
 
     def _new_bits(self, count: int) -> int:
         """Reserve `count` unused bits and return their mask."""
@@ -105,6 +107,7 @@ def _possible_providers(edge: Dependency) -> tuple[Component, ...]:
     """Return the targets and fallbacks that may have to serve the edge; empty if the edge is optional."""
     if edge.hard:
         return alternatives(edge)
+    # Any other edge matters if it still needs a provider: at once, for a full response, or once a cache expires.
     if alternatives(edge) or full_alternatives(edge) or _has_cached_fallback(edge):
         return providers(edge, edge.fallbacks)
     return ()

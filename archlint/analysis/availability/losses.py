@@ -124,7 +124,10 @@ class _ExposedGraph(RequestGraph):
         self._exposed = exposed
 
     def _next(self, component: Component, flow: Flow | None, *, entered: bool) -> list[tuple[float, Component]]:
-        """Return the components that a request needs next, each with its share, behind ended protections too."""
+        """Return (share of requests, component) for each component that a request needs next.
+
+        This adds the providers of the exposed edges, whose caches or buffers have run out.
+        """
         behind_exposed = [
             (needing_share(edge, flow if entered else None, self._exposed[edge]), provider)
             for edge in self.out_of(component, flow, entered=entered)
@@ -238,21 +241,28 @@ class Losses:
                 for domain in self.shares(component):
                     yield Group((domain,))
             return
-        # A service that its provider spreads over zones only fails with a region or zone that holds all of it.
         if spreads_itself(component):
-            if component.host is component:
-                for domain, share in self.shares(component).items():
-                    if domain.kind in ("zone", "region") and share.whole:
-                        fate = fate_of_total_loss(component, reach_of(domain))
-                        yield from _groups_for_fate(component, domain, fate, domain.kind)
-            if component.host is not component and isinstance(copies, Known) and behaves(component, "keeps-partitions"):
-                yield from self._zones_that_break_quorum(component, copies)
+            yield from self._losses_of_regional_service(component, copies)
             return
         fate = fate_of_instance(component, copies)
         yield from _groups_for_fate(component, Instance(component), fate, "instance")
         yield from self._domain_losses(component, copies)
         if self._has_unstated_zones(component):
             yield Group((Undecided(component, "zone", ("zones",)),))
+
+    def _losses_of_regional_service(
+        self, component: Component, copies: Known[Redundancy] | Unknown
+    ) -> Iterator[Group[Node]]:
+        """Yield the groups for the zones and regions that may stop a service which its provider spreads over zones."""
+        is_hosted = component.host is not component  # such as a topic on its broker
+        if is_hosted:
+            if isinstance(copies, Known) and behaves(component, "keeps-partitions"):
+                yield from self._zones_that_break_quorum(component, copies)
+            return
+        for domain, share in self.shares(component).items():
+            if domain.kind in ("zone", "region") and share.whole:
+                fate = fate_of_total_loss(component, reach_of(domain))
+                yield from _groups_for_fate(component, domain, fate, domain.kind)
 
     def _zones_that_break_quorum(self, topic: Component, copies: Known[Redundancy]) -> Iterator[Group[Node]]:
         """Yield a group for each zone whose loss leaves too few copies of a managed topic."""
@@ -292,7 +302,9 @@ class Losses:
     @staticmethod
     def _has_unstated_zones(component: Component) -> bool:
         """Return whether the component's zones matter but aren't declared. Even a single instance runs in a zone."""
-        if component.host is not component or places_known(component):
+        if component.host is not component:
+            return False  # a hosted component, such as a topic, is in the zones of its host
+        if places_known(component):
             return False
         count = least_instances(component)
         if not isinstance(count, Known):
@@ -304,14 +316,14 @@ class Losses:
         """Return the requirements of all components and entries, for requests of any flow."""
         leaders = (StoreLeader(store) for store in self.read_groups)
         nodes: tuple[Node, ...] = (*self.components, *leaders, *(entry for entry, _ in self.entries))
-        return Requirements({node: self.groups_of(node, None) for node in nodes})
+        return Requirements({node: self.groups_of(node, flow=None) for node in nodes})
 
     def requirements_of(self, flow: Flow) -> Requirements[Node]:
         """Return the requirements of everything that one flow may use, for the requests of that flow."""
         return Requirements(self._groups_reached_from([flow], flow))
 
     def leaders_used_by(self, entry: Entry) -> frozenset[Component]:
-        """Return the stores of `read_groups` whose leader the entry's requests may need."""
+        """Return the stores whose leader the entry may need, among those whose replicas serve reads without one."""
         flow = entry if isinstance(entry, Flow) else None
         reached = self._groups_reached_from([entry], flow) if self.read_groups else ()
         return frozenset(node.of for node in reached if isinstance(node, StoreLeader))
@@ -319,11 +331,14 @@ class Losses:
     def lacks_successor(self, store: Component) -> bool:
         """Return whether the store has a leader that none of its other nodes replaces."""
         size = self.redundancy(store)
-        return isinstance(size, Known) and size.value.leader and Group((Instance(store),)) in self.groups[store]
+        if not isinstance(size, Known) or not size.value.leader:
+            return False
+        instance_without_alternative = Group((Instance(store),))
+        return instance_without_alternative in self.groups[store]
 
     def followed_as_one(self, entries: list[Entry]) -> Requirements[Node]:
-        """Return the requirements of all that the entries may use, and of `Together(0)`, which needs every entry."""
-        return Requirements(self._groups_reached_from(entries, None) | _chain_of_entries(entries))
+        """Return one requirements graph for all the entries. Its root, `Together(0)`, fails if any entry does."""
+        return Requirements(self._groups_reached_from(entries, flow=None) | _chain_of_entries(entries))
 
     def _groups_reached_from(self, entries: Iterable[Node], flow: Flow | None) -> dict[Node, list[Group[Node]]]:
         """Return the groups of each node that can be reached from the entries."""
@@ -342,10 +357,14 @@ class Losses:
             return [*networks, *self.groups.get(node.entry, ()), *self._edge_groups(node.entry, node, entered=True)]
         if isinstance(node, Component):
             return self._groups_for_all_flows.get(node) or self._groups_of_component(node, flow)
-        return [Group((node.of,)), *self.groups[node.of]] if isinstance(node, StoreLeader) else []
+        if isinstance(node, StoreLeader):
+            store = node.of
+            return [Group((store,)), *self.groups[store]]
+        return []
 
     def _groups_of_component(self, component: Component, flow: Flow | None) -> list[Group[Node]]:
         """Return what the component needs to work, and cache it if it is the same for every flow."""
+        # If replicas serve reads, only what stops reads counts here. Writes need the separate `StoreLeader` node.
         loss_groups = self.read_groups.get(component, self.groups.get(component, ()))
         groups = [*loss_groups, *self._edge_groups(component, flow, entered=False)]
         if self.graph.are_for_all(component):
@@ -364,16 +383,18 @@ class Losses:
 
         For a store whose replicas serve reads, a write gets the leader instead of the store.
         """
+        # An edge is exposed once its cache or buffer has run out, which changes what can serve it.
         if edge in self._exposed and not fully:
             return self.with_leaders(edge, self._exposed[edge].providers)
         return self.with_leaders(edge, full_alternatives(edge) if fully else alternatives(edge))
 
     def needing_share(self, edge: Dependency, flow: Flow | None, *, fully: bool = False) -> float:
         """Return the share of the source's requests that need a provider. It rises once cached entries expire."""
-        reliance = self._exposed.get(edge)
-        if fully and reliance is None:
+        reliance_after_expiry = self._exposed.get(edge)
+        if fully and reliance_after_expiry is None:
+            # `fully` counts only undegraded responses, so every request that takes the edge needs a provider.
             return share_of(edge, flow)
-        return needing_share(edge, flow, reliance)
+        return needing_share(edge, flow, reliance_after_expiry)
 
     def provider_components(self, edge: Dependency, *, fully: bool = False) -> tuple[Component, ...]:
         """Return the components that can serve the edge, with the store itself instead of its leader."""
@@ -384,9 +405,10 @@ class Losses:
 
     def with_leaders(self, edge: Dependency, found: tuple[Component, ...]) -> tuple[Component | StoreLeader, ...]:
         """Return the providers, with a datastore's leader in its place if the edge can't use its read replicas."""
-        if not self.read_groups or not needs_leader(edge):
+        stores_with_read_replicas = self.read_groups
+        if not stores_with_read_replicas or not needs_leader(edge):
             return found
-        return tuple(StoreLeader(component) if component in self.read_groups else component for component in found)
+        return tuple(StoreLeader(provider) if provider in stores_with_read_replicas else provider for provider in found)
 
     @cached_property
     def users(self) -> dict[Domain, list[Component]]:

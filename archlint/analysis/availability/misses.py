@@ -30,8 +30,11 @@ Estimate: TypeAlias = Literal["published SLAs", "default failure rates"]
 
 def availability_range(solved: FlowAvailability) -> tuple[float, float]:
     """Return the lowest and highest availability. Unknown parts range from their worst case to perfect."""
-    usual = solved.at("usual")
-    return (solved.at("doubtful").low if solved.missing else usual.low), usual.high
+    unknowns_perfect = solved.at("usual")
+    if not solved.missing:
+        return unknowns_perfect.low, unknowns_perfect.high
+    unknowns_at_worst = solved.at("doubtful")
+    return unknowns_at_worst.low, unknowns_perfect.high
 
 
 def bounded_range(solved: FlowAvailability) -> tuple[float, float]:
@@ -58,13 +61,18 @@ def estimate_behind_miss(flow: FlowAvailability, budget: Budget, owners: BudgetO
     """Return the estimates that alone put the flow below its SLO, or None if the miss stands without them."""
     if owners.single_failures_explain(flow.flow):
         return None
-    if depends_on_published_slas(flow, budget, owners, SURELY_MISSED):
+    # The limits are multiples of the error budget: the larger the miss, the less an estimate can explain it.
+    if depends_on_published_slas(flow, budget, owners, multiple=SURELY_MISSED):
         return "published SLAs"
-    if depends_on_published_slas(flow, budget, owners, FAR_MISSED) and not is_certain_miss(flow, budget, owners):
+    slas_may_explain = depends_on_published_slas(flow, budget, owners, multiple=FAR_MISSED)
+    if slas_may_explain and not is_certain_miss(flow, budget, owners):
         return "published SLAs"
-    if spent(1.0 - flow.at("usual").high, budget) >= NARROWLY_MISSED:
+    budgets_spent = spent(1.0 - flow.at("usual").high, budget)
+    if budgets_spent >= NARROWLY_MISSED:
         return None
-    return None if over(flow.at("usual", owners.with_default_rates(flow)).high, budget) else "default failure rates"
+    without_default_failures = flow.at("usual", perfect=owners.with_default_rates(flow))
+    still_misses = over(without_default_failures.high, budget)
+    return None if still_misses else "default failure rates"
 
 
 def depends_on_published_slas(flow: FlowAvailability, budget: Budget, owners: BudgetOwners, multiple: float) -> bool:

@@ -155,18 +155,23 @@ class Needs:
         nodes: list[Node] = []
         for node in alternatives:
             if isinstance(node, CachedWithin):
+                # Of two caches in a row, the one that lasts longer counts.
                 nodes.append(CachedWithin(node.of, max(max_age, self._cache_ages.rounded(node.max_age))))
             elif isinstance(node, Component | StoreLeader | Core):
+                # It consists of other nodes, which get the same allowance when it is expanded.
                 nodes.append(CachedWithin(node, max_age))
             elif isinstance(node, Failing) and self._parts.of(node) is not None:
-                # One outage has one length, whoever waits for it. So all callers share its spans.
+                # The part works, or its outage is still in one of the time spans that the cache covers.
                 nodes += (node, *(span for span in self._outage_spans(node) if span.until <= max_age))
             else:
                 nodes.append(node)
         return Group(tuple(nodes))
 
     def _outage_spans(self, part: Failing) -> Sequence[Brief]:
-        """Return the spans into which the `max_age`s of the caches above a part divide its outage."""
+        """Split an outage of the part at each time when a cache in front of it expires.
+
+        For example, caches with a `max_age` of 10s and 60s give the spans 0s to 10s and 10s to 60s.
+        """
         assert self._cache_ages is not None
         if part not in self._briefs:
             self._briefs[part] = [
@@ -220,9 +225,10 @@ class Needs:
             return None
         nearest = list(dict.fromkeys((self._entry, *passed_by(self._flow))))
         seen = set(nearest)
+        # Search breadth-first: the list grows during the loop.
         for count, component in enumerate(nearest):
             if self._estimates.stated(component) is not None:
-                continue
+                continue  # its measurement or SLA already includes its dependencies
             needed = may_need(self._losses.graph, component, self._flow, entered=count == 0)
             if count > self._most_followed and needed:
                 return set(nearest[:count])
@@ -237,18 +243,27 @@ class Needs:
         The measurement includes the outages of these domains, so they do not count again.
         """
         domains_by_component = self._parts.measured_places
-        needed = dict.fromkeys((self._entry, *passed_by(self._flow)))
-        queue = list(needed) if domains_by_component else []
-        for component in queue:
-            if self._estimates.stated(component) is not None or len(needed) > self._most_followed:
-                continue
-            for edge in self._losses.graph.out_of(component, self._flow, entered=component is self._entry):
-                providers = self._losses.provider_components(edge, fully=self._fully)
-                is_certain = share_of(edge, self._flow if component is self._entry else None) >= 1
-                if len(providers) == 1 and is_certain and providers[0] not in needed:
-                    needed[providers[0]] = None
-                    queue.append(providers[0])
+        if not domains_by_component:
+            return frozenset()
+        needed = self._needed_by_every_request()
         return frozenset(domain for component in needed for domain in domains_by_component.get(component, ()))
+
+    def _needed_by_every_request(self) -> list[Component]:
+        """Return the components that all requests need and that have no alternative, within the work budget."""
+        needed = list(dict.fromkeys((self._entry, *passed_by(self._flow))))
+        seen = set(needed)
+        for component in needed:
+            estimate_includes_dependencies = self._estimates.stated(component) is not None
+            if estimate_includes_dependencies or len(needed) > self._most_followed:
+                continue
+            is_entry = component is self._entry
+            for edge in self._losses.graph.out_of(component, self._flow, entered=is_entry):
+                providers = self._losses.provider_components(edge, fully=self._fully)
+                is_always_taken = share_of(edge, self._flow if is_entry else None) >= 1
+                if len(providers) == 1 and is_always_taken and providers[0] not in seen:
+                    seen.add(providers[0])
+                    needed.append(providers[0])
+        return needed
 
     def _groups_of_dependency(self, component: Component) -> Sequence[Group[Node]]:
         """Return the groups of a component below the entry, from the cache of all flows where that is possible."""
@@ -264,7 +279,11 @@ class Needs:
     def _build_component_groups(
         self, component: Component, *, entered: bool, followed: bool = True
     ) -> list[Group[Node]]:
-        """Return what a component needs: itself, its domains, and one alternative of each edge of a request."""
+        """Return what a component needs: itself, its domains, and one alternative of each edge of a request.
+
+        `entered` means that it is the flow's entry. Without `followed`, its edges are left out to save work.
+        """
+        # A measurement or SLA already includes the component's dependencies.
         if self._estimates.stated(component) is not None:
             return self._groups_of_overall_estimate(component)
         if isinstance(component, External | Outside):
@@ -272,9 +291,10 @@ class Needs:
         groups: list[Group[Node]] = []
         targets = failover_targets(component)
         if targets:
+            # Either the component itself (`Core`) or a failover target must work.
             groups += (Group((Core(component), *targets)), *self._groups_until_failover(component))
         else:
-            groups.extend(self._groups_of_copies_and_domains(component, frozenset()))
+            groups.extend(self._groups_of_copies_and_domains(component, without=frozenset()))
         return [*groups, *self._edge_groups(component, entered=entered)] if followed else groups
 
     def _groups_until_failover(self, component: Component) -> Iterator[Group[Node]]:
@@ -285,7 +305,8 @@ class Needs:
         for group in self.as_stated(Core(component)):
             part = group.alternatives[0]
             if isinstance(part, Own | Instance | Domain) and self._parts.of(part) is not None:
-                yield Group((*group.alternatives, CompletedFailover(part, 0.0, time.seconds)))
+                # Requests succeed if the part works, or has been down for so long that the failover is done.
+                yield Group((*group.alternatives, CompletedFailover(part, since=0.0, until=time.seconds)))
 
     def _groups_of_overall_estimate(self, component: Component) -> list[Group[Node]]:
         """Return the groups of a component with an overall availability: itself, and each domain that it includes."""
@@ -303,37 +324,40 @@ class Needs:
 
     def _groups_of_copies_and_domains(self, component: Component, without: frozenset[Component]) -> list[Group[Node]]:
         """Return the groups for the component's copies and domains, leaving out the alternatives in `without`."""
-        has_own = bool(self._parts.apart_from_own(component))  # `own` is set, and excludes some domains
-        if self._estimates.promised(component) is not None and not has_own:
+        own_excludes_domains = bool(self._parts.apart_from_own(component))
+        if self._estimates.promised(component) is not None and not own_excludes_domains:
             return self._groups_of_overall_estimate(component)
         if isinstance(component, Topic) and self._estimates.in_promise(component):
-            return []
+            return []  # the broker's overall availability includes its topics
+
         redundancy = self._losses.redundancy(component)
         read_groups = self._losses.read_groups.get(component)
         has_leader = isinstance(redundancy, Known) and redundancy.value.leader and read_groups is None
         groups: list[Group[Node]] = [Group((Own(component),)), *_any_of(self._parts.movable_over(component))]
-        for group in self._losses.groups.get(component, ()) if read_groups is None else read_groups:
-            element = group.alternatives[0]
-            others = tuple(node for node in group.alternatives[1:] if node not in without)
-            # The copies already include the loss of an instance, unless it is the leader.
-            if isinstance(element, Instance) and not has_leader:
+        loss_groups = self._losses.groups.get(component, ()) if read_groups is None else read_groups
+
+        for group in loss_groups:
+            loss, *rescuers = group.alternatives
+            if isinstance(loss, Instance) and not has_leader:
+                continue  # `Own` already models the loss of any replica but the leader
+            if own_excludes_domains and loss not in self._parts.domains_beside(component):
+                continue  # the declared `own` availability includes this loss
+            if isinstance(loss, Domain) and not self._domain_counts(loss):
                 continue
-            if has_own and element not in self._parts.domains_beside(component):
-                continue
-            if isinstance(element, Undecided) and element.scope == "instance" and not has_leader:
-                # The undecided loss stands in for the replicas.
+            if isinstance(loss, Undecided) and loss.scope == "instance" and not has_leader:
+                # It is unknown whether one lost instance stops the component, so a range replaces the replica model.
                 groups.remove(Group((Own(component),)))
-            if isinstance(element, Domain) and not self._domain_counts(element):
-                continue
-            groups.append(Group((element, *others)))  # type: ignore[arg-type]
+            others = tuple(node for node in rescuers if node not in without)
+            groups.append(Group((loss, *others)))  # type: ignore[arg-type]
         return groups
 
     def _leader_groups(self, store: Component) -> Iterator[Group[Node]]:
         """Yield the groups that the writes of a store need, and its reads do not."""
         yield Group((Leader(store),))
         for group in self._losses.groups[store]:
-            element = group.alternatives[0]
-            if group in self._losses.read_groups[store]:
+            element = group.alternatives[0]  # what may be lost; any other alternatives take over for it
+            is_needed_by_reads = group in self._losses.read_groups[store]
+            if is_needed_by_reads:
                 continue
             if not isinstance(element, Domain) or self._domain_counts(element):
                 yield group  # type: ignore[misc]
@@ -348,13 +372,16 @@ class Needs:
             providers: tuple[Node, ...] = self._losses.providers(edge, fully=self._fully)
             flow = self._flow if entered else None
             share = self._losses.needing_share(edge, flow, fully=self._fully)
+            # A provider works, or the request skips the edge, or a retry succeeds.
             if providers and share:
                 yield Group((*providers, *skipping(edge, share), *self._successful_retry(edge)))
             # A cached response only helps if a provider was up within its maximum age.
-            bridge = bridge_of(edge, fully=self._fully)
-            if bridge is not None and (expired_share := needing_share(edge, flow, Reliance(bridge.others))):
-                others = self._losses.with_leaders(edge, bridge.others)
-                cached = (CachedWithin(other, bridge.max_age) for other in others)
+            cached_fallback = bridge_of(edge, fully=self._fully)
+            if cached_fallback is not None and (
+                expired_share := needing_share(edge, flow, Reliance(cached_fallback.others))
+            ):
+                origins = self._losses.with_leaders(edge, cached_fallback.others)
+                cached = (CachedWithin(origin, cached_fallback.max_age) for origin in origins)
                 yield Group((*cached, *skipping(edge, expired_share)))
 
     def _successful_retry(self, edge: Dependency) -> tuple[RetrySuccess, ...]:

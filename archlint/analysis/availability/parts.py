@@ -106,7 +106,7 @@ def skipping(edge: Dependency, share: float) -> tuple[Idle, ...]:
 
 _Place: TypeAlias = tuple[Domain, ...]
 
-_USUALLY_APART = Figure(1.0 - USUAL_COMMON_CAUSE, 1.0, 1.0, "default")
+_DEFAULT_INDEPENDENCE = Figure(1.0 - USUAL_COMMON_CAUSE, 1.0, 1.0, "default")
 
 Failing: TypeAlias = Own | Leader | Instance | Domain | Undecided
 
@@ -151,7 +151,9 @@ class Copies:
     def works(self, view: View, lost: Set[object]) -> float:
         """Return the probability that enough copies work, given the lost domains."""
         copies_left = self.placement.left_after(lost) if lost else self.placement.copies
-        enough = redundant(self.placement.needed, copies_left, self.copy.at(view), 1.0 - self.common.at(view))
+        common_cause_share = 1.0 - self.common.at(view)
+        enough = redundant(self.placement.needed, copies_left, self.copy.at(view), common_cause_share)
+        # Failovers cost time too, unless an availability for all replicas `together` already includes them.
         return enough * (self.together or self.takeover).at(view)
 
     def without_failures(self, lost: Set[object]) -> float:
@@ -190,7 +192,9 @@ class Parts:
         model = self.of(part)
         if model is None:
             return None
-        return model.together if isinstance(model, Copies) else model.figure
+        if isinstance(model, Copies):
+            return model.together  # only set if the manifest declares one availability for all replicas
+        return model.figure
 
     def is_whole(self, component: Component) -> bool:
         """Return whether the component is a black box: it has an SLO, an overall availability or unknown instances."""
@@ -205,8 +209,12 @@ class Parts:
 
         Components with the same key fail together.
         """
-        estimate = self._estimates.promised(component) if isinstance(component, Broker | Datastore) else None
-        if estimate is None or estimate.basis == "stated" or not spreads_itself(component) or component.is_replica:
+        if not isinstance(component, Broker | Datastore):
+            return None
+        estimate = self._estimates.promised(component)
+        if estimate is None or estimate.basis == "stated":
+            return None  # its availability doesn't come from its provider
+        if not spreads_itself(component) or component.is_replica:
             return None
         # A component that replaces another is assumed to be somewhere else.
         if any(edge.kind == "failover_to" or len(edge.targets) > 1 or edge.fallbacks for edge in component.incoming):
@@ -240,6 +248,7 @@ class Parts:
     def repair(self, part: Failing) -> float | None:
         """Return the part's mean time to recovery in seconds, or None if it is unknown."""
         if isinstance(part, Domain):
+            # A provider that only runs external services takes as long as the slowest of them.
             repair_times = [repair_of(external) for external in self._externals_by_provider.get(part, ())]
             if repair_times and None not in repair_times:
                 return max(filter(None, repair_times), default=0.0)
@@ -249,6 +258,7 @@ class Parts:
         if isinstance(part, Leader) or (isinstance(part, Own) and has_standby(part.of)):
             return self._estimates.takeover_time(part.of)
         overall = self._estimates.whole(part.of)
+        # Only a managed service without nodes has an overall availability by default.
         if overall is not None and overall.basis == "default":
             return self._estimates.interruption(part.of)
         stated_repair = repair_of(part.of)
@@ -265,16 +275,26 @@ class Parts:
             # Recovery times are exponentially distributed.
             covered = -math.expm1(-span / repair) if repair else 1.0
             return Figure(covered, covered, covered, "stated")
+        return self._chance_outage_of_unknown_length_is_brief(brief)
+
+    def _chance_outage_of_unknown_length_is_brief(self, brief: Brief) -> Figure:
+        """Return the probability that an outage ends within the span, as a range with the fields that would narrow it.
+
+        At best, every outage does. At worst, outages are assumed to last as long as those of a zone.
+        """
+        part = brief.part
         if brief.until >= self._estimates.usual_repair("zone", longest=True):
             return PERFECT
-        # Outages of unknown length may all be covered, or be as long as those of a zone.
         assert not isinstance(part, Domain)
         model = self.of(part)
-        if isinstance(model, Whole) and not model.figure.usual:
-            return Figure(0.0, 0.0, 1.0, "unknown", (_field_route(part.of, "own.repair"),))
-        covered = -math.expm1(-span / self._estimates.usual_repair("zone"))
-        missing = part.fields if isinstance(part, Undecided) else ("own.repair",)
-        return Figure(covered, covered, 1.0, "unknown", tuple(_field_route(part.of, field) for field in missing))
+        may_always_be_down = isinstance(model, Whole) and not model.figure.usual
+        if may_always_be_down:
+            return Figure(low=0.0, usual=0.0, high=1.0, basis="unknown", missing=(_field_route(part.of, "own.repair"),))
+        span = brief.until - brief.since
+        covered = -math.expm1(-span / self._estimates.usual_repair("zone"))  # exponential recovery times
+        fields = part.fields if isinstance(part, Undecided) else ("own.repair",)
+        missing = tuple(_field_route(part.of, field) for field in fields)
+        return Figure(low=covered, usual=covered, high=1.0, basis="unknown", missing=missing)
 
     def _build_model(
         self, part: Leader | Instance | Domain | Undecided | Idle | RetrySuccess | Brief | Change
@@ -331,16 +351,18 @@ class Parts:
         """
         own_estimate = self._estimates.alone(component)
         redundancy = self._losses.redundancy(component)
-        if (
-            own_estimate is None
-            or not self.apart_from_own(component)
-            or not is_own(component)
-            or spreads_itself(component)
-        ):
+        if own_estimate is None:
+            return None
+        domains_with_declared_availability = self.apart_from_own(component)
+        if not domains_with_declared_availability:
+            return None
+        team_places_replicas = is_own(component) and not spreads_itself(component)
+        if not team_places_replicas:
             return None
         if not isinstance(redundancy, Known) or not redundancy.value.copies:
             return None
         together = self._estimate_without_domains(component, own_estimate)
+        # The declared value already includes instance failures and failovers, so they must not count again.
         copies = replace(
             self._copies_model(component, redundancy.value), copy=PERFECT, takeover=PERFECT, together=together
         )
@@ -356,17 +378,18 @@ class Parts:
     def _copies_model(self, component: Component, redundancy: Redundancy) -> Copies:
         """Return the availability model of the component's replicas, including common causes and failover time."""
         common_cause = stated(component.spec, "common_cause")
-        independent_share = 1.0 - (USUAL_COMMON_CAUSE if common_cause is None else float(common_cause))
-        common = (
-            _USUALLY_APART
-            if common_cause is None
-            else Figure(independent_share, independent_share, independent_share, "stated")
-        )
+        if common_cause is None:
+            independence = _DEFAULT_INDEPENDENCE
+        else:
+            independent_share = 1.0 - float(common_cause)
+            independence = Figure(independent_share, independent_share, independent_share, "stated")
+        # A node of a sharded store only counts for the share of requests that need it.
+        replica_availability = self._estimates.instance(component).to_the(share_of_one_node(component))
         return Copies(
-            self._estimates.instance(component).to_the(share_of_one_node(component)),
-            common,
-            self._placement(component, redundancy),
-            self._takeover_estimate(component, redundancy),
+            copy=replica_availability,
+            common=independence,
+            placement=self._placement(component, redundancy),
+            takeover=self._takeover_estimate(component, redundancy),
         )
 
     def _takeover_estimate(self, component: Component, redundancy: Redundancy) -> Figure:
@@ -402,6 +425,7 @@ class Parts:
         )
         if overall is not None and self._joint_availability(candidates).usual > overall.usual:
             return candidates
+        # Together they fail too often to fit into that availability, but an external's provider alone may still fit.
         providers = tuple(domain for domain in candidates if component in self._externals_by_provider.get(domain, ()))
         if overall is not None and self._joint_availability(providers).usual >= overall.usual:
             return providers
@@ -417,19 +441,22 @@ class Parts:
                 continue
             enclosing = (domain for domain, share in self._losses.shares(component).items() if share.whole)
             with_defaults = [domain for domain in enclosing if self._losses.topologies.availability(domain) is None]
+            # `whole_domains` is empty if the domains' defaults allow more downtime than was measured. With a failover
+            # target, the measurement may include that target, and so says nothing about these domains.
             if with_defaults and not self.whole_domains(component) and not failover_targets(component):
                 by_component[component] = with_defaults
         return by_component
 
     def apart_from_own(self, component: Component) -> tuple[Domain, ...]:
-        """Return the domains with a declared availability, which the component's `own` value does not include.
+        """Return the failure domains whose downtime comes on top of the availability in the component's `own` field.
 
-        An `own` value includes only domains with a default availability. Empty without an `own` value.
+        These are the domains that declare an availability themselves. The result is empty if `own` isn't in effect.
         """
         if self._estimates.alone(component) is None:
             return ()
         domains = []
         for domain in self._losses.shares(component):
+            # The availability of an external service always includes the outages of its provider.
             if domain.kind == "provider" and isinstance(component, External):
                 continue
             if self._losses.topologies.availability(domain) is not None:
@@ -455,10 +482,16 @@ class Parts:
         return tuple(domains)
 
     def domains_beside(self, component: Component) -> tuple[Domain, ...]:
-        """Return the component's domains whose failures count in addition to those of `own(component)`."""
+        """Return the component's failure domains that are modelled as separate parts.
+
+        That is all of them, unless the component has one overall availability, such as a measurement or an SLA.
+        """
         if self._estimates.whole(component) is None:
             return tuple(self._losses.shares(component))
-        return *self.whole_domains(component), *self.apart_from_own(component), *self.beyond_contract(component)
+        factored_out = self.whole_domains(component)
+        with_declared_availability = self.apart_from_own(component)
+        not_covered_by_sla = self.beyond_contract(component)
+        return *factored_out, *with_declared_availability, *not_covered_by_sla
 
     def _estimate_without_domains(self, component: Component, overall: Figure) -> Figure:
         """Return the overall availability of the component without the failures of the domains that it includes."""
@@ -494,10 +527,12 @@ class Parts:
         period = math.lcm(*map(len, round_robins))
         counts: dict[frozenset[object], int] = {}
         for zone_domains, copies_there in zone_ranges:
-            for number in range(copies_there.start, min(copies_there.start + period, copies_there.stop)):
-                places = (zone_domains, *(rotation[number % len(rotation)] for rotation in round_robins))
+            for replica in copies_there[:period]:
+                places = [zone_domains]
+                places += [rotation[replica % len(rotation)] for rotation in round_robins]
                 domains = frozenset(domain for place in places for domain in place if domain in partial_domains)
-                counts[domains] = counts.get(domains, 0) + len(range(number, copies_there.stop, period))
+                repeats = len(range(replica, copies_there.stop, period))
+                counts[domains] = counts.get(domains, 0) + repeats
         return tuple(counts.items())
 
     def leaves_too_few(self, component: Component, lost: Set[object]) -> bool:
@@ -536,13 +571,18 @@ class Parts:
         zones = zone_counts(host, count.value if isinstance(count, Known) else None)
         zone_domains = {zone: self._losses.topologies.around(host.system, zone) for zone in zones}
         counted_zones = {zone: number for zone, number in zones.items() if number}
-        boundaries = list(itertools.accumulate(counted_zones.values(), initial=0))
-        zone_ranges: list[tuple[_Place, range]] = [((), range(copies))]
-        round_robins = [list(zone_domains.values())] if zone_domains else []
-        if boundaries[-1] == copies:
-            spans = zip(counted_zones, itertools.pairwise(boundaries), strict=True)
-            zone_ranges = [(zone_domains[zone], range(*span)) for zone, span in spans]
-            round_robins = []
+        zone_ranges: list[tuple[_Place, range]] = []
+        round_robins: list[list[_Place]] = []
+        if sum(counted_zones.values()) == copies:
+            first_replica = 0
+            for zone, number in counted_zones.items():
+                zone_ranges.append((zone_domains[zone], range(first_replica, first_replica + number)))
+                first_replica += number
+        else:
+            zone_ranges.append(((), range(copies)))  # no replica has a fixed zone
+            if zone_domains:
+                round_robins.append(list(zone_domains.values()))
+
         stated_domains = stated(host.spec, "domains")
         if isinstance(stated_domains, dict):
             for kind, names in stated_domains.items():
@@ -557,7 +597,7 @@ class Parts:
         return Figure(worst.low, worst.usual, 1.0, "unknown", missing)
 
     def _estimate_if_loss_stops(self, part: Undecided) -> Figure:
-        """Return the availability of the component if the undecided loss does stop it."""
+        """Return a component's availability in the worst case of a loss whose effect is unknown: it is an outage."""
         if part.scope == "instance":
             count = least_instances(part.of)
             return self._estimates.instance(part.of).to_the(max(1, count.value) if isinstance(count, Known) else 1)

@@ -107,7 +107,8 @@ class DataPath:
         entries: dict[Component, Flow | None] = {}
         for flow in (*self.promises.of_availability, *flows):
             if flow.entry is not None:
-                for component in (flow.entry, *(() if is_control(flow.entry) else flow.through)):
+                networks = () if is_control(flow.entry) else flow.through
+                for component in (flow.entry, *networks):
                     entries.setdefault(component, flow)
         for system in self.systems.values():
             for component in system.components.values():
@@ -135,7 +136,9 @@ class DataPath:
 
     def _crossing(self, edge: Dependency, flow: Flow | None) -> Crossing | None:
         """Return the edge as a request's dependency on a control plane, or None if it isn't one or is protected."""
-        if len(edge.targets) != 1 or (edge.kind not in _REQUEST_EDGE_KINDS and not _is_locked_by_requests(edge)):
+        if len(edge.targets) != 1:
+            return None
+        if edge.kind not in _REQUEST_EDGE_KINDS and not _is_locked_by_requests(edge):
             return None
         age = _age_of_polled_copy(edge)
         if age is not None:
@@ -144,18 +147,25 @@ class DataPath:
             )
         if not _is_made_for_requests(edge, self._flows_by_name):
             return None
-        at_request = edge.phase == "runtime" and is_control(edge.targets[0])
-        if not (at_request or _is_control_at_request(edge)) or not _is_waited_for(edge):
+        calls_control_plane = edge.phase == "runtime" and is_control(edge.targets[0])
+        if not calls_control_plane and not _is_control_at_request(edge):
             return None
-        bridge, max_age, field = _substitute_for_target(edge, has_slo=self.promises.concern(edge.source))
-        if bridge is None:
+        if not _is_waited_for(edge):
             return None
+        return self._crossing_during_request(edge, flow)
+
+    def _crossing_during_request(self, edge: Dependency, flow: Flow | None) -> Crossing | None:
+        """Describe a control plane call that requests wait for, or return None if its fallback never expires."""
+        substitute, max_age, field = _substitute_for_target(edge, has_slo=self.promises.concern(edge.source))
+        if substitute is None:
+            return None
+        # If only some flows or operations make the call, report one of those instead of `flow`.
         names = _restricting_names(edge.item)
         flows_by_name = self._flows_by_name(edge.source.system)
         named_flow = next((flows_by_name[name] for name in names if name in flows_by_name), flow)
         flow = self._flow_that_takes(edge, named_flow)
         has_slo = self.promises.concern(edge.source) and (not names or flow in self.promises.flows)
-        return Crossing(edge, bridge, flow, has_slo, _is_for_control_operations(edge), max_age, field)
+        return Crossing(edge, substitute, flow, has_slo, _is_for_control_operations(edge), max_age, field)
 
     def _flow_that_takes(self, edge: Dependency, likely: Flow | None) -> Flow | None:
         """Return a flow whose own requests take the edge, or else `likely`."""
@@ -190,6 +200,7 @@ def _needed_by_requests(
         entries, follows=lambda edge: not is_control(edge.source) and _is_made_for_requests(edge, flows_by_name)
     )
     for component, entry in needed.items():
+        # A component without a flow of its own gets that of the entry from which it was reached.
         yield component, entries.get(component) or entries[given(entry.component)]
 
 
@@ -214,17 +225,24 @@ def _restricting_names(item: Element) -> tuple[str, ...]:
 
 
 def _is_made_by_most_requests(item: Call | Publish) -> bool:
-    """Return whether all operations or most requests use the target. False if any flow names an operation."""
+    """Return whether all operations call the item's target, or its own operation gets over half of the requests.
+
+    Always false for a `control` call, and for a service whose flows say which operation they use.
+    """
     owner = item.owner
     operations = item.owner.operations
-    if getattr(item.spec, "phase", None) == "control" or any(flow.spec.operation for flow in owner.entered_by):
+    if getattr(item.spec, "phase", None) == "control":
+        return False
+    if any(flow.spec.operation for flow in owner.entered_by):
         return False
     if isinstance(item, Call):
         calling_operations = {call.operation for call in item.caller.calls if call.targets == item.targets}
         if calling_operations.issuperset(operations):
             return True
     share = operations[item.operation].share
-    return len(operations) == 1 if share is None else bool(share > 0.5)
+    if share is None:
+        return len(operations) == 1
+    return bool(share > 0.5)
 
 
 def _is_control_at_request(edge: Dependency) -> bool:
@@ -275,21 +293,30 @@ def _substitute_for_target(edge: Dependency, *, has_slo: bool) -> tuple[Bridge |
     fallback = getattr(edge.item.spec, "fallback", None)
     if fallback is None or fallback == NONE or fallback.use == NONE:
         field = _REMEDY_FIELDS.get(edge.kind, "fallback")
-        # A coordination store's clients typically cache its data, unless the call describes per-request use.
-        is_plain_runtime_call = fallback is None and edge.kind == "call" and edge.phase == "runtime"
-        is_repeated = is_plain_runtime_call and edge.call is not None and edge.call.spec.per_request > 1
-        describes_per_request_use = has_slo and (
-            is_repeated or any(stated(edge.item.spec, name) is not None for name in ("access", "timeout"))
-        )
-        may_have_copy = (
-            is_plain_runtime_call and not describes_per_request_use and stated(edge.targets[0].spec, "plane") is None
-        )
-        return "unknown" if may_have_copy else "nothing", None, field
+        if fallback is None and _client_may_cache(edge, has_slo=has_slo):
+            return "unknown", None, field
+        return "nothing", None, field
     if any(step.use not in ("cached", NONE) for step in (fallback, *(fallback.then or ()))):
         return None, None, ""
     if fallback.max_age is None:
         return "unknown", None, "fallback.max_age"
     return "copy", float(fallback.max_age), "fallback.max_age"
+
+
+def _client_may_cache(edge: Dependency, *, has_slo: bool) -> bool:
+    """Return whether the caller of a control plane may keep an undeclared copy of its data.
+
+    Clients of a coordination store typically do. Such a store counts as a control plane without setting `plane`.
+    """
+    if edge.kind != "call" or edge.phase != "runtime":
+        return False
+    if has_slo:
+        # These fields show that each request really makes the call.
+        if edge.call is not None and edge.call.spec.per_request > 1:
+            return False
+        if any(stated(edge.item.spec, name) is not None for name in ("access", "timeout")):
+            return False
+    return stated(edge.targets[0].spec, "plane") is None
 
 
 def _substitute_in_cache(cache: Component) -> tuple[Bridge | None, float | None, str]:

@@ -112,12 +112,13 @@ class RecoveryCycles:
 
     def is_stated(self, system: System) -> bool:
         """Return whether any of the system's components declares a dependency other than a request."""
-        return any(
-            getattr(component.spec, field, None) is not None
-            or any(need.why.kind != "request" for need in self._needs_by_component.get(component, ()))
-            for component in system.components.values()
-            for field in ("depends_on", "runs_on")
-        )
+        for component in system.components.values():
+            for field in ("depends_on", "runs_on"):
+                if getattr(component.spec, field, None) is not None:
+                    return True
+            if any(need.why.kind != "request" for need in self._needs_by_component.get(component, ())):
+                return True
+        return False
 
     @cached_property
     def found(self) -> tuple[RecoveryCycle, ...]:
@@ -142,19 +143,25 @@ class RecoveryCycles:
             if not cycles:
                 return
             for cycle in cycles:
+                # Components that only need each other for recovery are stuck only if they fail together.
                 mutual = all(need.why.kind == "recovery" for need in cycle.needs) and len(cycle.members) > 1
                 yield _rotate_to_easiest_need(cycle, "together" if mutual else "certain")
             steps = {(need.source, need.alternatives) for cycle in cycles for need in cycle.needs}
             needs = [need for need in needs if (need.source, need.alternatives) not in steps]
 
     def _other_cycles(self, full_needs: Sequence[ComponentNeed]) -> Iterator[RecoveryCycle]:
-        """Yield the other kinds of cycle, the certain ones first. The same components may be in several."""
+        """Yield the cycles other than those that always block a cold start, the certain ones first.
+
+        The same components may be in several. `full_needs` are the needs that apply to all requests.
+        """
         yield from self._cycles_through_repairer(full_needs)
         yield from self._cycles_through_shared_domain(full_needs)
+        # Cycles through a control plane or failover controller, which matter if their members fail together.
         without_takeover = [need for need in full_needs if need.why.kind != "takeover"]
         for cycle in unmet_cycles(without_takeover, lambda why: why.kind in ("control", "controller"), self._rank):
             if any(need.why.kind in _NEEDED_TO_START or need.why.kind == "recovery" for need in cycle.needs):
                 yield RecoveryCycle(cycle.members, cycle.needs, cycle.others, "together")
+        # Cold-start cycles that include a need which only some requests have.
         start_needs = [need for need in self.needs if need.why.kind not in ("control", "controller", "takeover")]
         for cycle in unmet_cycles(start_needs, lambda why: why.kind != "request", self._rank):
             yield _rotate_to_easiest_need(cycle, "partly")
@@ -177,17 +184,19 @@ class RecoveryCycles:
                     yield self._shortest_repair_cycle(circular, repairer, serving)
 
     def _shortest_repair_cycle(
-        self, lost: Sequence[ComponentNeed], target: Component, serving: Requirements[Component]
+        self, repair_needs: Sequence[ComponentNeed], repairer: Component, serving: Requirements[Component]
     ) -> RecoveryCycle:
-        """Return the shortest cycle from `target` to a component that it repairs but also needs.
+        """Return the shortest cycle from `repairer` to a component that it repairs but also needs.
 
-        On a tie the first component by name wins. The rest of `lost` become the `others` of the cycle.
+        On a tie the first component by name wins. The rest of `repair_needs` become the `others` of the cycle.
         """
-        paths = [_dependency_path(serving, target, need.source) for need in lost[:LOOKED_AT]]
-        path, closing = min(zip(paths, lost, strict=False), key=lambda pair: len(pair[0]))
+        candidates = repair_needs[:LOOKED_AT]  # each one costs a search
+        paths = [_dependency_path(serving, repairer, need.source) for need in candidates]
+        path = min(paths, key=len)
+        closing = candidates[paths.index(path)]
         steps = [self._serving_need_between(source, successor) for source, successor in pairwise(path)]
         in_cycle = set(path)
-        others = dict.fromkeys(need.source for need in lost if need.source not in in_cycle)
+        others = dict.fromkeys(need.source for need in repair_needs if need.source not in in_cycle)
         return RecoveryCycle(tuple(path), (*steps, closing), tuple(others), "certain")
 
     def _serving_need_between(self, source: Component, target: Component) -> ComponentNeed:
@@ -222,7 +231,11 @@ class RecoveryCycles:
         )
 
     def _needs_of(self, component: Component) -> Iterator[ComponentNeed]:
-        """Yield the needs of a component. A host that calls its own guest is replaced by what it needs to start."""
+        """Yield the component's dependencies.
+
+        If its host calls it while serving requests, that is no real cycle, so the host's start-up needs replace the
+        host.
+        """
         for need in self._stated_needs(component):
             host = need.alternatives[0]
             if (
@@ -272,7 +285,10 @@ class RecoveryCycles:
 
 
 def _calls_guest_for_own_work(host: Component, guest: Component) -> bool:
-    """Return whether the host calls its guest for its own users or output, and not in order to run its guests."""
+    """Return whether a host calls `guest`, which runs on it, to serve its own users or to publish messages.
+
+    Calling something that runs on the guest counts too. A host doesn't need such calls in order to run its guests.
+    """
     has_other_callers = any(call.caller is not guest for call in host.incoming_calls)
     is_consumer = isinstance(host, Service) and host.consumes
     has_users = host.entered_by or has_other_callers or is_consumer
@@ -314,12 +330,7 @@ def _needs_from_edge(edge: Dependency) -> Iterator[ComponentNeed]:
     kind = _kind_of_need(edge)
     item = edge.item
     if kind == "request" and len(edge.targets) == 1 and _is_in_process_cache(edge.targets[0], edge.source):
-        # The cache starts with the service, which needs only what the cache needs.
-        cache_needs = (need for cache_edge in edge.targets[0].outgoing for need in _needs_from_edge(cache_edge))
-        for need in cache_needs:
-            if need.why.kind != "host" and alternatives(edge):
-                why = replace(need.why, partly=need.why.partly or _is_partial(item))
-                yield Need(edge.source, need.alternatives, why)
+        yield from _needs_through_in_process_cache(edge)
     elif kind in ("request", "host"):
         providers = alternatives(edge)
         if providers:
@@ -332,6 +343,19 @@ def _needs_from_edge(edge: Dependency) -> Iterator[ComponentNeed]:
         providers = () if _is_call_to_manage_target(edge) else _alternatives_without_requests(edge)
         if providers:
             yield Need(edge.source, providers, Why(kind, item, "fallback"))
+
+
+def _needs_through_in_process_cache(edge: Dependency) -> Iterator[ComponentNeed]:
+    """Yield the needs of an in-process cache as needs of the service that calls it, because both start together."""
+    cache = edge.targets[0]
+    for cache_edge in cache.outgoing:
+        for need in _needs_from_edge(cache_edge):
+            if need.why.kind == "host":
+                continue  # that is the service itself
+            is_cache_required = bool(alternatives(edge))
+            if is_cache_required:
+                why = replace(need.why, partly=need.why.partly or _is_partial(edge.item))
+                yield Need(edge.source, need.alternatives, why)
 
 
 def _is_in_process_cache(cache: Component, service: Component) -> bool:
@@ -365,7 +389,10 @@ def needed_to_start(edge: Dependency) -> tuple[Component, ...]:
 
 
 def _alternatives_without_requests(edge: Dependency) -> tuple[Component, ...]:
-    """Return the target and fallback that can serve an edge which no request takes; empty if it is optional."""
+    """Return the components of which a start-up, recovery or control edge needs one.
+
+    The result is empty if the edge is optional, or if its fallback needs no other component.
+    """
     item = edge.item
     if not isinstance(item, Call | DependsOn) or not item.is_required:
         return ()

@@ -87,7 +87,10 @@ def _serving_slas(technology: Technology) -> list[Limit]:
 def _level_for(
     component: Component, technology: Technology, deployment: Deployment | None, *, covers: bool = True
 ) -> ServiceLevel | None:
-    """Return the SLA that the component has with this deployment, or None."""
+    """Return the SLA that the component has with this deployment, or None.
+
+    `covers=False` marks an SLA that is only an upper bound, because the real deployment is less redundant.
+    """
     setting = _setting_of(component, technology)
     slas = [sla for sla in _serving_slas(technology) if _covers_calls(sla, component)]
     sla = _matching_sla(slas, setting, deployment)
@@ -136,7 +139,9 @@ def _matching_sla(slas: list[Limit], setting: Setting, deployment: Deployment | 
 
 def _precedence(sla: Limit) -> tuple[bool, bool, int, float]:
     """Rank an SLA: one with a condition wins, then one for any deployment, the most redundant one, and the lowest."""
-    return any(sla.condition), sla.deployment is None, _redundancy(sla.deployment), -sla.amount
+    has_condition = any(sla.condition)
+    is_for_any_deployment = sla.deployment is None
+    return has_condition, is_for_any_deployment, _redundancy(sla.deployment), -sla.amount
 
 
 def _redundancy(deployment: Deployment | None) -> int:

@@ -47,7 +47,7 @@ def fate_of_instance(component: Component, size: Known[Redundancy] | Unknown) ->
         return SURVIVES  # reported once, for the only node of the broker
     if not size.value.copies:
         return SURVIVES  # scaled to 0 while idle: requests start new instances
-    return _fate_after_losing(component, size.value, 1, reach=0)
+    return _fate_after_losing(component, size.value, lost=1, reach=REACH["instance"])
 
 
 def fate_in(
@@ -55,10 +55,7 @@ def fate_in(
 ) -> Fate:
     """Return what the loss of a domain does to a component with this redundancy and this share in the domain."""
     if isinstance(size, Unknown):
-        if share.whole and not isinstance(component, Topic):
-            return fate_of_total_loss(component, reach_of(domain))
-        is_spread = isinstance(component, Service | Network | Broker)
-        return SURVIVES if is_spread else Fate(unknown=size.fields)
+        return _fate_with_unknown_redundancy(component, size, domain, share)
     if not size.value.copies:
         # Scaled to 0 while idle: requests start new instances, unless the domain holds all that it may have.
         has_no_place = share.whole and share.total != 0
@@ -72,11 +69,21 @@ def fate_in(
         # The leader is outside the domain, so only the number of surviving replicas matters.
         rule = Redundancy(rule.copies, rule.needed, leader=False)
     fate = _fate_after_losing(component, rule, lost_replicas, reach_of(domain))
-    if fate.unknown == ("failover.scope",):  # no scope helps where the controller is lost too
+    if fate.unknown == ("failover.scope",):
+        # The missing scope doesn't matter if the domain also takes down the failover controller.
         for controller in failover_controllers(component):
             if _loses_too_many(controller, domain, topologies):
                 fate = Fate(lost=True, rescuers=(controller,))
     return fate
+
+
+def _fate_with_unknown_redundancy(component: Component, missing: Unknown, domain: Domain, share: Share) -> Fate:
+    """Return what the loss of a domain does to a component whose number of replicas isn't known."""
+    if share.whole and not isinstance(component, Topic):
+        return fate_of_total_loss(component, reach_of(domain))
+    if isinstance(component, Service | Network | Broker):
+        return SURVIVES  # it also runs outside the domain
+    return Fate(unknown=missing.fields)
 
 
 def holds_too_many_voters(size: Redundancy, share: Share) -> bool:
@@ -115,9 +122,12 @@ def _copies_in(size: Redundancy, share: Share) -> int:
     """Return how many replicas a domain holds, if they are spread as evenly as possible over zones and regions."""
     if share.whole:
         return size.copies
+    # If every instance holds a replica, the number of instances in the domain is exact.
     if share.instances is not None and share.total is not None and size.copies >= share.total:
         return min(size.copies, share.instances)
-    return min(size.copies, math.ceil(size.copies * share.places / share.of))
+    zones_in_domain = share.places
+    all_zones = share.of
+    return min(size.copies, math.ceil(size.copies * zones_in_domain / all_zones))
 
 
 def _fate_after_losing(component: Component, size: Redundancy, lost: int, reach: int) -> Fate:
@@ -138,13 +148,17 @@ def fate_of_total_loss(component: Component, reach: int) -> Fate:
 
 
 def _fate_of_lost_leader(store: Component, reach: int) -> Fate:
-    """Return the fate of a store whose leader is lost while copies are left: it depends on the failover."""
+    """Return the fate of a store whose leader is lost while copies are left: it depends on the failover.
+
+    `reach` is the size of the loss, from an instance to a provider, as ranked in `REACH`.
+    """
     failover = stated(store.spec, "failover")
     if failover is None and provider_fails_over(store):
         return SURVIVES if reach <= REACH["zone"] else Fate(lost=True)
     controllers = failover_controllers(store)
     # If a controller promotes the replica, the datastore only survives while that controller works.
     replaced = Fate(lost=True, rescuers=controllers) if controllers else SURVIVES
+    # Within a region, the nodes of such a store replace each other. Its `failover` is for larger losses.
     if has_two_failovers(store) and reach <= REACH["zone"]:
         return replaced
     cover = cover_of_failover(store)

@@ -61,27 +61,32 @@ class UnionBounds:
         self, component: Component, flow: Flow | None, *, entered: bool
     ) -> Edges[Component]:
         """Yield an edge to the first alternative of each need. If all of these work, the component works."""
-        if self._estimates.stated(component) is None:
-            for edge in self._losses.graph.out_of(component, flow, entered=entered):
-                bridge = self._losses.bridges.get(edge)
-                providers = alternatives(edge) if bridge is None else bridge.others
-                if providers:
-                    yield 1.0, providers[0]
+        if self._estimates.stated(component) is not None:
+            return  # its measurement or SLA already includes its dependencies
+        for edge in self._losses.graph.out_of(component, flow, entered=entered):
+            # A cached response expires, so count what is needed after that.
+            cached_fallback = self._losses.bridges.get(edge)
+            providers = alternatives(edge) if cached_fallback is None else cached_fallback.others
+            if providers:
+                yield 1.0, providers[0]  # all edges have the same weight
 
     def _bits_of_component(self, component: Component) -> int:
-        """Return the bits of the component and of its failure domains."""
+        """Return a bit mask of the component, its failure domains, and the zones that its only instance may move to."""
         return self._bits.of(component, *self._losses.shares(component), *self._parts.movable_over(component))
 
     def _unavailability_of_component(self, component: Component) -> float:
         """Return the unavailability of a component without its dependencies."""
         model = self._parts.own(component)
         unavailability = 0.0 if model is None else 1.0 - model.works("doubtful", frozenset())
-        if self._estimates.alone(component) is None:
+        declares_own_availability = self._estimates.alone(component) is not None
+        if not declares_own_availability:
+            # Add what the replica model leaves out: losses whose effect is unknown, and the leader's instance.
             for group in self._losses.groups.get(component, ()):
-                element = group.alternatives[0]
-                if isinstance(element, Undecided) or (isinstance(element, Instance) and self._has_leader(component)):
-                    unavailability += 1.0 - self._availability_of_part(element)
-        if component in self._losses.read_groups:
+                loss = group.alternatives[0]
+                if isinstance(loss, Undecided) or (isinstance(loss, Instance) and self._has_leader(component)):
+                    unavailability += 1.0 - self._availability_of_part(loss)
+        has_separate_leader_part = component in self._losses.read_groups
+        if has_separate_leader_part:
             unavailability += 1.0 - self._availability_of_part(Leader(component))
         return unavailability
 
@@ -91,6 +96,7 @@ class UnionBounds:
         return isinstance(size, Known) and size.value.leader
 
     def _availability_of_part(self, element: Instance | Undecided | Leader) -> float:
+        """Return the part's typical availability, or its worst case if fields are missing; 1 without an estimate."""
         estimate = self._parts.figure_of_whole(element)
         return 1.0 if estimate is None else estimate.at("doubtful")
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Iterator, Mapping
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from types import MappingProxyType
 from typing import TYPE_CHECKING
 
@@ -57,7 +57,7 @@ class Missing(NamedTuple):
 
     @property
     def declared(self) -> tuple[Missing, ...]:
-        """Return all causes that are declared settings."""
+        """Return the causes that the manifest sets explicitly: the `others`, and this one unless it is a default."""
         return self.others if self.said is None else (self, *self.others)
 
     @property
@@ -120,6 +120,7 @@ def answer_of(
     `alone` means that there is only one consumer or client. `settled` has the keys of settings whose effect a field of
     the manifest already declares.
     """
+    # With one partition, the order within a partition is the total order.
     if capability == "TotalOrder" and isinstance(component, Topic) and component.spec.partitions == 1:
         capability = "PerKeyOrder"
     software = running(component)
@@ -153,21 +154,33 @@ def answer_of(
         ruling = rule_on((guarantee for guarantee in guarantees if guarantee.key not in settled), settings.values)
         return ruling._replace(kept=(*ruling.kept, *settled_reasons))
 
+    return settings.answer(_rule_with_related_capabilities(capability, use, technology, ruling_on))
+
+
+def _rule_with_related_capabilities(
+    capability: Capability, use: Use, technology: Technology, ruling_on: Callable[[Capability, Use], Ruling]
+) -> Ruling:
+    """Return the ruling on a capability, corrected by the rulings on weaker and stronger ones."""
     ruling = ruling_on(capability, use)
+
     # A setting that breaks a weaker capability also breaks the one that includes it.
-    if capability in _INCLUDES and use in ("writes", _INCLUDES[capability][1]):
-        weaker = ruling_on(*_INCLUDES[capability]).lost
-        documented = any(
-            guarantee.gives == capability and not guarantee.exception for guarantee in technology.guarantees
-        )
-        weaker_losses = (reason for reason in weaker if not documented or reason.value is not None)
-        ruling = ruling._replace(lost=(*ruling.lost, *weaker_losses))
+    if capability in _INCLUDES:
+        weaker_capability, weaker_use = _INCLUDES[capability]
+        if use in ("writes", weaker_use):
+            weaker_losses = ruling_on(weaker_capability, weaker_use).lost
+            is_documented = any(
+                guarantee.gives == capability and not guarantee.exception for guarantee in technology.guarantees
+            )
+            if is_documented:  # then only declared values count against it, not defaults
+                weaker_losses = tuple(reason for reason in weaker_losses if reason.value is not None)
+            ruling = ruling._replace(lost=(*ruling.lost, *weaker_losses))
+
     # If the catalogue says nothing about a read capability, linearizability implies it.
     if capability in _READ_CAPABILITIES and not (ruling.holds or ruling.lost or ruling.undecided):
         stronger = ruling_on("LinearizableWrite", "writes" if use == "reads" else use)
         if stronger.holds and not (use == "reads" and ruling_on("ReadYourWrites", use).lost):
-            ruling = stronger
-    return settings.answer(ruling)
+            return stronger
+    return ruling
 
 
 class _Settings:
@@ -198,7 +211,10 @@ class _Settings:
         return by_clients + self._stated_by(self._servers, key)[:1]
 
     def _clients_without(self, key: str) -> list[Element]:
-        """Return the clients that don't declare the setting, although a client in the same role does."""
+        """Return the clients that don't declare the setting, although a client in the same role does.
+
+        A topic's clients are publishers or consumers. A store's first client is its reader, and the rest are writers.
+        """
         declaring = {owner for owner, _ in self._stated_by(self._callers, key)}
         if not declaring:
             return []
@@ -230,13 +246,13 @@ class _Settings:
 
     def answer(self, ruling: Ruling) -> Answer:
         """Turn a ruling into an answer with reasons and a remedy in words."""
-        despite = frozenset(
+        # These are harmful traits, such as replication lag, that a setting makes up for.
+        compensated_traits = frozenset(
             trait for support in ruling.kept if support.guarantee.key for trait in support.guarantee.where
         )
         if ruling.holds:
-            shown = (support for support in ruling.kept if support.value is not None or not support.guarantee.exception)
-            reasons = ", ".join(dict.fromkeys(filter(None, map(_reason_text, shown))))
-            return Answer(f"{self._technology.name}: {reasons or 'as stated'}", despite=despite)
+            return Answer(given=self._explain_why_it_holds(ruling), despite=compensated_traits)
+
         # Put causes that no setting fixes first, then declared values, then defaults.
         lost = sorted(ruling.lost, key=lambda reason: (reason.guarantee.key is not None, reason.value is None))
         changes = {self._name_in_use(key): value for key, value in _needed_values(lost).items()}
@@ -244,13 +260,29 @@ class _Settings:
         gaps = [self._describe_loss(reason, remedy, changes) for reason in lost]
         if gaps:
             gaps[0] = gaps[0]._replace(others=tuple(self._other_declared_causes(lost, gaps)))
-        return Answer("", tuple(gaps), ruling.undecided, despite)
+        return Answer(lost=tuple(gaps), undecided=ruling.undecided, despite=compensated_traits)
+
+    def _explain_why_it_holds(self, ruling: Ruling) -> str:
+        """Return the technology's name with the distinct reasons why it gives the capability."""
+        texts = []
+        for reason in ruling.kept:
+            # An exception can only take the capability away, so it is no reason while it has its default.
+            if reason.value is None and reason.guarantee.exception:
+                continue
+            text = _reason_text(reason)
+            if text and text not in texts:
+                texts.append(text)
+        return f"{self._technology.name}: {', '.join(texts) or 'as stated'}"
 
     def _other_declared_causes(self, lost: list[Reason], gaps: list[Missing]) -> Iterator[Missing]:
-        """Yield each client or server setting that breaks a guarantee, except that of the first gap."""
+        """Yield each further declared setting, of a client or the server, that breaks a guarantee.
+
+        `gaps` has one description for each reason in `lost`. The first is the main finding, so it isn't repeated.
+        """
         seen = {(gaps[0].at, gaps[0].field)}
         for reason, gap in zip(lost, gaps, strict=True):
-            if gap.key is None or gap.said is None:
+            declared_value = gap.said
+            if gap.key is None or declared_value is None:
                 continue
             for owner, setting in self._settings_in_force(gap.key):
                 if (owner, setting.field) not in seen and not reason.guarantee.is_kept_by(setting.value):
@@ -264,15 +296,7 @@ class _Settings:
     def _describe_loss(self, reason: Reason, remedy: Remedy, changes: Mapping[str, str]) -> Missing:
         """Return which setting of which element breaks the guarantee, and how to fix the setting."""
         guarantee = reason.guarantee
-        if guarantee.key is not None:
-            in_force = self._settings_in_force(guarantee.key)
-            candidates = ((owner, setting) for owner, setting in in_force if setting.value == reason.value)
-            clients_on_default = self._clients_without(guarantee.key)
-            default_owner = clients_on_default[0] if clients_on_default else self._component
-            owner, setting = next(candidates, (default_owner, Setting(guarantee.key, "")))
-        else:
-            candidates = (place for key, _ in guarantee.needed_settings for place in self._settings_in_force(key))
-            owner, setting = next(candidates, (self._component, Setting("", "")))
+        owner, setting = self._setting_at_fault(reason)
         return Missing(
             at=owner,
             technology=self._technology.name,
@@ -287,6 +311,23 @@ class _Settings:
             changes=changes,
         )
 
+    def _setting_at_fault(self, reason: Reason) -> tuple[Element, Setting]:
+        """Return the element and setting that break a guarantee. The key is empty if the technology itself does."""
+        guarantee = reason.guarantee
+        if guarantee.key is None:
+            # No single setting decides, so blame one that makes this catalogue entry apply.
+            for key, _ in guarantee.needed_settings:
+                if in_force := self._settings_in_force(key):
+                    return in_force[0]
+            return self._component, Setting("", "")
+        for owner, setting in self._settings_in_force(guarantee.key):
+            if setting.value == reason.value:
+                return owner, setting
+        # Nobody declares the value, so it is a default.
+        clients_on_default = self._clients_without(guarantee.key)
+        default_owner = clients_on_default[0] if clients_on_default else self._component
+        return default_owner, Setting(guarantee.key, "")
+
 
 def _reason_text(reason: Reason) -> str:
     """Return why a guarantee holds, as text: the setting and its value, or the catalogue's words."""
@@ -299,11 +340,12 @@ def _reason_text(reason: Reason) -> str:
 
 
 def _needed_values(lost: list[Reason]) -> dict[str, str]:
-    """Return the settings that restore the lost guarantees, except those with a remedy of their own."""
+    """Return the value that each setting needs to restore the lost guarantees, except those with custom advice."""
     values: dict[str, str] = {}
     for guarantee, _ in lost:
         if guarantee.key is not None and guarantee.remedy is None and guarantee.kept_by:
-            values.setdefault(guarantee.key, guarantee.kept_by[0])  # that of the stronger capability comes first
+            # `kept_by` lists the safe values. The first guarantee for a key wins, as it is of the stronger capability.
+            values.setdefault(guarantee.key, guarantee.kept_by[0])
     return values
 
 
@@ -328,10 +370,11 @@ def _changed_settings(lost: list[Reason], component: Component) -> Remedy:
     steps = []
     for reason in lost:
         key = reason.guarantee.key
-        values = reason.guarantee.kept_by
-        if key is not None and values:
+        safe_values = reason.guarantee.kept_by
+        if key is not None and safe_values:
             field = key_route("settings", key)
-            steps.append(manual_step("", changes=field if values[0] == ANY else f"{field}: {values[0]}", at=component))
+            change = field if safe_values[0] == ANY else f"{field}: {safe_values[0]}"
+            steps.append(manual_step("", changes=change, at=component))
     return joined("", steps)
 
 

@@ -101,6 +101,7 @@ class Journey:
     def _data_calls(self) -> Iterator[tuple[Call, Component]]:
         """Yield each call to a datastore or cache, with that store."""
         for call in self.calls:
+            # A call to a logical store also counts for the server that it runs on.
             stores = dict.fromkeys((*call.targets, *map(served_at, call.targets)))
             yield from ((call, store) for store in stores if isinstance(store, Datastore | Cache))
 

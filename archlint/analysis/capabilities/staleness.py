@@ -49,13 +49,17 @@ def old_reads(
     Replicas do not count if their technology gives `capability` to their readers.
     """
     for stated_target in call.targets:
+        # A logical store is as fresh as the server that it runs on, unless it is filled from another store.
         is_derived = _stale_projection_read(call, stated_target) or stated(stated_target.spec, "backed_by")
         target = stated_target if is_derived else served_at(stated_target)
         if isinstance(target, Cache):
             projected = _stale_projection_read(call, target)
-            yield from _stale_cache_reads(call, target) if projected is None else (projected,)
+            if projected is None:
+                yield from _stale_cache_reads(call, target)
+            else:
+                yield projected
             if call.spec.reads_from in ("replicas", "any") and (lag := _lag(target)):
-                yield OldRead("replicas", call, target, target, call, "reads_from", lag)
+                yield OldRead("replicas", call, answers=target, source=target, at=call, field="reads_from", age=lag)
         elif isinstance(target, Datastore):
             old_read = (
                 _stale_copy_read(call, target)
@@ -130,13 +134,7 @@ def _stale_replica_read(call: Call, store: Datastore, capability: Capability, an
     reads_from = call.spec.reads_from or store.spec.reads_from
     has_bound = call.spec.max_staleness is not None or capability == "BoundedStaleness"
     if reads_from is None and has_bound:
-        # Even without `reads_from`, a setting or a small read quorum may send reads to replicas.
-        routing_loss = missing(store, "ReadYourWrites", "reads", analyses, call.caller)
-        quorums_overlap = quorums_meet(store, analyses)
-        if routing_loss is not None and routing_loss.said is not None and not quorums_overlap:
-            return OldRead("replicas", call, store, store, routing_loss.at, routing_loss.field, _lag(store))
-        if quorums_overlap is False and not call.writes and store.spec.consistency not in _SESSION_CONSISTENCIES:
-            return OldRead("replicas", call, store, store, store, "replication.read_quorum", _lag(store))
+        return _implied_replica_read(call, store, analyses)
     if reads_from not in ("replicas", "any"):
         return None
     cause: Element = store if call.spec.reads_from is None else call
@@ -150,22 +148,43 @@ def _stale_replica_read(call: Call, store: Datastore, capability: Capability, an
     if store.spec.consistency in _SESSION_CONSISTENCIES or call.writes:
         return None
     lag = _lag_of_reachable_copies(call, store)
-    commit_waits = stated(store.spec, "replication.mode") in ("sync", "quorum")
-    if stated(store.spec, "replication.mode") is None:
+    if _are_replica_reads_assumed_fresh(call, store, lag, capability, analyses):
+        return None
+    return OldRead("replicas", call, store, store, at=cause, field="reads_from", age=lag)
+
+
+def _implied_replica_read(call: Call, store: Datastore, analyses: HasMeasures) -> OldRead | None:
+    """Return the stale read that a routing setting or a small read quorum causes without `reads_from`, or None."""
+    routing = missing(store, "ReadYourWrites", "reads", analyses, call.caller)
+    quorums_overlap = quorums_meet(store, analyses)  # None if unknown
+    if routing is not None:
+        is_declared = routing.said is not None
+        if is_declared and not quorums_overlap:
+            return OldRead("replicas", call, store, store, at=routing.at, field=routing.field, age=_lag(store))
+    if quorums_overlap is False and not call.writes and store.spec.consistency not in _SESSION_CONSISTENCIES:
+        return OldRead("replicas", call, store, store, at=store, field="replication.read_quorum", age=_lag(store))
+    return None
+
+
+def _are_replica_reads_assumed_fresh(
+    call: Call, store: Datastore, lag: float | None, capability: Capability, analyses: HasMeasures
+) -> bool:
+    """Return whether the lag, the quorums, the technology or synchronous commits speak against stale replica reads."""
+    mode = stated(store.spec, "replication.mode")
+    commit_waits = mode in ("sync", "quorum")
+    if mode is None:
         sync_setting = analyses.measures.setting(store, "synchronous_commit", "wsrep_sync_wait")
         commit_waits = sync_setting is not None or store.spec.consistency == "serializable"
+
     if lag == 0 or quorums_meet(store, analyses):
-        return None
-    answer = answer_of(store, capability, "replica-reads", analyses, call.caller)
-    if answer.given or (answer.undecided and not answer.lost):
-        return None
-    if (
-        commit_waits
-        and lag is None
-        and missing(store, "ReadYourWrites", "replica-reads", analyses, call.caller) is None
-    ):
-        return None
-    return OldRead("replicas", call, store, store, cause, "reads_from", lag)
+        return True
+    guarantee = answer_of(store, capability, "replica-reads", analyses, call.caller)
+    if guarantee.given or (guarantee.undecided and not guarantee.lost):
+        return True
+    if not commit_waits or lag is not None:
+        return False
+    # Commits wait for the replicas, which is enough unless the catalogue knows otherwise.
+    return missing(store, "ReadYourWrites", "replica-reads", analyses, call.caller) is None
 
 
 def _lag(store: Component) -> float | None:
@@ -210,6 +229,7 @@ def quorums_meet(store: Datastore, analyses: HasMeasures) -> bool | None:
     except Unknown:
         return None
     if isinstance(copies, Unknown):
+        # With any number of replicas, they overlap if one level is ALL, or both reads and writes ask a majority.
         names = [name for name, _ in levels.values()]
         if "ALL" in names or (len(names) == 2 and MAJORITIES.issuperset(names)):
             return True

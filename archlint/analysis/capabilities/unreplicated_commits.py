@@ -18,11 +18,11 @@ def gap_in_synchronous_replication(store: Component, analyses: HasMeasures, *cal
     technology = known_technology(store)
     if technology is None or mode not in ("sync", "semi-sync") or provider_fails_over(store):
         return None
-    # The mode stands for the settings that enable it. Their exceptions, such as a timeout, still apply.
-    switches = (rule.key for rule in technology.guarantees if rule.to == "failovers" and not rule.exception)
-    implied = {key for key in switches if key is None or analyses.measures.setting(store, key) is None}
-    gap = missing(store, "DurableWrite", "failovers", analyses, *callers, settled=implied)
-    # A provider has its own defaults, and `sync` may mean a cluster or a mirrored disk.
+    # The declared mode implies the unset settings that enable it. Exceptions, such as a timeout, still apply.
+    enabling_keys = (rule.key for rule in technology.guarantees if rule.to == "failovers" and not rule.exception)
+    implied_keys = {key for key in enabling_keys if key is None or analyses.measures.setting(store, key) is None}
+    gap = missing(store, "DurableWrite", "failovers", analyses, *callers, settled=implied_keys)
+    # Don't blame a default that may not apply: providers have their own, and `sync` may mean a mirrored disk.
     if gap is not None and gap.is_default and (is_managed(store) or mode == "sync"):
         return None
     return gap

@@ -117,7 +117,7 @@ class FailureRates:
         starved: Mapping[tuple[Call, Component], Connection] | None = None,
         pending: Sequence[Component] = (),
     ) -> None:
-        self._starved = starved or {}
+        self._scarce_connections = starved or {}
         self._pending = pending
         self._effort = effort or Effort()
         self._chances: dict[Flow | None, Chances[Node]] = {}
@@ -145,13 +145,17 @@ class FailureRates:
             return self.failing(consumer)
         if flow is not None:
             return _failing_share(self.message_root(consume, flow))
+        return self._failing_messages_of_all_flows(consume)
+
+    def _failing_messages_of_all_flows(self, consume: Consume) -> float:
+        """Return the share of messages that fail, weighted by each flow's peak rate; the worst if a rate is unknown."""
         units = units_of(consume.system)
-        origin_bits = units.work_at(Unit(consumer, consume))
+        origin_bits = units.work_at(Unit(consume.consumer, consume))
         flows = units.flows_in(origin_bits)
         shares = [(self.failing_messages(consume, flow), flow.spec.peak) for flow in flows]
         if origin_bits & NO_FLOW or not flows:
-            shares.append((_failing_share(self.message_root(consume, None)), None))
-        # Weight each flow by its peak rate. If a rate is unknown, use the worst flow.
+            # Messages that no flow causes, such as those of a job, have no known peak rate.
+            shares.append((_failing_share(self.message_root(consume, flow=None)), None))
         if not all(peak for _, peak in shares):
             return max(share for share, _ in shares)
         return sum(share * given(peak) for share, peak in shares) / sum(given(peak) for _, peak in shares)
@@ -165,8 +169,8 @@ class FailureRates:
     def root(self, subject: Asked) -> Root:
         """Return the solver and its node for all requests to a flow or component."""
         if isinstance(subject, Flow) and self._needs_own_solution(subject):
-            return self._solver(subject), _NodeForFlow(subject, subject)
-        return self._solver(None), subject
+            return self._solver(subject), _NodeForFlow(flow=subject, node=subject)
+        return self._solver(flow=None), subject
 
     def message_root(self, consume: Consume, flow: Flow | None) -> Root:
         """Return the solver and its node for the messages that a flow sends to a consumer."""
@@ -181,7 +185,10 @@ class FailureRates:
         if flow is None:
             return self._solver(None), node
         component = node.consumer if isinstance(node, Message) else node
-        return self._solver(flow), _NodeForFlow(self._losses.graph.same.first(flow, component), node)
+        solver = self._solver(flow)
+        # Flows that make the same calls below the component share one node.
+        representative_flow = self._losses.graph.same.first(flow, component)
+        return solver, _NodeForFlow(representative_flow, node)
 
     def none_of(self, components: Sequence[Component]) -> float:
         """Return the share of requests that none of the components answers."""
@@ -208,8 +215,10 @@ class FailureRates:
         return 1.0 if self._counts_stale_entries(edge) else self._losses.needing_share(edge, flow, fully=self._fully)
 
     def _counts_stale_entries(self, edge: Dependency) -> bool:
-        """Return whether the edge's source serves stale entries without it, and these count as failures."""
-        return self._fully and edge.kind == "backed_by" and not edge.hard
+        """Return whether a cache serves stale entries when this edge fails, and they count as failures."""
+        is_cache_serving_stale = edge.kind == "backed_by" and not edge.hard
+        degraded_counts_as_failed = self._fully
+        return degraded_counts_as_failed and is_cache_serving_stale
 
     @cached_property
     def down_with_domains(self) -> dict[Component, None]:
@@ -219,12 +228,20 @@ class FailureRates:
     def _is_stopped_by_domains(self, component: Component) -> bool:
         """Return whether the lost domains take the component down, with no working controller to fail it over."""
         controllers = (node for node in failover_controllers(component) if node not in failover_targets(component))
-        working = [controller for controller in controllers if not any(self._lost_domain_groups(controller, ()))]
-        return any(group.alternatives[-1] not in working for group in self._lost_domain_groups(component, ()))
+        working = [
+            controller for controller in controllers if not any(self._lost_domain_groups(controller, without=()))
+        ]
+        # Each group is a lost domain, followed by the component that can make up for it, if there is one.
+        for group in self._lost_domain_groups(component, without=()):
+            rescuer = group.alternatives[-1]
+            if rescuer not in working:
+                return True
+        return False
 
     @cached_property
     def touched(self) -> dict[Component, None]:
         """Return all components that may answer fewer requests than before the loss."""
+        # If late responses count, even an optional call can make its caller time out.
         if self._late:
             return self.callers
         return self._hit_and_their_callers(_may_be_needed)
@@ -236,8 +253,11 @@ class FailureRates:
 
     @cached_property
     def differing(self) -> Container[Component]:
-        """Return the callers that are solved per flow: those above a call with `in`. All flows share the others."""
-        # If there is time, solve all per flow: a cycle of calls is then cut where each flow returns.
+        """Return the affected components that are solved separately for each flow.
+
+        In a large graph, these are only the ones that lead to a call which not all flows make.
+        """
+        # Solving per flow is more precise for call cycles, because each flow may enter a cycle at another point.
         if self._is_small:
             return self.callers
         return with_callers(caller for caller in self.callers if not self._losses.graph.are_for_all(caller))
@@ -247,15 +267,18 @@ class FailureRates:
         """Return whether the affected part is small enough to solve each flow separately."""
         systems = {caller.system for caller in self.callers}
         entries = sum(component.system in systems for _, component in self._losses.entries)
-        return max(sum(len(system.flows) for system in systems), entries) * len(self.callers) <= APART
+        flow_count = sum(len(system.flows) for system in systems)
+        components_to_visit = max(flow_count, entries) * len(self.callers)
+        return components_to_visit <= APART
 
     def _hit_and_their_callers(self, follows: Callable[[Dependency], bool]) -> dict[Component, None]:
         """Return the components that the loss hits, and their callers along the edges that `follows` accepts."""
         in_domains = (
             component for component in self._losses.components if self._lost and self._is_in_lost_domain(component)
         )
-        starving = (call.caller for call, _ in self._starved)
-        return with_callers((*in_domains, *self._rejected, *self._pending, *starving), follows)
+        callers_with_full_pools = (call.caller for call, _ in self._scarce_connections)
+        awaiting_failover = self._pending
+        return with_callers((*in_domains, *self._rejected, *awaiting_failover, *callers_with_full_pools), follows)
 
     def _is_in_lost_domain(self, component: Component) -> bool:
         return not self._lost.isdisjoint(self._losses.shares(component))
@@ -270,6 +293,7 @@ class FailureRates:
         else:
             starts = (subject,)
         is_network_hit = isinstance(subject, Flow) and any(network in self.touched for network in passed_by(subject))
+        # One component that the loss doesn't affect is enough to serve all requests.
         if not is_network_hit and any(start is not None and start not in self.touched for start in starts):
             return 0.0
         return _failing_share(self.root(subject))
@@ -283,13 +307,14 @@ class FailureRates:
 
     def _needs_own_solution(self, flow: Flow) -> bool:
         """Return whether the flow's requests may take other paths or times after the entry than those of any flow."""
-        return flow in self._flows_with_late_calls or any(
-            component is not flow.entry or component.incoming for component in self._flow_specific_components
-        )
+        if flow in self._flows_with_late_calls:
+            return True
+        # The shared solution handles flow-specific calls at the entry itself, unless other components call the entry.
+        return any(component is not flow.entry or component.incoming for component in self._flow_specific_components)
 
     @cached_property
     def _flows_with_late_calls(self) -> set[Flow]:
-        """Return the flows for which `late` has shares of their own."""
+        """Return the flows for which the share of late responses is recorded separately, under a (flow, call) key."""
         return {key[0] for key in self._late if isinstance(key, tuple)}
 
     @cached_property
@@ -317,7 +342,7 @@ class FailureRates:
     def _needed_groups(self, node: Node) -> Sequence[Group[Node]]:
         """Return the groups that the node needs. For a flow's node, the alternatives are specific to that flow."""
         if not isinstance(node, _NodeForFlow):
-            return self._groups(node, None)
+            return self._groups(node, flow=None)
 
         def for_flow(alternative: Node) -> Node:
             """Return the alternative as this flow uses it, or unchanged if all flows use it equally."""
@@ -325,9 +350,9 @@ class FailureRates:
             if not isinstance(component, Component) or component not in self.differing:
                 return alternative
             if self._flows_with_late_calls:
-                return _NodeForFlow(node.flow, alternative)
-            # Flows that use the component in the same way share one node.
-            return _NodeForFlow(self._losses.graph.same.first(node.flow, component), alternative)
+                return _NodeForFlow(node.flow, alternative)  # timeouts differ by flow, so flows can't share a node
+            representative_flow = self._losses.graph.same.first(node.flow, component)
+            return _NodeForFlow(representative_flow, alternative)
 
         return [Group(tuple(map(for_flow, group.alternatives))) for group in self._groups(node.node, node.flow)]
 
@@ -350,18 +375,23 @@ class FailureRates:
     def _component_groups(
         self, component: Component, flow: Flow | None, *, entered: bool, chosen: Sequence[Dependency] | None = None
     ) -> Iterator[Group[Node]]:
-        """Yield the groups that the component needs: itself or a failover target, and each of its dependencies."""
+        """Yield the groups that the component needs: itself or a failover target, and each of its dependencies.
+
+        `entered` means that it is the flow's entry. `chosen` limits the dependencies to those that one message uses.
+        """
         standbys = self.taking_over(component)
         if standbys:
             yield Group((Alone(component), *standbys))
         else:
             yield from self._own_failure_groups(component, failover_targets(component))
-        for edge in self._losses.graph.out_of(component, flow, entered=entered) if chosen is None else chosen:
+        edges = self._losses.graph.out_of(component, flow, entered=entered) if chosen is None else chosen
+        for edge in edges:
             # An in-process queue needs its service to be running, but not that service's calls.
             if edge.kind == "runs_on" and isinstance(component, Broker) and isinstance(edge.targets[0], Service):
                 yield Group((_process_of(edge.targets[0]),))
                 continue
             share = self.share(edge, flow if entered else None)
+            # For all flows together, an edge only counts for the load of the flows that use it.
             if flow is None and chosen is None:
                 share *= _share_of_using_flows(edge)
             if share and (providers := self.providers(edge)):
@@ -370,24 +400,27 @@ class FailureRates:
     def _edge_groups(
         self, edge: Dependency, providers: Sequence[Component | StoreLeader], idle: Sequence[Idle], flow: Flow | None
     ) -> Iterator[Group[Node]]:
-        """Yield the groups for an edge: a provider must answer, in time, over a connection that the request got."""
+        """Yield the groups for an edge: a provider must answer, in time, over a connection that the request got.
+
+        `idle` has the event that a request skips the edge, which satisfies every group.
+        """
         call = edge.item
         needs_by_provider = list[list[Node]]()
         for provider in providers:
             component = provider.of if isinstance(provider, StoreLeader) else provider
             needs: list[Node] = [provider] if component in self.touched else []
-            if self._starved and isinstance(call, Call) and (call, component) in self._starved:
-                needs.append(self._starved[call, component])
+            if self._scarce_connections and isinstance(call, Call) and (call, component) in self._scarce_connections:
+                needs.append(self._scarce_connections[call, component])
             if not needs:
                 return  # the loss doesn't affect this provider, so the edge always works
             needs_by_provider.append(needs)
         # Convert "some provider has all that it needs" into groups that each need one alternative.
         yield from (Group((*chosen, *idle)) for chosen in product(*needs_by_provider))
         if self._late and isinstance(call, Call):
-            timed = (flow, call) if flow is not None and (flow, call) in self._late else call
-            if self._late.get(timed):
+            lateness_key = (flow, call) if flow is not None and (flow, call) in self._late else call
+            if self._late.get(lateness_key):
                 # If the first provider responds too late, one of the others must serve the request.
-                yield Group((InTime(timed), *providers[1:], *idle))
+                yield Group((InTime(lateness_key), *providers[1:], *idle))
 
     def _own_failure_groups(self, component: Component, without: tuple[Component, ...]) -> Iterator[Group[Node]]:
         """Yield the groups for the component's own failures: rejected requests, and lost domains."""
@@ -418,8 +451,9 @@ class FailureRates:
         if store in self._pending:
             yield Group((GONE,))
         for group in self._losses.groups[store]:
-            if group.alternatives[0] in self._lost and group not in self._losses.read_groups[store]:
-                yield Group((GONE, *group.alternatives[1:]))
+            domain, *rescuers = group.alternatives
+            if domain in self._lost and group not in self._losses.read_groups[store]:
+                yield Group((GONE, *rescuers))
 
 
 def _failing_share(root: Root) -> float:
@@ -446,6 +480,7 @@ def _process_of(service: Component) -> Message:
 
 
 def _may_be_needed(edge: Dependency) -> bool:
+    """Return whether a failure can spread over the edge: any but an optional call with no datastore as its fallback."""
     return edge.hard or edge.call is None or edge.call.spec.required or falls_back_to_store(edge)
 
 
@@ -456,6 +491,8 @@ def _share_of_using_flows(edge: Dependency) -> float:
         return 1.0
     causes = causes_of(item)
     peaks = [flow.spec.peak for flow in item.system.flows.values()]
-    if not causes.flows or causes.operations or None in peaks or not any(peaks):
+    is_limited_to_flows = causes.flows and not causes.operations
+    are_peaks_known = None not in peaks and any(peaks)
+    if not is_limited_to_flows or not are_peaks_known:
         return 1.0
     return sum(given(flow.spec.peak) for flow in causes.flows) / sum(map(given, peaks))

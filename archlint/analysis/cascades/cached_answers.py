@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable
-from itertools import repeat
 from typing import TypeAlias
 
 from archlint.analysis.availability.losses import Losses, StaleCacheFallback
@@ -36,12 +35,19 @@ class CachedAnswers:
         self._losses = losses
         self._ages = Bits[float]()
         self._elements = Bits[Element]()
-        self._used = Closures[_Node](self._edges_for_all_flows, self._age_bit, free=-math.inf, along=min)
-        self._reach = Closures[_Node](self._edges_for_all_flows, self._element_bits, free=0.0, along=min)
+        # Finds the `max_age` of every cached response that an entry can reach.
+        self._age_search = Closures[_Node](self._edges_for_all_flows, self._age_bit, free=-math.inf, along=min)
+        # Finds when each element is first needed. Edge weights are negated ages, so `min` picks a path's longest cache.
+        self._exposure_search = Closures[_Node](self._edges_for_all_flows, self._element_bits, free=0.0, along=min)
 
     def ages(self, entry: Entry) -> list[float]:
         """Return the `max_age` of each cached response that the entry's requests may get, the smallest first."""
-        return sorted(self._ages.named(self._used.of(*self._search_arguments(entry)))) if self._losses.bridges else []
+        has_cached_fallbacks = bool(self._losses.bridges)
+        if not has_cached_fallbacks:
+            return []
+        starts, edges_of = self._search_arguments(entry)
+        age_bits = self._age_search.of(starts, edges_of)
+        return sorted(self._ages.named(age_bits))
 
     def asked(self, entry: Entry, earliest: float) -> dict[Element, float]:
         """Return for each element the time after which no cached response shields the entry from its loss.
@@ -49,8 +55,11 @@ class CachedAnswers:
         No time is below `earliest`.
         """
         times: dict[Element, float] = {}
-        for negated_age, bits in self._reach.levels(*self._search_arguments(entry)):
-            times.update(zip(self._elements.named(bits), repeat(max(earliest, -negated_age))))
+        starts, edges_of = self._search_arguments(entry)
+        # The search yields the highest value first, so ages are negated to get the earliest expiry first.
+        for negated_age, element_bits in self._exposure_search.levels(starts, edges_of):
+            expiry = max(earliest, -negated_age)
+            times.update(dict.fromkeys(self._elements.named(element_bits), expiry))
         return times
 
     def _search_arguments(self, entry: Entry) -> tuple[list[_Node], Callable[[_Node], Edges[_Node]]]:
@@ -69,8 +78,12 @@ class CachedAnswers:
             yield from ((-node.max_age, target) for target in node.others)
             return
         for edge in self._losses.graph.out_of(node, flow, entered=entered):
-            bridge = self._losses.bridges.get(edge)
-            yield from ((0.0, target) for target in (alternatives(edge) if bridge is None else (bridge,)))
+            cached_fallback = self._losses.bridges.get(edge)
+            if cached_fallback is not None:
+                yield 0.0, cached_fallback
+            else:
+                for provider in alternatives(edge):
+                    yield 0.0, provider
 
     def _age_bit(self, node: _Node) -> int:
         """Return the bit for the `max_age` of a cached fallback, or 0 for a component."""

@@ -96,7 +96,8 @@ class Cascade:
 def cascade(figures: OutageModel, loss: Loss, *, follow: bool = True, unstated: bool = False) -> Cascade:
     """Return the state that a loss leads to, after all overloads that follow from it.
 
-    Without `follow`, only what needs the lost parts fails, whatever load the survivors get.
+    With `follow=False`, overloads are ignored, and only what depends on the lost parts fails. With `unstated`, calls
+    that set no timeout wait forever.
     """
     rejected = initial_failing_shares(figures, loss)
     state = Cascade(loss, rejected, answers_after(figures, loss, rejected), unstated=unstated)
@@ -107,6 +108,7 @@ def cascade(figures: OutageModel, loss: Loss, *, follow: bool = True, unstated: 
             break
         # Each round updates `rejected` in place, through the state.
         state.answers = answers_after(figures, loss, rejected, pools=state.full_pools)
+    # Later failures may have changed the load of a component that was overloaded in an earlier round.
     if state.overloaded and len(state.failed) > 1:
         state.overloaded = with_last_loads(figures, loss, state.answers, rejected, state.overloaded)
     return state
@@ -126,8 +128,15 @@ def _next_round(model: OutageModel, state: Cascade) -> bool:
         *_out_of_workers(contention.networks(hanging_in(model, state)).items()),
         *_find_ejections(model, state),
     )
-    for failure in failing:
-        # Rejected shares only grow, and tiny increases are ignored so that the rounds converge.
+    changed |= _record_failures(state, failing)
+    return changed
+
+
+def _record_failures(state: Cascade, failures: Iterable[Overloaded | OutOfSlots | EjectedComponent]) -> bool:
+    """Record each failure that makes its component reject more requests than before, and return whether any did."""
+    changed = False
+    for failure in failures:
+        # Tiny increases are ignored so that the rounds converge.
         if failure.refused > state.refused.get(failure.component, 0.0) + SETTLED:
             state.refused[failure.component] = failure.refused
             changed = True
@@ -143,14 +152,16 @@ def _next_round(model: OutageModel, state: Cascade) -> bool:
 def _after_shedding(model: OutageModel, state: Cascade) -> tuple[Contention, list[Overloaded]]:
     """Return this round's load and overloads. Rejected requests never reach a component's dependencies."""
     previously_rejected: dict[Component, float] = {}
+    # Shedding at one component lowers the load of the next, so repeat until the rejected shares are stable.
     for _ in range(SHEDDERS_IN_A_ROW):
         contention = Contention(model, state.loss, state.answers, state.refused | previously_rejected)
         overloads = list(_find_overloads(model, state, contention))
-        rejected = {
-            overload.component: overload.refused
-            for overload in overloads
-            if state.refused.get(overload.component, 0.0) + SETTLED < overload.refused < 1
-        }
+        rejected = {}
+        for overload in overloads:
+            rejects_more = overload.refused > state.refused.get(overload.component, 0.0) + SETTLED
+            still_serves_some = overload.refused < 1
+            if rejects_more and still_serves_some:
+                rejected[overload.component] = overload.refused
         if rejected == previously_rejected:
             return contention, overloads
         previously_rejected = rejected
@@ -178,7 +189,10 @@ def answers_after(
     late: Late | None = None,
     pools: Mapping[Call, FullPool] | None = None,
 ) -> FailureRates:
-    """Return the failure rates after the loss, given the shares that components and pools reject now."""
+    """Return the failure rates after the loss, given the shares that components and pools reject now.
+
+    With `fully`, degraded responses count as failures. `late` has the shares of responses that come after a timeout.
+    """
     return FailureRates(
         figures.losses.after(loss.age) if loss.age else figures.losses,
         figures.parts,
@@ -220,18 +234,19 @@ def _find_overloads(model: OutageModel, state: Cascade, contention: Contention) 
     loss = state.loss
     load = model.capacity.load
     healthy = load.solution
-    affected = [
-        _shared_capacity_of(component, loss) if isinstance(component, Topic) else component
-        for component, arriving in contention.now.arriving.items()
-        if loss.domains or loss.gone(component) or _has_grown(arriving, healthy.arriving.get(component))
-    ]
+    affected = []
+    for component, arriving in contention.now.arriving.items():
+        may_have_lost_capacity = loss.domains or loss.gone(component)
+        if may_have_lost_capacity or _has_grown(arriving, healthy.arriving.get(component)):
+            affected.append(_shared_capacity_of(component, loss) if isinstance(component, Topic) else component)
+
     for component in dict.fromkeys(affected):
         if not _serves_requests(model, state, component):
             continue
         use = use_after(model, loss, component, contention.offered)
         if use is None or not exceeds(use.load, use.capacity):
             continue
-        before = use_at_peak(component, load) or Use(0.0, math.inf)  # it was idle
+        before = use_at_peak(component, load) or Use(load=0.0, capacity=math.inf)  # it was idle
         # Ignore an existing overload that the failure doesn't make worse.
         if exceeds(use.load, use.capacity * before.share):
             rejected = 1.0 - use.capacity / use.load if serves_under_overload(component) else 1.0
@@ -239,9 +254,13 @@ def _find_overloads(model: OutageModel, state: Cascade, contention: Contention) 
 
 
 def _shared_capacity_of(topic: Topic, loss: Loss) -> Component:
-    """Return the topic's broker, or the topic itself if only its own load can overload that broker."""
+    """Return the component at which to check a topic's load for overload.
+
+    That is its broker if the broker may have lost nodes or has other topics, and otherwise the topic itself.
+    """
     broker = topic.broker
-    if loss.domains or loss.gone(broker) or len(broker.topics) > 1:
+    may_have_lost_nodes = loss.domains or loss.gone(broker)
+    if may_have_lost_nodes or len(broker.topics) > 1:
         return broker
     return topic
 
@@ -281,7 +300,7 @@ def _find_ejections(model: OutageModel, state: Cascade) -> Iterator[EjectedCompo
 
 def has_capacity(component: Component) -> bool:
     """Return whether the component declares how many requests it can serve."""
-    return use_of(component, _PROBE_LOAD, frozenset(), None) is not None
+    return use_of(component, _PROBE_LOAD, lost=frozenset(), topologies=None) is not None
 
 
 def has_capacities(figures: OutageModel) -> bool:
@@ -337,11 +356,15 @@ def if_hanging(figures: OutageModel, end: Cascade) -> Cascade:
     """Return the outcome if the lost parts hang, or `end` itself if that changes nothing.
 
     If the loss is already a slow one, return the outcome if calls with no declared timeout wait forever.
+    A crash of single instances is returned unchanged.
     """
     if end.loss.slow:
-        return cascade(figures, end.loss, unstated=True) if delays_in(figures, end).unknown else end
-    if end.loss.instances or not can_fill(end.answers.callers):
+        calls_without_timeout = delays_in(figures, end).unknown
+        return cascade(figures, end.loss, unstated=True) if calls_without_timeout else end
+    if end.loss.instances:
         return end
+    if not can_fill(end.answers.callers):
+        return end  # no caller declares workers or connections that waiting could exhaust
     contention = Contention(figures, end.loss, end.answers, end.refused)
     hanging = DelaySources()
     occupancies = (*contention.occupancies(hanging).values(), *contention.networks(hanging).values())
@@ -360,11 +383,17 @@ def hanging_in(model: OutageModel, state: Cascade) -> DelaySources:
             if isinstance(count, Known) and state.refused[component]:
                 hung_shares[component] = hung / count.value
     client_pools = by_call(pool for pool in state.full_pools.values() if pool.server is None)
-    return DelaySources(state.loss.slow, hung_shares, client_pools, state.unstated, state.full_servers)
+    return DelaySources(
+        down=state.loss.slow,
+        shares=hung_shares,
+        pools=client_pools,
+        unstated=state.unstated,
+        servers=state.full_servers,
+    )
 
 
 def delays_in(model: OutageModel, end: Cascade) -> Delays:
     """Return how long the requests of any flow wait in this state."""
     graph = model.losses.graph
     hanging = hanging_in(model, end)
-    return Delays(end.answers, graph, model.capacity, model.retries, None, hanging=hanging)
+    return Delays(end.answers, graph, model.capacity, model.retries, flow=None, hanging=hanging)

@@ -65,6 +65,7 @@ class Contention:
         self._loss = loss
         self._answers = answers
         self._load = model.capacity.load
+        # Callers see timeouts after a hang and immediate errors after a crash, and may retry these differently.
         attempts = model.amplification.relayed if loss.slow else model.amplification.of_errors
         self._traffic = ShiftedTraffic(self._load.systems, answers, attempts, refused)
         self._call_rates_cache: dict[Caller, tuple[dict[Call, float], dict[Route, float]]] = {}
@@ -134,24 +135,29 @@ class Contention:
 
     def _connection_use(self, call: Call, delays: Delays) -> ConnectionUse:
         """Return the call's rate, and the connections that it keeps busy now and before the loss."""
-        usual = self._load.of_call_at_least(call)
-        rates, answered = self._call_rates(call.caller)
+        healthy_rate = self._load.of_call_at_least(call)
+        rates, attempt_rates = self._call_rates(call.caller)
         # Little's law: connections in use = rate x hold time.
-        busy = math.fsum(rate * hold_time(route) for route, rate in answered.items() if carrier(route) is call)
-        before = usual.value * hold_time((call, call.targets[0])) if isinstance(usual, Known) else 0.0
+        busy = math.fsum(rate * hold_time(route) for route, rate in attempt_rates.items() if carrier(route) is call)
+        before = healthy_rate.value * hold_time((call, call.targets[0])) if isinstance(healthy_rate, Known) else 0.0
+        # A per-thread connection also stays in use while its request waits for other calls.
         held_for_others = math.fsum(
             self._waiting_requests(other_call, rates.get(other_call, 0.0), delays)
             for other_call in made_while_kept(call)
         )
-        return ConnectionUse(
-            rates[call], busy + self._waiting_requests(call, rates[call], delays), before, held_for_others
-        )
+        waiting = self._waiting_requests(call, rates[call], delays)
+        return ConnectionUse(rate=rates[call], now=busy + waiting, usual=before, kept=held_for_others)
 
     def _waiting_requests(self, call: Call, rate: float, delays: Delays) -> float:
         """Return how many requests wait for the call at the same time; 0 if a circuit breaker ends the wait."""
-        if not rate or can_trip(call, self._model.capacity) is not False:
+        if not rate:
             return 0.0
-        return requests_making(call, rate) * min(mean(delays.of_admitted(call)), request_limit_on(call))
+        breaker_may_open = can_trip(call, self._model.capacity) is not False
+        if breaker_may_open:
+            return 0.0
+        request_rate = requests_making(call, rate)
+        mean_wait = min(mean(delays.of_admitted(call)), request_limit_on(call))
+        return request_rate * mean_wait  # Little's law
 
     def networks(self, hanging: DelaySources, *, limited: bool = True) -> dict[Component, Occupancy]:
         """Return the waiting requests in each network that declares how many it can hold.
@@ -180,23 +186,30 @@ class Contention:
                 rate = rates[call]
             waiting_by_call[call] = self._waiting_requests(call, rate, delays)
             healthy_in_flight += rate * hold_time((call, call.targets[0]))
-        for entry in dict.fromkeys(flow.entry for flow in network.system.flows.values() if flow.entry is not None):
+        for entry_call, waiting_requests, healthy_requests in self._flow_requests_in(network, delays, hanging):
+            waiting_by_call[entry_call] = waiting_by_call.get(entry_call, 0.0) + waiting_requests
+            healthy_in_flight += healthy_requests
+        waiting = {call: count for call, count in waiting_by_call.items() if count}
+        return Occupancy(_concurrency_limit(network), held=waiting, other=healthy_in_flight, pools=())
+
+    def _flow_requests_in(
+        self, network: Network, delays: Delays, hanging: DelaySources
+    ) -> Iterator[tuple[Call, float, float]]:
+        """Yield (entry call, requests waiting, requests normally in flight) for each flow through the network."""
+        entries = dict.fromkeys(flow.entry for flow in network.system.flows.values() if flow.entry is not None)
+        for entry in entries:
             hangs = hanging.down and self._answers.is_down(entry)
             for entry_call in ways_in(entry).values():
                 if network not in entry_call.through:
                     continue
-                limit = min(PATIENCE, *map(longest_wait, entry_call.through))
+                timeout = min(PATIENCE, *map(longest_wait, entry_call.through))  # of users, or of a proxy
                 for flow in causes_of(entry_call).flows:
                     peak = flow.spec.peak
                     if not peak:
                         continue
-                    # A wait maps seconds to the share of requests that wait that long.
-                    wait = {limit: 1.0} if hangs else delays.for_flow(flow).wait(entry)
-                    mean_wait = math.fsum(min(time, limit) * share for time, share in wait.items())
-                    waiting_by_call[entry_call] = waiting_by_call.get(entry_call, 0.0) + peak * mean_wait
-                    healthy_in_flight += peak * (usual_time(entry) or 0.0)
-        waiting = {call: count for call, count in waiting_by_call.items() if count}
-        return Occupancy(_concurrency_limit(network), held=waiting, other=healthy_in_flight, pools=())
+                    share_by_wait = {timeout: 1.0} if hangs else delays.for_flow(flow).wait(entry)
+                    mean_wait = math.fsum(min(time, timeout) * share for time, share in share_by_wait.items())
+                    yield entry_call, peak * mean_wait, peak * (usual_time(entry) or 0.0)
 
     def _instances_left(self, caller: Component) -> int | None:
         """Return the caller's number of instances after the loss, or None if that is unknown."""
@@ -235,25 +248,19 @@ class Contention:
         return max(0.0, self._load.at_least(caller) + self.added.get(caller, 0.0))
 
     def _call_rates(self, caller: Caller) -> tuple[dict[Call, float], dict[Route, float]]:
-        """Return the rate of each of the caller's calls, and the rate of attempts by call and target.
-
-        These are `rates` and `answered` of the caller's `Demand`.
-        """
+        """Return two mappings of rates per second: first attempts by call, and all attempts by (call, target)."""
         if caller in self._call_rates_cache:
             return self._call_rates_cache[caller]
         requests = self._request_rate(caller)
         rates = {call: self._send_rate(call, requests) for call in caller.calls if call.spec.phase == "runtime"}
-        answered: dict[Route, float] = {}
+        attempt_rates: dict[Route, float] = {}
         for call, rate in rates.items():
             for target, attempts_per_call in self._traffic.asked(call):
-                attempts = (
-                    rate
-                    * attempts_per_call
-                    * (self._share_not_counted_by_cache(call) if target in call.targets else 1.0)
-                )
-                answered[call, target] = answered.get((call, target), 0.0) + attempts
-        self._call_rates_cache[caller] = rates, answered
-        return rates, answered
+                uncounted_share = self._share_not_counted_by_cache(call) if target in call.targets else 1.0
+                attempts = rate * attempts_per_call * uncounted_share
+                attempt_rates[call, target] = attempt_rates.get((call, target), 0.0) + attempts
+        self._call_rates_cache[caller] = rates, attempt_rates
+        return rates, attempt_rates
 
     def _awaited_publish_rates(self, service: Service, requests: float) -> Iterator[tuple[Call, float]]:
         """Yield each publish that requests wait for, as a call, with the requests per second that make it."""
@@ -269,48 +276,61 @@ class Contention:
         """Return the rate of a call or publish before its owner rejects any requests, or 0 if it is unknown."""
         rate = self._traffic.constant_rate(call)
         if rate is None:
-            return requests * (self._traffic.factor(call) or 0.0)
+            sends_per_request = self._traffic.factor(call) or 0.0
+            return requests * sends_per_request
         if not isinstance(rate, Known):
             return 0.0
-        return rate.value if periodic_rate(call) is not None else rate.value / self._traffic.serving(call.owner)
+        if periodic_rate(call) is not None:
+            return rate.value
+        # Unlike a timer's rate, this one counts only the requests that the owner accepts, so scale it back up.
+        accepted_share = self._traffic.serving(call.owner)
+        return rate.value / accepted_share
 
     def _share_not_counted_by_cache(self, call: Call) -> float:
         """Return the share of a call to a store that isn't already counted as bypassing a failed cache.
 
         While a cache is down, all its reads go to the store, and they include the misses that this call stands for.
         """
-        beyond = beyond_misses(call)
-        if beyond < 1 and any(map(self._answers.is_down, _caches_before(call))):
-            return beyond
+        share_besides_misses = beyond_misses(call)
+        if share_besides_misses < 1 and any(map(self._answers.is_down, _caches_before(call))):
+            return share_besides_misses
         return 1.0
 
     def _mean_waits(self, hanging: DelaySources) -> dict[Call, float]:
         """Return the mean wait in seconds of each call that waits. If flows differ, they are weighted by rate."""
-        model = self._model
         delays = self._delays(hanging)
         waits = {call: mean(wait) for call, wait in delays.of_call.items()}
-        if any(seconds and restriction_of(call) for call, seconds in waits.items()):
-            rates_and_waits: dict[Call, list[tuple[float, float]]] = {}
-            for system in model.losses.systems.values():
-                for flow in system.flows.values():
-                    if flow.entry not in self._answers.callers:
-                        continue
-                    for call, wait in delays.for_flow(flow).of_call.items():
-                        rates_and_waits.setdefault(call, []).append((float(flow.spec.peak or 1.0), mean(wait)))
-            for call, pairs in rates_and_waits.items():
-                waits[call] = sum(rate * seconds for rate, seconds in pairs) / sum(rate for rate, _ in pairs)
-        waits.update(
-            (call, mean(delays.of_admitted(call)))
-            for call in (*self._calls_filling_bulkheads(), *self._pooled_background_calls())
-        )
+        differs_by_flow = any(seconds and restriction_of(call) for call, seconds in waits.items())
+        if differs_by_flow:
+            waits.update(self._waits_weighted_by_flow(delays))
+        # These calls delay few or no requests, so `of_call` omits them. They still hold workers or connections.
+        for call in (*self._calls_filling_bulkheads(), *self._pooled_background_calls()):
+            waits[call] = mean(delays.of_admitted(call))
         return {call: seconds for call, seconds in waits.items() if seconds}
+
+    def _waits_weighted_by_flow(self, delays: Delays) -> dict[Call, float]:
+        """Return each call's mean wait in seconds over the affected flows, weighted by their peak rates."""
+        rates_and_waits: dict[Call, list[tuple[float, float]]] = {}
+        for system in self._model.losses.systems.values():
+            for flow in system.flows.values():
+                if flow.entry not in self._answers.callers:
+                    continue
+                for call, wait in delays.for_flow(flow).of_call.items():
+                    rates_and_waits.setdefault(call, []).append((float(flow.spec.peak or 1.0), mean(wait)))
+        return {
+            call: sum(rate * seconds for rate, seconds in pairs) / sum(rate for rate, _ in pairs)
+            for call, pairs in rates_and_waits.items()
+        }
 
     def _delays(self, hanging: DelaySources) -> Delays:
         model = self._model
-        return Delays(self._answers, model.losses.graph, model.capacity, model.retries, None, hanging=hanging)
+        return Delays(self._answers, model.losses.graph, model.capacity, model.retries, flow=None, hanging=hanging)
 
     def _pooled_background_calls(self) -> Iterator[Call]:
-        """Yield the calls that hold no worker of their caller, but do hold connections of their pool."""
+        """Yield the calls that hold no worker of their caller, but do hold connections of their pool.
+
+        Calls whose circuit breaker may open are left out, because they stop waiting.
+        """
         calls = (call for demand in self._demands.values() for call in demand.rates if call.spec.pool is not None)
         return (call for call in calls if not holds_a_slot(call) and can_trip(call, self._model.capacity) is False)
 
@@ -329,9 +349,14 @@ def has_workers_or_pools(service: Service) -> bool:
 
 def _concurrency_limit(network: Network) -> float | None:
     """Return how many requests the network can hold at once, or None. Each request takes one connection."""
+    # A pooler's connections are checked separately, as pools.
     per_node = None if is_pooler(network) else present(stated(network.spec, "connections.max"))
-    limits = (stated(network.spec, "capacity.concurrency"), per_node and per_node * serving_nodes(network))
-    return min(map(float, filter(None, limits)), default=None)
+    limits = []
+    if concurrency := stated(network.spec, "capacity.concurrency"):
+        limits.append(float(concurrency))
+    if per_node and (connections := per_node * serving_nodes(network)):
+        limits.append(float(connections))
+    return min(limits, default=None)
 
 
 def networks_before(components: Iterable[Component]) -> list[Network]:

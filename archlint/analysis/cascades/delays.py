@@ -95,7 +95,9 @@ class Delays:
         """Return one flow's waits, reusing those that all flows share. For None, return the shared waits."""
         if flow is None:
             return self
-        return Delays(self._answers, self._graph, self._capacity, self._retries, flow, self, self._hanging)
+        return Delays(
+            self._answers, self._graph, self._capacity, self._retries, flow, shared=self, hanging=self._hanging
+        )
 
     def wait(self, component: Component) -> Wait:
         """Return the component's distribution of waits, as a mapping from seconds to the share of requests."""
@@ -110,16 +112,19 @@ class Delays:
         yield from (target for call, _ in self.calls(component) for target in call.targets)
 
     def calls(self, component: Component) -> Iterator[tuple[Call, Dependency]]:
-        """Yield the calls that a request to the component may have to wait for, each with its edge."""
+        """Yield the calls that a request to the component may have to wait for, each with its edge.
+
+        Calls that a bulkhead or circuit breaker rejects quickly are left out.
+        """
         if self._answers.is_down(component):
             return
         for edge in self._graph.out_of(component, self.flow, entered=component is self._entry):
             call = self._graph.awaited_on(edge)
             if call is None or not holds_a_slot(call):
                 continue
-            may_wait = any(hop in self._answers.callers for hop in (*edge.targets, *call.through))
+            leads_to_loss = any(hop in self._answers.callers for hop in (*edge.targets, *call.through))
             is_queued = call in self._hanging.pools or call in self._hanging.servers
-            if (may_wait or is_queued) and not is_bounded(call, self._capacity):
+            if (leads_to_loss or is_queued) and not is_bounded(call, self._capacity):
                 yield call, edge
 
     def share(self, edge: Dependency) -> float:
@@ -146,20 +151,26 @@ class Delays:
         if self.hangs(call):
             return self._wait_of_hung_call(call)
         wait = _add_pool_wait(self._wait_from_targets(call), self._hanging.servers.get(call))
-        hung_share = max((self._hung_share(call, target) for target in (*call.targets, *call.through)), default=0.0)
-        # Without outlier ejection, each hung target keeps getting its share of the calls.
-        if self._hanging.down and len(call.targets) > 1 and not works(call.spec.outlier_ejection):
-            hung_share = max(hung_share, sum(map(self._is_hung, call.targets)) / len(call.targets))
+        hung_share = self._hung_share_of_call(call)
         if not hung_share:
             return wait
         # A hung call has a single wait time, which is the mapping's only key.
         (hung_wait,) = self._wait_of_hung_call(call)
         attempt_timeout = try_limit(call)
-        if isinstance(attempt_timeout, Known) and hung_share < 1:  # the next attempt may be answered
+        if isinstance(attempt_timeout, Known) and hung_share < 1:
+            # A retry may reach a healthy instance, after 1 / (1 - hung_share) timeouts on average.
             hung_wait = min(hung_wait, attempt_timeout.value * rounds(call) / (1 - hung_share))
-        return _merge_waits(
-            [(hung_wait, hung_share), *((seconds, share * (1 - hung_share)) for seconds, share in wait.items())]
-        )
+        other_waits = [(seconds, share * (1 - hung_share)) for seconds, share in wait.items()]
+        return _merge_waits([(hung_wait, hung_share), *other_waits])
+
+    def _hung_share_of_call(self, call: Call) -> float:
+        """Return the share of the call's attempts that hang, at one of its targets or at a network on the way."""
+        share = max([self._hung_share(call, hop) for hop in (*call.targets, *call.through)], default=0.0)
+        # Without outlier ejection, each hung target keeps getting its share of the calls.
+        if self._hanging.down and len(call.targets) > 1 and not works(call.spec.outlier_ejection):
+            hung_targets = sum(map(self._is_hung, call.targets))
+            return max(share, hung_targets / len(call.targets))
+        return share
 
     def _hung_share(self, call: Call, target: Component) -> float:
         """Return the share of attempts that hang at the target, on hung instances or on cache misses."""
@@ -176,8 +187,11 @@ class Delays:
         return self._without_shared(self.called(component))
 
     def _without_shared(self, components: Iterable[Component]) -> Iterable[Component]:
-        """Return the components whose waits are computed here, and not taken from the shared waits."""
-        return components if self._shared is None else filter(self._answers.differing.__contains__, components)
+        """Return the components whose waits must be computed, because they can't be reused from those of all flows."""
+        if self._shared is None:
+            return components
+        flow_specific = self._answers.differing
+        return filter(flow_specific.__contains__, components)
 
     def _compute_wait(self, component: Component) -> Wait:
         """Return the wait of a request to the component, and record the wait of each of its calls."""
@@ -200,14 +214,19 @@ class Delays:
         return total
 
     def _wait_of_hung_call(self, call: Call) -> Wait:
-        """Return the wait of a call whose target hangs: its time limit, plus that of each fallback that hangs too."""
+        """Return the wait of a call whose target hangs: its time limit, plus that of each fallback that hangs too.
+
+        All requests wait equally long, so the result maps one number of seconds to a share of 1.
+        """
         limit = time_waited(call, self._retries)
         if not isinstance(limit, Known):
             limit = try_limit(call)  # at least one attempt
         if not isinstance(limit, Known):
             self.unknown.append(call)
-            limit_of_proxy = min(default_wait(call)[0], path_limit(call))
-            return {limit_of_proxy: 1.0} if self._hanging.unstated else NO_WAIT
+            default_proxy_timeout, _proxy = default_wait(call)
+            limit_of_proxy = min(default_proxy_timeout, path_limit(call))
+            unset_means_no_timeout = self._hanging.unstated
+            return {limit_of_proxy: 1.0} if unset_means_no_timeout else NO_WAIT
         seconds = limit.value
         for spec, fallback in zip(call.fallback_steps, call.fallbacks, strict=True):
             if fallback is None or not self._is_hung(fallback):
@@ -249,9 +268,8 @@ def _add_pool_wait(wait: Wait, pool: FullPool | None) -> Wait:
     """Return the wait with a full pool in front: all wait for a connection, and some then for the answer."""
     if pool is None:
         return wait
-    return _merge_waits(
-        (pool.wait + seconds, share) for seconds, share in _wait_of_share(wait, 1 - pool.refused).items()
-    )
+    wait_for_answer = _wait_of_share(wait, 1 - pool.refused)
+    return _merge_waits((pool.wait + seconds, share) for seconds, share in wait_for_answer.items())
 
 
 def _merge_waits(parts: Iterable[tuple[float, float]]) -> Wait:

@@ -76,17 +76,25 @@ def _late_request_rate(
         return (arrival.spec.peak or 0.0) * _share_waiting_longer(limit, delays_of(arrival).wait(component))
     call_rate = load.of_call(arrival)
     rate = call_rate.value if isinstance(call_rate, Known) else 0.0
-    # Weight each flow's wait by its peak rate.
+    waits = _waits_with_peak_rates(arrival, component, delays_of)
+    late_peak = math.fsum(peak * _share_waiting_longer(limit, wait) for peak, wait in waits)
+    return rate * late_peak / sum(peak for peak, _ in waits)
+
+
+def _waits_with_peak_rates(
+    call: Call, component: Component, delays_of: Callable[[Flow | None], Delays]
+) -> list[tuple[float, Wait]]:
+    """Return (peak rate, wait at the component) for each flow that may make the call.
+
+    If no flow has both, return just the wait that all flows share, with a weight of 1.
+    """
     waits: list[tuple[float, Wait]] = []
-    for flow in arrival.system.flows.values():
-        if flow.spec.peak and request_makes(arrival, flow) is not False:
+    for flow in call.system.flows.values():
+        if flow.spec.peak and request_makes(call, flow) is not False:
             wait = delays_of(flow).of_component.get(component)
             if wait is not None:
                 waits.append((flow.spec.peak, wait))
-    if not waits:
-        waits = [(1.0, delays_of(None).wait(component))]
-    late_peak = math.fsum(peak * _share_waiting_longer(limit, wait) for peak, wait in waits)
-    return rate * late_peak / sum(peak for peak, _ in waits)
+    return waits or [(1.0, delays_of(None).wait(component))]
 
 
 def _share_waiting_longer(limit: float, wait: Wait) -> float:

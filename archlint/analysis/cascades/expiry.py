@@ -62,34 +62,39 @@ class Timely:
             )
         return self._answers[fully]
 
-    def _add_entry(self, entry: Entry, deepest: Mapping[Component, Expired | None]) -> None:
+    def _add_entry(self, entry: Entry, deepest_timeouts: Mapping[Component, Expired | None]) -> None:
         """Record the entry's waits, its late responses, and the deepest call that times out."""
         start, flow = start_of(entry)
         answers = self._end.answers
         delays = self.delays.for_flow(flow)
         self.of_entry[entry] = delays
+        # A flow's own timeouts override those that were computed for all flows together.
         if flow is not None:
             expired_by_call = {expired.call: expired for expired in _expired_calls(delays, answers)}
             for call in delays.of_call:
                 self._late[flow, call] = expired_by_call[call].share if call in expired_by_call else 0.0
-            deepest = _first_expiry_by_component(delays, expired_by_call.values(), deepest)
-        expired_for_users = _late_answers(delays, answers, None, start)
+            deepest_timeouts = _first_expiry_by_component(delays, expired_by_call.values(), deepest_timeouts)
+        expired_for_users = _late_answers(delays, answers, call=None, target=start)
         if expired_for_users is not None:
             self._late[entry] = expired_for_users.share
-        first = deepest.get(start) or expired_for_users
-        if first is not None:
-            self.first[entry] = first
+        first_timeout = deepest_timeouts.get(start) or expired_for_users
+        if first_timeout is not None:
+            self.first[entry] = first_timeout
 
 
 def _first_expiry_by_component(
     delays: Delays, expired: Iterable[Expired], shared: Mapping[Component, Expired | None]
 ) -> Mapping[Component, Expired | None]:
-    """Map each component to its deepest timeout: one downstream, or otherwise one of its own calls."""
+    """Map each component to its deepest timeout: one downstream, or otherwise one of its own calls.
+
+    Components that `delays` doesn't cover keep their result from `shared`.
+    """
     # Reversed, so that each caller keeps its first expired call.
     by_caller: dict[Component, Expired] = {
         expiry.call.caller: expiry for expiry in reversed(list(expired)) if expiry.call is not None
     }
     first_expiry = ChainMap(dict.fromkeys(delays.of_component), shared)  # type: ignore[arg-type]
+    # Callees come before their callers, so their results are ready.
     for component in delays.of_component:
         downstream_expiries = filter(None, map(first_expiry.get, delays.called(component)))
         first_expiry[component] = next(downstream_expiries, by_caller.get(component))
@@ -147,5 +152,5 @@ def _caller_deadline(call: Call) -> float | None:
     end = given_up_after(call)
     if end is None:
         return None
-    seconds = end[0]
+    seconds, _ended_by = end
     return seconds if seconds < math.inf else None

@@ -89,11 +89,14 @@ def taking(
     if use is None:
         return None
     rejects_excess = serves_under_overload(component)
-    # The load before must be of the same kind: reads or writes, or the messages of all of a broker's topics.
     if not isinstance(component, Datastore | Cache):
-        return TakenOver(lost, calls, use.load - after.total.value + usual.total.value, use, rejects_excess)
-    before = next(kind for kind in capacity_usages(component, lambda _: usual) if kind.field == use.field)
-    return TakenOver(lost, calls, before.peak, use, rejects_excess, before.available)
+        # `use.load` may include a broker's other topics, so take out only what the loss adds.
+        load_before = use.load - after.total.value + usual.total.value
+        return TakenOver(lost, calls, load_before, use, rejects_excess)
+    # A store has separate capacities for reads and writes. Compare with the one that is fullest now.
+    usages_before = capacity_usages(component, lambda _: usual)
+    before = next(usage for usage in usages_before if usage.field == use.field)
+    return TakenOver(lost, calls, before.peak, use, rejects_excess, capacity_before=before.available)
 
 
 def _estimated_use(component: Component, load: Amount) -> Use | None:
@@ -112,7 +115,8 @@ def _redirected_calls(component: Component, load: Load) -> Iterator[tuple[Compon
         rate = load.of_call(call)
         if not isinstance(rate, Known):
             continue
-        if edge.fallbacks[:1] == (component,) and len(edge.targets) == 1:
+        is_first_fallback = edge.fallbacks[:1] == (component,)
+        if is_first_fallback and len(edge.targets) == 1:
             lost = edge.targets[0]
             if not (isinstance(lost, Cache) and lost.backed_by is component):  # PRM112 reports what a cold cache sends
                 yield lost, call, rate.value
@@ -124,10 +128,16 @@ def _redirected_calls(component: Component, load: Load) -> Iterator[tuple[Compon
                     yield lost, call, rate.value * added_share
     for edge in component.incoming:
         if edge.kind == "failover_to" and component in failover_targets(edge.source):
-            for other_edge in edge.source.incoming:
-                source_call = other_edge.item
-                if other_edge.kind != "call" or not isinstance(source_call, Call):
-                    continue
-                call_rate = load.of_call(source_call)
-                if isinstance(call_rate, Known):
-                    yield edge.source, source_call, call_rate.value / len(other_edge.targets)
+            for call, share_of_rate in _incoming_call_rates(edge.source, load):
+                yield edge.source, call, share_of_rate
+
+
+def _incoming_call_rates(component: Component, load: Load) -> Iterator[tuple[Call, float]]:
+    """Yield each call to the component whose rate is known, with that rate divided among the call's targets."""
+    for edge in component.incoming:
+        call = edge.item
+        if edge.kind != "call" or not isinstance(call, Call):
+            continue
+        rate = load.of_call(call)
+        if isinstance(rate, Known):
+            yield call, rate.value / len(edge.targets)

@@ -19,15 +19,20 @@ class FlowSets:
     def __init__(self, systems: Mapping[str, System], graph: RequestGraph) -> None:
         self._systems = systems
         self._units = units_of(next(iter(systems.values()))) if systems else Units(systems)
-        self._named: dict[int, tuple[str, ...]] = {}
+        self._labels_by_bits: dict[int, tuple[str, ...]] = {}
         needs = cache(graph.needs_of)
         starts = starts_of(flow for system in systems.values() for flow in system.flows.values())
         networks = [(flow, Unit(network)) for flow, _ in starts for network in flow.through]
-        self._loading = self._flows_at(starts, lambda step: step.kind != "fallback")
-        self._needing = self._flows_at(starts + networks, lambda step: step.is_among(needs(step.source.component)))
+        # Both mappings give a bit mask of flows for each element. Fallbacks get no load in normal operation.
+        self._loading = self._flows_at(starts, follows=lambda step: step.kind != "fallback")
+        self._needing = self._flows_at(
+            starts + networks, follows=lambda step: step.is_among(needs(step.source.component))
+        )
+        # A flow also loads its own system and the networks in front of its entry.
         for flow, _ in starts:
+            flow_bit = self._units.origins.of(flow)
             for element in (flow.system, *flow.through):
-                self._loading[element] |= self._units.origins.of(flow)
+                self._loading[element] |= flow_bit
 
     def loading(self, element: Element) -> tuple[str, ...]:
         """Return the labels of the flows that cause work at the element, or else at its component."""
@@ -47,9 +52,9 @@ class FlowSets:
         return self._loading.get(element) or self._loading.get(element.component or element, 0)
 
     def _flow_labels(self, bits: int) -> tuple[str, ...]:
-        if bits not in self._named:
-            self._named[bits] = tuple(flow.label for flow in self._units.flows_in(bits))
-        return self._named[bits]
+        if bits not in self._labels_by_bits:
+            self._labels_by_bits[bits] = tuple(flow.label for flow in self._units.flows_in(bits))
+        return self._labels_by_bits[bits]
 
     def _flows_at(self, starts: Sequence[tuple[Flow, Unit]], follows: Callable[[Step], bool]) -> dict[Element, int]:
         """Return the bit mask of the flows that get to each element over the steps that `follows` accepts."""

@@ -34,7 +34,10 @@ NEAREST = 30
 
 
 def further_overloads(load: Load, figures: Callable[[], OutageModel]) -> dict[Component, TakenOver]:
-    """Return for each component the loss that overloads it most, unless `taken_over` already finds an overload."""
+    """Return each component's worst overload that arises downstream of a fallback, or from several fallbacks at once.
+
+    Components that `taken_over` already finds overloaded are left out. `figures` builds the outage model on demand.
+    """
     calls = (call for system in load.systems.values() for call in system.calls if not is_off_peak(call))
     substitutes = {call: others for call in calls if (others := _substitutes_of(call))}
     at_risk = _components_at_risk(load, substitutes) if substitutes else set()
@@ -42,9 +45,10 @@ def further_overloads(load: Load, figures: Callable[[], OutageModel]) -> dict[Co
         return {}
     worst: dict[Component, TakenOver] = {}
     state_after = cache(lambda lost: _state_after_loss(figures(), lost))
-    for system, losses in _candidate_losses(substitutes, at_risk, load).items():
-        for lost in _losses_to_try(system, losses):
-            for component, overload in _first_overloads(load, *state_after(lost), lost, losses[lost]):
+    for system, calls_by_loss in _candidate_losses(substitutes, at_risk, load).items():
+        for lost in _losses_to_try(system, calls_by_loss):
+            failure_rates, loads_after = state_after(lost)
+            for component, overload in _first_overloads(load, failure_rates, loads_after, lost, calls_by_loss[lost]):
                 is_worst = component not in worst or overload.use.share > worst[component].use.share
                 if component in at_risk and component.system is system and is_worst:
                     worst[component] = overload
@@ -74,26 +78,31 @@ class _AllAtOnce(TrafficMap):
 
     def __init__(self, load: Load, covered: Mapping[Call, Sequence[Component]]) -> None:
         super().__init__(load.systems)
-        self._covered = covered
+        self._substitutes = covered
 
     def reached(self, call: Call) -> list[tuple[Component, float]]:
-        """Return the call's targets and all substitutes, each with the divisor of the call's rate."""
-        return [*super().reached(call), *((substitute, 1.0) for substitute in self._covered.get(call, ()))]
+        """Return (component, n) for each receiver of 1/n of the call's rate. Every substitute gets the full rate."""
+        return [*super().reached(call), *((substitute, 1.0) for substitute in self._substitutes.get(call, ()))]
 
 
 def _components_at_risk(load: Load, substitutes: Mapping[Call, Sequence[Component]]) -> set[Component]:
-    """Return the components that all fallbacks together would overload, and that `taken_over` does not find."""
+    """Return the components that all fallbacks together would overload, but no direct fallback or failover does."""
     from archlint.analysis.cascades.shifted_load import offered
 
     def handled(component: Component, arriving: Amount) -> Amount:
         return offered(load.solution, component, arriving)
 
-    worst_case = solve(_AllAtOnce(load, substitutes).collect(), handled, lambda _: False)
+    worst_case = solve(_AllAtOnce(load, substitutes).collect(), handled, cut=lambda _: False)
     downstream = _with_downstream((component for others in substitutes.values() for component in others), load)
-    overloaded = (
-        component for component in downstream if _overload(component, component, (), load, worst_case) is not None
-    )
-    return {component for component in overloaded if not any(case.overloads for case in taken_over(component, load))}
+    at_risk = set()
+    for component in downstream:
+        # Only the load matters here, so `lost` and `calls` are placeholders.
+        if _overload(component, lost=component, calls=(), load=load, now=worst_case) is None:
+            continue
+        has_direct_overload = any(case.overloads for case in taken_over(component, load))
+        if not has_direct_overload:
+            at_risk.add(component)
+    return at_risk
 
 
 def _with_downstream(starts: Iterable[Component], load: Load) -> list[Component]:
@@ -105,17 +114,10 @@ def _candidate_losses(
     substitutes: Mapping[Call, Sequence[Component]], at_risk: set[Component], load: Load
 ) -> dict[System, dict[Component, list[Call]]]:
     """Return by system the losses that can send fallback load to its components at risk, each with the calls."""
-    senders_by_target: dict[Component, list[Component]] = {}
-    for source, targets in load.downstream.items():
-        for target in targets:
-            senders_by_target.setdefault(target, []).append(source)
     by_system: dict[System, list[Component]] = {}
     for component in at_risk:
         by_system.setdefault(component.system, []).append(component)
-    at_risk_systems_by_sender: dict[Component, set[System]] = {}
-    for system, components in by_system.items():
-        for component in postorder(components, lambda node: senders_by_target.get(node, ())):
-            at_risk_systems_by_sender.setdefault(component, set()).add(system)
+    at_risk_systems_by_sender = _systems_reached_by_sender(by_system, load)
     losses: dict[System, dict[Component, list[Call]]] = {system: {} for system in by_system}
     for call, call_substitutes in substitutes.items():
         systems = {
@@ -131,6 +133,21 @@ def _candidate_losses(
     return losses
 
 
+def _systems_reached_by_sender(
+    targets_by_system: Mapping[System, list[Component]], load: Load
+) -> dict[Component, set[System]]:
+    """Map each of these targets, and each component upstream of one, to the systems of the targets that it reaches."""
+    senders_by_target: dict[Component, list[Component]] = {}
+    for source, receivers in load.downstream.items():
+        for receiver in receivers:
+            senders_by_target.setdefault(receiver, []).append(source)
+    systems_by_sender: dict[Component, set[System]] = {}
+    for system, targets in targets_by_system.items():
+        for sender in postorder(targets, lambda node: senders_by_target.get(node, ())):
+            systems_by_sender.setdefault(sender, set()).add(system)
+    return systems_by_sender
+
+
 def _needed_by(call: Call) -> list[Component]:
     """Return the call's targets and what they always need, the nearest first, up to about NEAREST."""
     components = list(call.targets)
@@ -143,14 +160,14 @@ def _needed_by(call: Call) -> list[Component]:
 
 
 def _state_after_loss(model: OutageModel, lost: Component) -> tuple[FailureRates, Solution]:
-    """Return the failure rates and the loads right after the loss."""
+    """Return the failure rates and the loads right after the loss, before any retries or overloads."""
     from archlint.analysis.cascades.cascade import Loss, cascade
     from archlint.analysis.cascades.shifted_load import shifted
     from archlint.analysis.formulas.chances import Effort
 
     # Each loss has its own budget, so that the order of the losses changes nothing.
     end = cascade(replace(model, effort=Effort()), Loss((lost,)), follow=False)
-    return end.answers, shifted(model.capacity.load, end.answers, lambda _: 1.0, end.refused)
+    return end.answers, shifted(model.capacity.load, end.answers, tries=lambda _: 1.0, refused=end.refused)
 
 
 def _first_overloads(

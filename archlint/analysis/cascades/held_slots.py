@@ -18,7 +18,10 @@ def holds_a_slot(call: Call) -> bool:
 
 def is_held_apart(call: Call, capacity: Capacity, retries: Retries) -> bool:
     """Return whether a control limits the calls in flight, or a propagated deadline ends them."""
-    return is_bounded(call, capacity) or (call.spec.deadline == "propagated" and not retries.is_endless(call.caller))
+    if is_bounded(call, capacity):
+        return True
+    # Propagating a deadline only helps if the caller's requests have one.
+    return call.spec.deadline == "propagated" and not retries.is_endless(call.caller)
 
 
 def is_bounded(call: Call, capacity: Capacity) -> bool:
@@ -27,8 +30,15 @@ def is_bounded(call: Call, capacity: Capacity) -> bool:
 
 
 def fills_its_bulkhead(call: Call, capacity: Capacity) -> bool:
-    """Return whether only a declared limit on calls in flight bounds the requests that wait for a slow target."""
-    return limit_in_flight(call) < math.inf and limits_calls(call) and can_trip(call, capacity) is False
+    """Return whether calls to a slow target pile up until they reach the limit of their bulkhead."""
+    has_declared_size = limit_in_flight(call) < math.inf
+    if not has_declared_size:
+        return False
+    is_smaller_than_worker_pool = limits_calls(call)
+    if not is_smaller_than_worker_pool:
+        return False
+    # A circuit breaker that may open (True, or None if unknown) would end the waiting first.
+    return can_trip(call, capacity) is False
 
 
 def requests_publishing(publish: Publish, messages: float) -> float:

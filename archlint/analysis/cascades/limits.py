@@ -40,12 +40,17 @@ class Use:
     @property
     def total_share(self) -> float:
         """Return the share of the whole component that all kinds of access use."""
-        return self.taken + self.share * (1 - self.taken) if self.capacity else self.share
+        if not self.capacity:
+            return self.share
+        used_by_others = self.taken
+        # `share` is relative to the capacity that the other kinds of access leave.
+        return used_by_others + self.share * (1 - used_by_others)
 
     @property
     def kind(self) -> str:
         """Return what `load` counts: "requests", or "reads" or "writes" if a store gets both."""
-        return self.field.removeprefix("capacity.") if self.taken else "requests"
+        has_mixed_access = bool(self.taken)
+        return self.field.removeprefix("capacity.") if has_mixed_access else "requests"
 
     @property
     def share(self) -> float:
@@ -60,9 +65,12 @@ def fullest_use(
 ) -> Use | None:
     """Return the load and capacity of the component's most utilised resource, or None if none is known."""
     usages = capacity_usages(component, amounts, loss, load, running)
-    if usages and usages[0].resource == "rate":  # what a service's rate limit rejects doesn't load its replicas
-        return Use(usages[0].peak, usages[0].limit, int(usages[0].serving), field="replicas")
-    usages = [usage for usage in usages if usage.peak or not isinstance(component, Datastore | Cache)]
+    if usages and usages[0].resource == "rate":
+        # For a service, only its replicas count: what its rate limit rejects doesn't load them.
+        replicas = usages[0]
+        return Use(load=replicas.peak, capacity=replicas.limit, left=int(replicas.serving), field="replicas")
+    if isinstance(component, Datastore | Cache):
+        usages = [usage for usage in usages if usage.peak]  # skip reads or writes if it gets none
     if not usages:
         return None
     usage = fullest(usages)

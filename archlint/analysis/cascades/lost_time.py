@@ -42,15 +42,15 @@ class LostTimes:
         self._leaders = leaders
         self._model = figures
         self._fates = fates
-        self._alone: dict[Element, Ends | None] = {}
-        self._longer: dict[tuple[Element, float], float | None] = {}
+        self._downtimes: dict[Element, Ends | None] = {}
+        self._late_shares: dict[tuple[Element, float], float | None] = {}
 
     def together(self, elements: tuple[Element, ...]) -> Ends | None:
         """Return the share of time in which all the elements are down, or None if that is unknown."""
         for element in elements:
-            if element not in self._alone:
-                self._alone[element] = self._downtime_with_domains(element)
-        downtimes = [ends for element in elements if (ends := self._alone[element]) is not None]
+            if element not in self._downtimes:
+                self._downtimes[element] = self._downtime_with_domains(element)
+        downtimes = [ends for element in elements if (ends := self._downtimes[element]) is not None]
         if len(downtimes) < len(elements):
             return None
         if len(downtimes) == 1:
@@ -67,9 +67,9 @@ class LostTimes:
         None means that the length of an outage is not known.
         """
         for element in elements:
-            if (element, seconds) not in self._longer:
-                self._longer[element, seconds] = self._share_longer_than(element, seconds)
-        shares = [self._longer[element, seconds] for element in elements]
+            if (element, seconds) not in self._late_shares:
+                self._late_shares[element, seconds] = self._share_longer_than(element, seconds)
+        shares = [self._late_shares[element, seconds] for element in elements]
         if 0 in shares:
             return 0.0
         return None if None in shares else math.prod(filter(None, shares))
@@ -87,8 +87,8 @@ class LostTimes:
     def _share_longer_than(self, element: Element, seconds: float, *, assume_length: bool = False) -> float | None:
         """Return the part of the element's downtime that comes after the first `seconds` of an outage, or None.
 
-        A component fails itself, and with the domains that contain nothing else. Each cause is weighted by its
-        downtime.
+        It is the mean over the element and the domains that contain nothing else, weighted by their downtime. With
+        `assume_length`, a missing recovery time gets a default instead of giving None.
         """
         parts = self._model.parts
         if isinstance(element, Domain) and parts.figure_of_domain(element) is None:
@@ -96,11 +96,12 @@ class LostTimes:
         domains = () if isinstance(element, Domain) else self._exclusive_domains(element)
         downtimes_and_late_shares = []
         for cause in (element, *domains):
-            brief = parts.figure_of_whole(Brief(cause if isinstance(cause, Domain) else Own(cause), 0.0, seconds))
-            if brief is None or (brief.missing and not assume_length):
+            failing_part = cause if isinstance(cause, Domain) else Own(cause)
+            early_share = parts.figure_of_whole(Brief(failing_part, since=0.0, until=seconds))
+            if early_share is None or (early_share.missing and not assume_length):
                 return None
             down = time_lost(self._model, cause)
-            downtimes_and_late_shares.append((0.0 if down is None else down.low, 1.0 - brief.usual))
+            downtimes_and_late_shares.append((0.0 if down is None else down.low, 1.0 - early_share.usual))
         total = math.fsum(down for down, _ in downtimes_and_late_shares)
         if not total:
             _, share_of_element = downtimes_and_late_shares[0]
@@ -132,22 +133,30 @@ class LostTimes:
         down = self.together((store,))
         if down is None or not down.high:
             return 1.0
-        return max(0.0, 1.0 - (1.0 - self._leader_availability(store)) / down.high)
+        only_leader_down = 1.0 - self._leader_availability(store)
+        return max(0.0, 1.0 - only_leader_down / down.high)
 
     def _leader_availability(self, store: Component) -> float:
-        """Return the availability of the store's leader, as far as `time_lost` doesn't include it."""
+        """Return the factor by which losing its leader lowers a store's availability, beyond its replica model."""
         losses = self._model.losses
         parts = self._model.parts
         serves_reads = store in losses.read_groups
-        if parts.figure_of_whole(Own(store)) is not None or (serves_reads and store not in self._leaders):
-            return 1.0
+        if parts.figure_of_whole(Own(store)) is not None:
+            return 1.0  # an overall availability includes the leader
+        if serves_reads and store not in self._leaders:
+            return 1.0  # all flows only read from its replicas
+        # The replica model includes the failover time, unless replicas serve reads in the meantime.
         up = given(parts.figure_of_whole(Leader(store))).usual if serves_reads else 1.0
         if losses.lacks_successor(store):
+            # No replica takes over, so the store is down until the leader's instance is back.
             up *= given(parts.figure_of_whole(Instance(store))).usual
         return up
 
     def included_domains(self, elements: tuple[Element, ...]) -> tuple[Domain, ...]:
-        """Return the domains whose downtime `together` adds to that of a single component."""
+        """Return the domains that hold only this one component, and whose downtime is added to its own.
+
+        The result is empty unless `elements` is a single component.
+        """
         component = elements[0]
         if len(elements) > 1 or isinstance(component, Domain):
             return ()
@@ -195,12 +204,22 @@ def time_lost(figures: OutageModel, element: Element) -> Ends | None:
         return None if estimate.basis == "unknown" else Ends(1 - estimate.usual, 1 - estimate.usual)
     if not isinstance(part, Copies):
         return None
-    needed = part.placement.needed
-    copies = part.placement.copies
-    copy_availability = part.copy.usual
-    # The lowest and highest share of failures that hit all replicas at once.
-    causes = (0.0, USUAL_COMMON_CAUSE) if part.common.basis == "default" else (1.0 - part.common.usual,) * 2
-    independent, common = (
-        1.0 - redundant(needed, copies, copy_availability, cause) * part.takeover.usual for cause in causes
-    )
-    return Ends(independent, max(independent, common))
+    return _downtime_of_replicas(part)
+
+
+def _downtime_of_replicas(replicas: Copies) -> Ends:
+    """Return the share of time in which too few replicas work or a failover is under way.
+
+    It is a range if the manifest doesn't declare the common cause: the share of failures that hit all replicas at once.
+    """
+
+    def downtime(common_cause: float) -> float:
+        enough_work = redundant(replicas.placement.needed, replicas.placement.copies, replicas.copy.usual, common_cause)
+        return 1.0 - enough_work * replicas.takeover.usual
+
+    if replicas.common.basis == "default":
+        if_independent = downtime(common_cause=0.0)
+        return Ends(if_independent, max(if_independent, downtime(USUAL_COMMON_CAUSE)))
+    independent_share = replicas.common.usual
+    as_declared = downtime(common_cause=1.0 - independent_share)
+    return Ends(as_declared, as_declared)

@@ -119,18 +119,11 @@ def failure_sets(figures: OutageModel, entries: Sequence[Flow | Component]) -> F
     """Return all minimal sets of one or two losses that stop one of the entries."""
     leaders = {entry: figures.losses.leaders_used_by(entry) for entry in entries}
     all_leaders = frozenset[Component]().union(*leaders.values())
-    sets = MinimalSets(figures, SharedFate(figures), SHARES // max(1, len(entries)), all_leaders)
-    stops_by_set: dict[_LossSet, list[Stops]] = defaultdict(list)
-    pairs, too_large = {}, []
-    for entry in entries:
-        singles, pairs[entry], is_complete = sets.of(entry)
-        _add_stops(stops_by_set, [entry], singles)
-        if not is_complete:
-            too_large.append(entry)
-    # Entries may share one mapping of ten thousand pairs, so process it once for all of them.
-    for _, group in groupby(entries, key=lambda entry: id(pairs[entry])):
-        sharing_pairs = list(group)
-        _add_stops(stops_by_set, sharing_pairs, pairs[sharing_pairs[0]])
+    work_per_entry = SHARES // max(1, len(entries))
+    sets = MinimalSets(figures, SharedFate(figures), work_per_entry, all_leaders)
+    stops_by_set, too_large = _direct_stops(sets, entries)
+
+    # An entry that only reads a store's replicas keeps working while just the leader is down.
     for store in figures.losses.read_groups:
         if stops := stops_by_set.get((store,)):
             part = sets.times.share_for_reads(store)
@@ -146,9 +139,30 @@ def failure_sets(figures: OutageModel, entries: Sequence[Flow | Component]) -> F
     return FailureSets(tuple(all_sets), tuple(too_large), followed)
 
 
+def _direct_stops(sets: MinimalSets, entries: Sequence[Entry]) -> tuple[dict[_LossSet, list[Stops]], list[Entry]]:
+    """Return the effects of each single loss and pair on the entries, and the entries with too many pairs to try."""
+    stops_by_set: dict[_LossSet, list[Stops]] = defaultdict(list)
+    pairs_by_entry = {}
+    too_large = []
+    for entry in entries:
+        singles, pairs, is_complete = sets.of(entry)
+        pairs_by_entry[entry] = pairs
+        _add_stops(stops_by_set, [entry], singles)
+        if not is_complete:
+            too_large.append(entry)
+    # Entries may share one mapping of ten thousand pairs, so process it once for all of them.
+    for _, group in groupby(entries, key=lambda entry: id(pairs_by_entry[entry])):
+        sharing_pairs = list(group)
+        _add_stops(stops_by_set, sharing_pairs, pairs_by_entry[sharing_pairs[0]])
+    return stops_by_set, too_large
+
+
 def _for_reader(stop: Stops, part: float) -> Stops:
     """Return the effect on an entry that only reads replicas, and so only sees this `part` of the downtime."""
-    return replace(stop, uncovered=stop.uncovered and stop.uncovered * part, reads_replicas=True)
+    affected_time = stop.uncovered  # a share of the downtime, or None if unknown
+    if affected_time:
+        affected_time *= part
+    return replace(stop, uncovered=affected_time, reads_replicas=True)
 
 
 def _add_failovers(model: OutageModel, sets: MinimalSets, stops_by_set: dict[_LossSet, list[Stops]]) -> None:
@@ -156,11 +170,7 @@ def _add_failovers(model: OutageModel, sets: MinimalSets, stops_by_set: dict[_Lo
     for component in [component for component in model.losses.components if (component,) in stops_by_set]:
         stops = stops_by_set[(component,)]
         targets = failover_targets(component)
-        for domain in _places_of_manual_failover(model, component):
-            if sets.fates.of(domain) is domain:
-                is_whole = model.losses.shares(component)[domain].whole
-                waiting = [stop for stop in stops if is_whole or not stop.reads_replicas]
-                _add_further_stops(stops_by_set, (domain,), waiting, sets.times.until_failover(domain, component))
+        _add_domains_with_manual_failover(model, sets, stops_by_set, component)
         if not targets or model.parts.includes_failover(component):
             continue
         del stops_by_set[(component,)]
@@ -169,7 +179,22 @@ def _add_failovers(model: OutageModel, sets: MinimalSets, stops_by_set: dict[_Lo
         if len(targets) == 1:
             stopped_alone = {stop.entry for stop in stops_by_set.get(targets, ())}
             pair = tuple(sorted((component, *targets), key=lambda member: member.label))
-            _add_further_stops(stops_by_set, pair, [stop for stop in stops if stop.entry not in stopped_alone], 1.0)
+            needing_either = [stop for stop in stops if stop.entry not in stopped_alone]
+            _add_further_stops(stops_by_set, pair, needing_either, duration_share=1.0)
+
+
+def _add_domains_with_manual_failover(
+    model: OutageModel, sets: MinimalSets, stops_by_set: dict[_LossSet, list[Stops]], component: Component
+) -> None:
+    """Record that losing a domain has the same effects as losing the component, until someone fails it over."""
+    stops = stops_by_set[(component,)]
+    for domain in _places_of_manual_failover(model, component):
+        is_merged_with_component = sets.fates.of(domain) is not domain
+        if is_merged_with_component:
+            continue
+        loses_all_replicas = model.losses.shares(component)[domain].whole
+        waiting = [stop for stop in stops if loses_all_replicas or not stop.reads_replicas]
+        _add_further_stops(stops_by_set, (domain,), waiting, sets.times.until_failover(domain, component))
 
 
 def _places_of_manual_failover(model: OutageModel, component: Component) -> Iterator[Domain]:
@@ -184,15 +209,18 @@ def _places_of_manual_failover(model: OutageModel, component: Component) -> Iter
 
 
 def _add_further_stops(
-    stops_by_set: dict[_LossSet, list[Stops]], elements: _LossSet, stops: Iterable[Stops], part: float | None
+    stops_by_set: dict[_LossSet, list[Stops]], elements: _LossSet, stops: Iterable[Stops], duration_share: float | None
 ) -> None:
-    """Record these effects for the share `part` of a loss's duration, except on entries that it already affects."""
-    known = {stop.entry for stop in stops_by_set.get(elements, ())}
+    """Record that losing `elements` has the effects `stops`, skipping the entries that already have one.
+
+    `duration_share` is the share of the outage that they last: below 1 if a failover ends them, and None if unknown.
+    """
+    recorded_entries = {stop.entry for stop in stops_by_set.get(elements, ())}
     for stop in stops:
-        if stop.entry in known:
+        if stop.entry in recorded_entries:
             continue
-        uncovered = None if part is None or stop.uncovered is None else part * stop.uncovered
-        stops_by_set[elements].append(replace(stop, uncovered=uncovered, until_failover=part != 1))
+        affected_time = None if duration_share is None or stop.uncovered is None else duration_share * stop.uncovered
+        stops_by_set[elements].append(replace(stop, uncovered=affected_time, until_failover=duration_share != 1))
 
 
 def _add_stops(
@@ -244,11 +272,11 @@ class MinimalSets:
         return self._single_losses(self._at_once, entry)
 
     def singles_later(self, entry: Entry) -> dict[Element, float]:
-        """Return `singles` after all cached responses have expired, or nothing if the entry uses none."""
+        """Return the share of requests that each single loss stops once caches have expired; empty without any."""
         return self._single_losses(self._stopping_after(math.inf), entry) if self._cached.ages(entry) else {}
 
     def singles_after_expiry(self, entry: Entry) -> dict[Element, AfterExpiry]:
-        """Return `singles_later`, each with the time at which the cached responses in front of it have expired."""
+        """Return the share of requests that each single loss stops once caches have expired, and when that starts."""
         later = self.singles_later(entry)
         if not later:
             return {}
@@ -257,24 +285,32 @@ class MinimalSets:
         return {element: AfterExpiry(share, exposed_at.get(element, earliest)) for element, share in later.items()}
 
     def of(self, entry: Entry) -> _EntrySets:
-        """Return the single losses and pairs that stop the entry, at once or when cached responses expire.
-
-        A large system is not solved for each `max_age`: a loss counts from the time at which requests first reach it.
-        """
+        """Return the single losses and pairs that stop the entry, at once or when cached responses expire."""
         sets = self._sets_at(self._at_once, entry)
         ages = self._cached.ages(entry)
-        exposed_at = self._cached.asked(entry, ages[0]) if ages else {}
-        is_large = len(ages) * len(exposed_at) > self._work
-        for age in ages[-1:] if is_large else ages:
-            later = self._sets_at(self._stopping_after(age if age < ages[-1] else math.inf), entry)
-            reached_at = exposed_at if is_large else {}
-            default_time = ages[0] if is_large else age
-            sets = _EntrySets(
-                self._merge_later_sets(sets.singles, later.singles, reached_at, default_time),
-                self._merge_later_sets(sets.pairs, later.pairs, reached_at, default_time),
-                sets.is_complete and later.is_complete,
-            )
+        if not ages:
+            return sets
+        exposed_at = self._cached.asked(entry, earliest=ages[0])
+        if len(ages) * len(exposed_at) > self._work:
+            # Solving for each cache age is too slow. Solve once with all caches expired, and count each loss from the
+            # time at which requests first reach it.
+            later = self._sets_at(self._stopping_after(math.inf), entry)
+            return self._with_later_sets(sets, later, exposed_at, age=ages[0])
+        for age in ages:
+            are_all_expired = age == ages[-1]
+            later = self._sets_at(self._stopping_after(math.inf if are_all_expired else age), entry)
+            sets = self._with_later_sets(sets, later, exposed_at={}, age=age)
         return sets
+
+    def _with_later_sets(
+        self, early: _EntrySets, later: _EntrySets, exposed_at: Mapping[Element, float], age: float
+    ) -> _EntrySets:
+        """Merge the single losses and the pairs from later in an outage into the early ones."""
+        return _EntrySets(
+            self._merge_later_sets(early.singles, later.singles, exposed_at, age),
+            self._merge_later_sets(early.pairs, later.pairs, exposed_at, age),
+            early.is_complete and later.is_complete,
+        )
 
     def _merge_later_sets(
         self,
@@ -317,24 +353,32 @@ class MinimalSets:
 
     def _sets_at(self, stopping: Stopping, entry: Entry) -> _EntrySets:
         """Return the single losses and pairs that stop the entry at the moment that `stopping` describes."""
-        widest = stopping.singles(entry)
-        pairs = stopping.pairs(entry, widest)
-        singles = dict(zip(map(self._singleton, widest), widest.values(), strict=True))
-        sets = _EntrySets(singles, pairs or {}, pairs is not None)
+        approximate_shares = stopping.singles(entry)
+        pairs = stopping.pairs(entry, approximate_shares)
+        # Key each single loss by a tuple of one element, to match the pairs.
+        singles = dict(zip(map(self._singleton, approximate_shares), approximate_shares.values(), strict=True))
+        sets = _EntrySets(singles, pairs or {}, is_complete=pairs is not None)
         if not self._needs_exact_shares(stopping, entry, len(sets.singles) + len(sets.pairs)):
             return sets
         exact = partial(_exact_impacts, stopping.figures, entry)
         return _EntrySets(dict(exact(sets.singles)), dict(exact(sets.pairs)), sets.is_complete)
 
-    def _needs_exact_shares(self, stopping: Stopping, entry: Entry, sets: int) -> bool:
-        """Return whether calls with a `share` make the widest path inexact, and the budget allows exact shares."""
-        reached = {} if sets**2 > self._work else reach([start_of(entry)], stopping.figures.losses.graph)
-        return any(share_of(edge, None) < 1 for component in reached for edge in component.outgoing)
+    def _needs_exact_shares(self, stopping: Stopping, entry: Entry, set_count: int) -> bool:
+        """Return whether to compute exactly which share of requests each of the entry's failure sets stops.
+
+        The quick estimate is only inexact if some requests skip a call.
+        """
+        is_too_costly = set_count**2 > self._work
+        if is_too_costly:
+            return False
+        reached = reach([start_of(entry)], stopping.figures.losses.graph)
+        return any(share_of(edge, flow=None) < 1 for component in reached for edge in component.outgoing)
 
     def _stopping_after(self, seconds: float) -> Stopping:
         """Return the solver for the moment `seconds` into an outage."""
         if seconds not in self._later:
             model = self._at_once.figures
+            # `without` caches failure rates for the start of the outage, so the copy needs an empty one.
             later = replace(model, losses=model.losses.after(seconds), without={})
             self._later[seconds] = Stopping(later, self.fates)
         return self._later[seconds]
@@ -344,38 +388,45 @@ def _exact_impacts(
     model: OutageModel, entry: Entry, sets: Mapping[_LossSet, _Impact]
 ) -> Iterator[tuple[_LossSet, _Impact]]:
     """Yield each set that fails some requests of the entry, with the range of the share that fails."""
-    for elements, widest in sets.items():
-        ends = failing_between(model, entry, elements)
-        if ends.high > 0:
+    for elements, approximate_impact in sets.items():
+        failing = failing_between(model, entry, elements)
+        if failing.high > 0:
             # An impact is (largest failing share, smallest if different, share of the outage's duration).
-            yield elements, (ends.high, ends.low if ends.low < ends.high else None, 1.0)
+            yield elements, (failing.high, failing.low if failing.low < failing.high else None, 1.0)
         elif len(elements) == 1 and isinstance(elements[0], Component) and failover_targets(elements[0]):
-            yield elements, widest  # requests fail until the failover has ended
+            yield elements, approximate_impact  # requests fail until the failover has ended
 
 
 def _full_impact(impact: _Impact) -> _FullImpact:
-    """Return the impact as (share, least, uncovered), with defaults for a bare share."""
+    """Return (largest failing share, smallest if different, affected share of the outage's duration).
+
+    A bare number is an exact failing share that lasts for the whole outage.
+    """
     return impact if isinstance(impact, tuple) else (impact, None, 1.0)
 
 
 def _impact_after(times: LostTimes, elements: _LossSet, impact: _Impact, since: float) -> _FullImpact | None:
     """Return the impact of a set that counts only after `since` seconds; None if it almost never lasts so long."""
-    share, least, _ = _full_impact(impact)
-    uncovered = times.longer_than(elements, since)
-    return (share, least, uncovered) if uncovered is None or uncovered > RARE else None
+    share, least_share, _ = _full_impact(impact)
+    late_share_of_downtime = times.longer_than(elements, since)
+    return (
+        (share, least_share, late_share_of_downtime)
+        if late_share_of_downtime is None or late_share_of_downtime > RARE
+        else None
+    )
 
 
 def _combine_impacts(first: _FullImpact, later: _FullImpact) -> _FullImpact:
     """Return one impact for a loss that fails some requests early in an outage, and more of them later."""
-    early_share, _, early_uncovered = first
-    later_share, least, later_uncovered = later
-    if early_uncovered is None or later_uncovered is None:
+    early_share, _, early_duration = first
+    later_share, least, later_duration = later
+    if early_duration is None or later_duration is None:
         return first
     # Scale the duration so that share x duration equals the failed requests of both phases.
     return (
         later_share,
         least,
-        (early_share * early_uncovered + (later_share - early_share) * later_uncovered) / later_share,
+        (early_share * early_duration + (later_share - early_share) * later_duration) / later_share,
     )
 
 
@@ -387,7 +438,7 @@ def overloading(figures: OutageModel, entries: Sequence[Flow], fates: SharedFate
 
 
 def has_untried_overloads(model: OutageModel, fates: SharedFate) -> bool:
-    """Return whether the budget of `overloading` leaves out a domain, or a component whose load moves on."""
+    """Return whether the work budget skips a loss that may overload others: of a domain, or one that shifts load."""
     _, rest = _split_by_budget(model, fates, WORK_BESIDE)
     return any(isinstance(element, Domain) or _moves_load(element) for element in rest)
 
@@ -400,9 +451,10 @@ def loss_of(elements: Sequence[Element]) -> Loss:
 def failing_without(figures: OutageModel, entry: Flow | Component, elements: Sequence[Element]) -> float:
     """Return the share of the entry's requests that fail when the elements are lost, ignoring overloads."""
     loss = loss_of(elements)
-    if loss not in figures.without:
-        figures.without[loss] = cascade(figures, loss, follow=False).answers
-    return figures.without[loss].failing(entry)
+    rates_by_loss = figures.without
+    if loss not in rates_by_loss:
+        rates_by_loss[loss] = cascade(figures, loss, follow=False).answers
+    return rates_by_loss[loss].failing(entry)
 
 
 def failing_between(
@@ -416,7 +468,21 @@ def failing_between(
     independent = failing_without(figures, entry, elements)
     if not 0 < independent < 1:
         return Ends(independent, independent)
-    answers = figures.without[loss_of(elements)]
+    bounds = _failing_share_bounds(figures, entry, elements, shared)
+    least, most = bounds or (independent, independent)
+    if most - least < RARE:
+        return Ends(independent, independent)
+    return Ends(min(least, independent), max(most, independent))
+
+
+def _failing_share_bounds(
+    model: OutageModel, entry: Entry, elements: Sequence[Element], shared: _Stopped | None
+) -> tuple[float, float] | None:
+    """Propagate the smallest and largest failing share from the lost elements up to the entry; None if none arrives.
+
+    Results that hold for all flows are read from `shared`, and added to it.
+    """
+    answers = model.without[loss_of(elements)]  # cached by `failing_without`
     start, flow = start_of(entry)
     stopped: _Stopped = dict(shared or {})
 
@@ -424,10 +490,10 @@ def failing_between(
     def needs(component: Component) -> list[tuple[tuple[Component, ...], float]]:
         """Return the providers and the share of requests of each edge whose providers are all affected."""
         affected = []
-        for edge in figures.losses.graph.out_of(component, flow, entered=component is start):
+        for edge in model.losses.graph.out_of(component, flow, entered=component is start):
             if edge.call is not None and cache_missed_before(edge.call):
                 continue  # these requests already count as the cache's misses
-            providers = figures.losses.provider_components(edge)
+            providers = model.losses.provider_components(edge)
             if all(provider in answers.touched for provider in providers):
                 affected.append((providers, min(1.0, answers.share(edge, flow if component is start else None))))
         return affected
@@ -446,10 +512,7 @@ def failing_between(
         dependencies = (provider for providers, _ in needs(node) for provider in providers)
         if shared is not None and node not in answers.differing and all(map(shared.__contains__, dependencies)):
             shared[node] = stopped[node]  # never caches a cycle, which each entry cuts at a different point
-    least, most = stopped[start].get(None, (independent, independent))
-    if most - least < RARE:
-        return Ends(independent, independent)
-    return Ends(min(least, independent), max(most, independent))
+    return stopped[start].get(None)
 
 
 def _add_cascades(
@@ -496,9 +559,12 @@ def _after_expiry(
     later = cascade(model, replace(end.loss, age=age)).answers
     for stop in partial_stops:
         share = later.failing(stop.entry)
-        if share > stop.share and (impact := _impact_after(times, (element,), share, age)):
-            share, _, uncovered = _combine_impacts(_full_impact(stop.share), impact)
-            yield replace(stop, share=share, uncovered=uncovered)
+        if share <= stop.share:
+            continue
+        late_impact = _impact_after(times, (element,), share, since=age)
+        if late_impact is not None:
+            combined_share, _, affected_time = _combine_impacts(_full_impact(stop.share), late_impact)
+            yield replace(stop, share=combined_share, uncovered=affected_time)
 
 
 def _overload_behind(model: OutageModel, end: Cascade, paths: FailingPaths, entry: Entry) -> Component:
@@ -506,9 +572,11 @@ def _overload_behind(model: OutageModel, end: Cascade, paths: FailingPaths, entr
     first, *others = end.failed
     if not others:
         return first
-    overload = end.overloaded.get(paths.of(entry)[-1])
+    root_cause = paths.of(entry)[-1]
+    overload = end.overloaded.get(root_cause)
     if overload is not None and not overload.includes_retries:
         return overload.component
+    # Otherwise, blame the first failed component that the entry's requests pass.
     reached = {*reach([start_of(entry)], model.losses.graph), *getattr(entry, "through", ())}
     return next(filter(reached.__contains__, end.failed), first)
 
@@ -528,6 +596,7 @@ def _split_by_budget(model: OutageModel, fates: SharedFate, work: int) -> tuple[
         for domain in model.losses.shares(component)
         if isinstance(fates.of(domain), Domain)
     )
+    # Domains and components whose load moves elsewhere are the likeliest to overload something, so try them first.
     elements: list[Element] = [*domains, *sorted(components, key=lambda component: not _moves_load(component))]
     max_losses = work // max(1, len(components))
     return elements[:max_losses], elements[max_losses:]
@@ -535,7 +604,10 @@ def _split_by_budget(model: OutageModel, fates: SharedFate, work: int) -> tuple[
 
 def _immediate_share(stop: Stops | None) -> float:
     """Return the share of requests that fails from the first moment of the loss, or else 0."""
-    return stop.share if stop is not None and stop.uncovered == 1 else 0.0
+    if stop is None:
+        return 0.0
+    lasts_whole_outage = stop.uncovered == 1
+    return stop.share if lasts_whole_outage else 0.0
 
 
 def _drop_pairs_with(stops_by_set: dict[_LossSet, list[Stops]], element: Element, entries: Container[Entry]) -> None:

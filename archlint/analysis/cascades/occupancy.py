@@ -121,16 +121,16 @@ class Occupancy:
 
 def occupancy(demand: Demand) -> Occupancy:
     """Return the workers that the demand needs, and the pools that are too small for the demand."""
-    healthy = _attempts_in_flight(_rates_by_route(demand.rates))
-    busy = _attempts_in_flight(demand.answered)
+    healthy_in_flight = _attempts_in_flight(_rates_by_route(demand.rates))
+    in_flight = _attempts_in_flight(demand.answered)
     waiting = {call: _waiting_requests(call, seconds, demand) for call, seconds in demand.waits.items()}
     slow_calls = [
         call
         for call in dict.fromkeys((*demand.calls, *waiting))
-        if waiting.get(call) or exceeds(busy.get(call, 0.0), healthy.get(call, 0.0))
+        if waiting.get(call) or exceeds(in_flight.get(call, 0.0), healthy_in_flight.get(call, 0.0))
     ]
     held_workers = {
-        call: waiting.get(call, 0.0) + busy.get(call, 0.0) / max(1, call.spec.parallel) for call in slow_calls
+        call: waiting.get(call, 0.0) + in_flight.get(call, 0.0) / max(1, call.spec.parallel) for call in slow_calls
     }
     pools = []
     for calls, pool in _full_pools(demand, waiting, slow_calls):
@@ -138,16 +138,25 @@ def occupancy(demand: Demand) -> Occupancy:
         # A full pool holds one worker per connection, plus those queued for one. Count them once, at its busiest call.
         held_workers.update(dict.fromkeys(calls, 0.0))
         held_workers[pool.call] = min(pool.size + pool.rate * pool.wait, _bulkhead_places(calls, demand.count))
+
     held_workers = {call: workers for call, workers in held_workers.items() if call.follows_request}
-    # The healthy duration of these calls is part of the service time, so don't count it twice.
-    counted_twice = in_sequence({call: healthy.get(call, 0.0) / max(1, call.spec.parallel) for call in held_workers})
     workers_per_instance = stated(demand.service.spec, "capacity.concurrency")
     return Occupancy(
-        None if workers_per_instance is None else float(workers_per_instance) * demand.count,
-        {call: workers for call, workers in held_workers.items() if workers},
-        max(0.0, demand.requests * slot_time(demand.service) - counted_twice),
-        tuple(pools),
+        slots=None if workers_per_instance is None else float(workers_per_instance) * demand.count,
+        held={call: workers for call, workers in held_workers.items() if workers},
+        other=_workers_for_other_work(demand, held_workers, healthy_in_flight),
+        pools=tuple(pools),
     )
+
+
+def _workers_for_other_work(
+    demand: Demand, slow_calls: Collection[Call], healthy_in_flight: Mapping[Call, float]
+) -> float:
+    """Return the mean number of workers that are busy with anything but the slow calls, by Little's law."""
+    # The healthy duration of these calls is part of the service time, so don't count it twice.
+    workers_by_call = {call: healthy_in_flight.get(call, 0.0) / max(1, call.spec.parallel) for call in slow_calls}
+    counted_twice = in_sequence(workers_by_call)
+    return max(0.0, demand.requests * slot_time(demand.service) - counted_twice)
 
 
 def occupancy_if_hanging(healthy: Demand, waits: Mapping[Call, float]) -> Occupancy:
@@ -171,7 +180,10 @@ class _Pools:
 
     def held_up_by(self, hanging: Collection[Call]) -> tuple[Call, ...]:
         """Return the hanging calls and those that may wait for a connection because of them, in the service's order."""
-        calls = {*self.kept, *(other for call in hanging for other in self.sharing.get(call, [call]))}
+        calls = set(self.kept)  # per-thread connections stay in use while any other call hangs
+        for call in hanging:
+            calls_in_same_pool = self.sharing.get(call, [call])
+            calls.update(calls_in_same_pool)
         return tuple(sorted(calls & self.position.keys(), key=self.position.__getitem__))
 
 
@@ -251,14 +263,19 @@ def _attempts_in_flight(rates: Mapping[Route, float]) -> dict[Call, float]:
     """Return the mean number of attempts in flight, by the call whose connections they use."""
     in_flight: defaultdict[Call, float] = defaultdict(float)
     for route, rate in rates.items():
-        in_flight[carrier(route) or route[0]] += rate * hold_time(route)
+        call, _target = route
+        connection_owner = carrier(route) or call
+        in_flight[connection_owner] += rate * hold_time(route)
     return in_flight
 
 
 def _waiting_requests(call: Call, seconds: float, demand: Demand) -> float:
     """Return how many requests wait for the call at the same time, if each waits for `seconds`."""
     rate = requests_making(call, demand.rates.get(call, 0.0))
-    return min(rate * min(seconds, request_limit_on(call)), _bulkhead_places([call], demand.count)) if rate else 0.0
+    if not rate:
+        return 0.0
+    waiting = rate * min(seconds, request_limit_on(call))  # Little's law
+    return min(waiting, _bulkhead_places([call], demand.count))
 
 
 def _bulkhead_places(calls: Collection[Call], count: int) -> float:
@@ -266,7 +283,11 @@ def _bulkhead_places(calls: Collection[Call], count: int) -> float:
 
     A bulkhead that admits as many requests as there are workers limits nothing.
     """
-    return math.fsum(limit_in_flight(call) if limits_calls(call) else math.inf for call in calls) * count
+    sizes = []
+    for call in calls:
+        has_effective_bulkhead = limits_calls(call)
+        sizes.append(limit_in_flight(call) if has_effective_bulkhead else math.inf)
+    return math.fsum(sizes) * count
 
 
 def _full_pools(
@@ -296,13 +317,18 @@ def _full_pools(
         if exceeds(needed, size):
             busiest = max(calls, key=used.__getitem__)
             routes = routes | hanging
-            acquire_timeout = stated(busiest.spec, "pool.acquire_timeout")
-            wait = min(
-                acquire_timeout if isinstance(acquire_timeout, float | int) else math.inf, request_limit_on(busiest)
-            )
-            is_queue_unbounded = wait == _bulkhead_places(calls, demand.count) == math.inf
+            wait = _longest_wait_for_connection(busiest)
+            queue_limit = _bulkhead_places(calls, demand.count)
+            is_queue_unbounded = wait == math.inf and queue_limit == math.inf
             rejected = 1.0 if is_queue_unbounded else 1.0 - size / needed
             yield calls, FullPool(busiest, tuple(routes), math.fsum(routes.values()), needed, size, wait, rejected)
+
+
+def _longest_wait_for_connection(call: Call) -> float:
+    """Return the seconds until the pool's `acquire_timeout` or the request's time limit ends the wait, or infinity."""
+    acquire_timeout = stated(call.spec, "pool.acquire_timeout")
+    pool_limit = acquire_timeout if isinstance(acquire_timeout, float | int) else math.inf
+    return min(pool_limit, request_limit_on(call))
 
 
 @once

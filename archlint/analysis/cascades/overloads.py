@@ -31,6 +31,7 @@ class Overloaded:
 
     @property
     def final(self) -> Overloaded:
+        """Return this overload as it is in the cascade's last round."""
         return self.later or self
 
 
@@ -51,26 +52,30 @@ def with_last_loads(
         now = shifted(load, answers, attempts, rejecting, lambda part: part not in collapsed and answers.is_down(part))
         return lambda part: offered(load.solution, part, now.arriving[part])
 
-    first_attempts = amounts_with(lambda _: 1.0)
-    amounts = first_attempts
-    # Retries that overloaded nothing would only hide how much capacity is missing.
+    loads_without_retries = amounts_with(lambda _: 1.0)
+    loads = loads_without_retries
+    # Count retries only if they contributed to an overload. Otherwise they obscure how much capacity is missing.
     counts_retries = any(overload.includes_retries for overload in overloads.values())
     if counts_retries:
-        amounts = amounts_with(model.amplification.relayed if loss.slow else model.amplification.of_errors)
+        attempts_per_call = model.amplification.relayed if loss.slow else model.amplification.of_errors
+        loads = amounts_with(attempts_per_call)
     updated = dict(overloads)
     for component, overload in overloads.items():
-        use = use_after(model, loss, component, amounts)
-        if use is not None and _replaces(use, overload):
-            includes_retries = counts_retries and use != use_after(model, loss, component, first_attempts)
+        use = use_after(model, loss, component, loads)
+        if use is not None and _should_report_last_load(use, overload):
+            includes_retries = counts_retries and use != use_after(model, loss, component, loads_without_retries)
             later = replace(overload, use=use, includes_retries=includes_retries)
             updated[component] = replace(overload, later=later)
     return updated
 
 
-def _replaces(last: Use, overload: Overloaded) -> bool:
-    """Return whether the last round's load differs from the one that caused the overload, and still explains it."""
+def _should_report_last_load(last: Use, overload: Overloaded) -> bool:
+    """Return whether to report the load in a cascade's `last` round instead of the one that caused the overload."""
     first = overload.use
     if math.isclose(last.load, first.load, rel_tol=1e-4) and math.isclose(last.capacity, first.capacity, rel_tol=1e-4):
         return False
-    # A component that rejects its excess is reported with the largest share that it rejected.
-    return exceeds(last.share, 1.0 if overload.refused >= 1 else first.share)
+    has_collapsed = overload.refused >= 1
+    if has_collapsed:
+        return exceeds(last.share, 1.0)
+    # A component that sheds its excess is reported at its highest utilisation.
+    return exceeds(last.share, first.share)

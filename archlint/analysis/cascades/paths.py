@@ -28,6 +28,7 @@ class FailingPaths:
     def of(self, entry: Entry) -> list[Component]:
         """Return the path from an entry, or from a failing network before it, to the cause of its failures."""
         path = self.below(self._answers.root(entry))
+        # If a network in front of the entry fails, requests never reach the entry, so leave it out.
         if isinstance(entry, Flow) and len(path) > 1 and path[1] in passed_by(entry):
             return path[1:]
         return path
@@ -37,6 +38,7 @@ class FailingPaths:
         solver, start = root
         path: list[Component] = []
         visited = set()
+        # Search depth-first, the worst cause first.
         to_visit = [(start, component_of(start), 0)]
         while to_visit:
             node, component, depth = to_visit.pop()
@@ -45,7 +47,7 @@ class FailingPaths:
             visited.add(node)
             del path[depth:]  # backtrack from a cycle of calls
             if component is None:
-                break
+                break  # this node is the failure itself, such as a rejection, so the path is complete
             path.append(component)
             if (solver, node) not in self._causes:
                 self._causes[solver, node] = list(map(self._cause_in, solver.failing_groups(node)))
@@ -79,11 +81,11 @@ class SlowPaths:
 
     def __init__(self, shared: Delays) -> None:
         self._shared = shared
-        self._for_all: dict[Component, list[Component]] = {}
+        self._shared_rankings: dict[Component, list[Component]] = {}
 
     def of(self, entry: Entry, delays: Delays) -> list[Component]:
         """Return the path from an entry to the component that it waits for longest. `delays` are the entry's own."""
-        ranked_targets = self._for_all
+        ranked_targets = self._shared_rankings
         if delays is not self._shared and delays.of_component:
             flow_specific = {component: _longest_first(delays, component) for component in delays.of_component}
             ranked_targets = ranked_targets | flow_specific
@@ -93,7 +95,7 @@ class SlowPaths:
     def _shared_targets(self, component: Component) -> list[Component]:
         """Return and cache the targets of a component's calls, by the waits that all flows share, the longest first."""
         targets = _longest_first(self._shared, component)
-        self._for_all[component] = targets
+        self._shared_rankings[component] = targets
         return targets
 
 
@@ -105,16 +107,20 @@ def _longest_first(delays: Delays, component: Component) -> list[Component]:
 
 
 def _follow_path(
-    start: Component, known: dict[Component, list[Component]], ranked: Callable[[Component], list[Component]]
+    start: Component, rankings: dict[Component, list[Component]], rank_targets: Callable[[Component], list[Component]]
 ) -> list[Component]:
-    """Return the path from `start` that always takes the first ranked component that is not on it yet."""
+    """Return the path from `start` that always goes on to the best-ranked target that it hasn't visited.
+
+    `rankings` has the rankings that are already computed, and `rank_targets` computes any other.
+    """
     path = {start: None}
     last = start
     while True:
-        for other in known[last] if last in known else ranked(last):
-            if other not in path:
-                path[other] = None
-                last = other
+        candidates = rankings[last] if last in rankings else rank_targets(last)
+        for target in candidates:
+            if target not in path:
+                path[target] = None
+                last = target
                 break
         else:
             return list(path)

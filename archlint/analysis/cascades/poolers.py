@@ -96,9 +96,8 @@ def _connection_limits(server: Component) -> Iterator[_ConnectionLimit]:
         calls = [call for call in direct if pooler_of(call) is None]
         max_connections = stated(server.spec, "connections.max")
     if present(max_connections):
-        yield _ConnectionLimit(
-            [call for call in calls if call.spec.phase == "runtime"], max_connections, 0.0, counts_idle=True
-        )
+        runtime_calls = [call for call in calls if call.spec.phase == "runtime"]
+        yield _ConnectionLimit(runtime_calls, size=max_connections, wait=0.0, counts_idle=True)
 
 
 def short_of_connections(
@@ -116,9 +115,11 @@ def short_of_connections(
     """
     for limit in _connection_limits(server):
         # Idle connections that requests keep open only count against some limits.
-        connections = {
-            call: uses[call].now + uses[call].kept * limit.counts_idle for call in limit.calls if call in uses
-        }
+        connections = {}
+        for call in limit.calls:
+            if call in uses:
+                use = uses[call]
+                connections[call] = use.now + use.kept * limit.counts_idle
         if not strained and not any(exceeds(count, uses[call].usual) for call, count in connections.items()):
             continue
         needed = connections_held(connections, instances, counts_idle=limit.counts_idle)
@@ -126,6 +127,7 @@ def short_of_connections(
         if not exceeds(needed, size):
             continue
         for call in connections:
+            # A server that doesn't queue only rejects new connections: those opened on demand, or after it lost a node.
             if limit.wait or strained or connects_on_demand(call):
                 caller_timeout = min(call.timeout or math.inf, request_limit_on(call))
                 # If the caller gives up before the server does, every queued call times out.

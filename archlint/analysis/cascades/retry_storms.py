@@ -46,7 +46,10 @@ class Hit:
 
     @property
     def exposure(self) -> float:
-        """Return demand / capacity if the target does not recover, and otherwise the storm's attempts / MUCH."""
+        """Return the storm's size as a multiple of what is tolerable.
+
+        That is demand / capacity if the target doesn't recover, and otherwise attempts / the most acceptable (`MUCH`).
+        """
         if self.overload is not None and not self.overload.recovers:
             return quotient(self.overload.demand, self.overload.capacity)
         return self.storm.tries / MUCH
@@ -58,30 +61,42 @@ def judge(target: Component, storm: Storm, amplification: Amplification) -> Hit:
     It is harmless if abandoned work is cancelled, the queue is short, or the target can easily serve all attempts.
     """
     if ends_given_up_work(storm.call) and _has_deadline_or_cancellation(storm, amplification):
-        return Hit(target, storm, None)
+        return Hit(target, storm, verdict=None)
     verdict_by_count: Verdict | None = "many tries" if storm.tries > MUCH else None
-    derived_overload = combine(Overload, *_overload_inputs(target, amplification))
-    if adapts(storm.call):
-        is_overrun = isinstance(derived_overload, Known) and overrun([storm.call], derived_overload.value.capacity)
-        if not is_overrun:
-            return Hit(target, storm, None)
-    if isinstance(derived_overload, Unknown):
-        is_decisive = verdict_by_count is None and isinstance(target, Service | Datastore | Cache)
-        return Hit(target, storm, verdict_by_count, missing=derived_overload.fields if is_decisive else ())
-    overload = derived_overload.value
-    # The target is saturated even without retries.
-    if overload.load >= overload.capacity:
-        return Hit(target, storm, verdict_by_count, overload)
-    if overload.longest_wait <= overload.timeout or overload.demand <= BUSY * overload.capacity:
-        return Hit(target, storm, None, overload)
+    overload = combine(Overload, *_overload_inputs(target, amplification))
+    has_adaptive_limit = adapts(storm.call)
+    if has_adaptive_limit:
+        admits_too_much = isinstance(overload, Known) and overrun([storm.call], overload.value.capacity)
+        if not admits_too_much:
+            return Hit(target, storm, verdict=None)
+    if isinstance(overload, Unknown):
+        could_show_harm = verdict_by_count is None and isinstance(target, Service | Datastore | Cache)
+        return Hit(target, storm, verdict_by_count, missing=overload.fields if could_show_harm else ())
+    return Hit(target, storm, _verdict_of_overload(overload.value, verdict_by_count), overload.value)
+
+
+def _verdict_of_overload(overload: Overload, verdict_by_count: Verdict | None) -> Verdict | None:
+    """Return whether retries keep the target overloaded ("trapped"), or it only recovers "by chance".
+
+    Return None if they are harmless, and `verdict_by_count` if they add work but cause no lasting overload.
+    """
+    is_saturated_without_retries = overload.load >= overload.capacity
+    if is_saturated_without_retries:
+        return verdict_by_count
+    if overload.longest_wait <= overload.timeout:
+        return None  # even a full queue causes no timeouts
+    if overload.demand <= BUSY * overload.capacity:
+        return None
     if overload.recovers:
-        return Hit(target, storm, verdict_by_count, overload)
-    return Hit(target, storm, "trapped" if overload.is_trapped else "by chance", overload)
+        return verdict_by_count
+    return "trapped" if overload.is_trapped else "by chance"
 
 
 def _has_deadline_or_cancellation(storm: Storm, amplification: Amplification) -> bool:
+    """Return whether the retried call sets `cancellation`, or has a finite or unknown deadline."""
     deadline = amplification.retries.deadline_of(storm.call)
-    return storm.call.spec.cancellation is True or deadline != Known(math.inf, "derived")
+    no_deadline = Known(math.inf, "derived")
+    return storm.call.spec.cancellation is True or deadline != no_deadline
 
 
 def _overload_inputs(target: Component, amplification: Amplification) -> tuple[Derived[float], ...]:
@@ -89,22 +104,22 @@ def _overload_inputs(target: Component, amplification: Amplification) -> tuple[D
     load = amplification.capacity.load.requests(target)
     attempts = amplification.tries_at(target)
     server = with_capacity(target)
-    if server is not target:  # its other stores keep their usual load
+    if server is not target:  # a logical store shares the capacity of its server
         store_load = load
         load = amplification.capacity.load.requests(server)
-        attempts = combine(
-            lambda store_attempts, store_rate, server_rate: (
-                1 + (store_attempts - 1) * store_rate / server_rate if server_rate else store_attempts
-            ),
-            attempts,
-            store_load,
-            load,
-        )
+        attempts = combine(_mean_attempts_at_server, attempts, store_load, load)
     if isinstance(target, Service):
         capacity, wait = _capacity_and_wait_of_service(target)
     else:
         capacity, wait = _capacity_and_wait_of_store(server, amplification)
     return load, attempts, capacity, wait, amplification.shortest_timeout(target)
+
+
+def _mean_attempts_at_server(store_attempts: float, store_rate: float, server_rate: float) -> float:
+    """Return the attempts per request at a server, if only the requests to one of its stores are retried."""
+    if not server_rate:
+        return store_attempts
+    return 1 + (store_attempts - 1) * store_rate / server_rate
 
 
 def _capacity_and_wait_of_service(service: Service) -> tuple[Derived[float], Derived[float]]:
@@ -128,10 +143,12 @@ def queue_wait(service: Service, rate: Derived[float], capacity: Derived[float])
         return Known(0.0)
     # The rate 1.0 is a placeholder: the result is discarded below if it depends on an unknown rate.
     wait = longest_wait(service, rate.value if isinstance(rate, Known) else 1.0)
-    if wait is None and (depth := stated(service.spec, "queue.depth")) is not None:  # its only declared bound
-        return combine(lambda per_replica: depth / per_replica if per_replica else math.inf, rate)
     if wait is None:
-        return Unknown("queue.depth", "queue.timeout")
+        depth = stated(service.spec, "queue.depth")
+        if depth is None:
+            return Unknown("queue.depth", "queue.timeout")
+        # The depth is the only declared bound, so the wait is the time to drain a full queue.
+        return combine(lambda per_replica: depth / per_replica if per_replica else math.inf, rate)
     depends_on_rate = stated(service.spec, "queue.depth") not in (None, NONE)
     return rate if isinstance(rate, Unknown) and depends_on_rate else Known(wait)
 

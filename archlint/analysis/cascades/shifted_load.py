@@ -42,9 +42,9 @@ class ShiftedTraffic(TrafficMap):
         self._calls: set[Call] | None = None
 
     def below(self, refusing: Iterable[Component], load: Load) -> dict[Component, Traffic]:
-        """Return the traffic of only those components whose load may differ from the healthy load.
+        """Return the traffic of only those components whose load the loss may change, which are few in a large system.
 
-        In a large system, they are few.
+        They reject requests, get retries, gain or lose a call, or are downstream of a component that does.
         """
         self.links = load.traffic.links
         calls = {call: None for component in self._answers.touched for call in _calls_reaching(component)}
@@ -61,15 +61,21 @@ class ShiftedTraffic(TrafficMap):
                 changed.update({target: None for target, _ in (*now, *before)})
             if call.through and self.sent(call) > 1:
                 changed.update(dict.fromkeys(call.through))
-        to_visit = list(changed)
-        for component in to_visit:
-            for receiver in self._receivers_of(component, load):
-                if receiver not in changed:
-                    changed[receiver] = None
-                    to_visit.append(receiver)
+        self._add_downstream(changed, load)
+
+        # Limit `collect` to the calls and systems that send load to the changed components.
         self._calls = {*calls, *(call for component in changed for call in _calls_reaching(component))}
         self.systems = self._systems_sending_to(changed)
         return {component: traffic for component, traffic in self.collect().items() if component in changed}
+
+    def _add_downstream(self, components: dict[Component, None], load: Load) -> None:
+        """Add to the ordered set `components` all that they send load to, directly or indirectly."""
+        to_visit = list(components)
+        for component in to_visit:
+            for receiver in self._receivers_of(component, load):
+                if receiver not in components:
+                    components[receiver] = None
+                    to_visit.append(receiver)
 
     def _systems_sending_to(self, components: Collection[Component]) -> dict[str, System]:
         """Return the systems that affect the load of these components. The others can be skipped."""
@@ -110,21 +116,25 @@ class ShiftedTraffic(TrafficMap):
             super()._add_call(call, traffic)
 
     def reached(self, call: Call) -> list[tuple[Component, float]]:
-        """Return the components that serve the call after the loss, each with the divisor of the call's rate.
+        """Return (component, n) for each component that gets 1/n of the call's rate after the loss.
 
-        Reads go to the copies that are left, and to the primary after the last copy is lost.
+        Reads go to the replicas that are left, and to the primary after the last replica is lost.
         """
         if call in self._reached:
             return self._reached[call]
         servers: list[tuple[Component, float]] = []
         self._reached[call] = servers
         for target, weight in self.asked(call):
-            replicas = (
-                self.answering(call, target) if target in call.targets or call.caller.kind == "client" else [target]
-            )
-            working = [copy for copy in replicas if not self._is_down(copy)] or [target]
-            attempts_per_call = weight * (beyond_misses(call) if target in call.targets else 1.0)
-            servers += ((server, len(working) / attempts_per_call) for server in working if replicas)
+            is_original_target = target in call.targets  # and not a fallback or failover target
+            may_use_replicas = is_original_target or call.caller.kind == "client"
+            replicas = self.answering(call, target) if may_use_replicas else [target]
+            if not replicas:
+                continue
+            working = [replica for replica in replicas if not self._is_down(replica)] or [target]
+            attempts_per_call = weight
+            if is_original_target:
+                attempts_per_call *= beyond_misses(call)  # cache misses are already counted through the cache
+            servers += ((server, len(working) / attempts_per_call) for server in working)
         return servers
 
     def sent(self, call: Call) -> float:
@@ -133,7 +143,9 @@ class ShiftedTraffic(TrafficMap):
         The caller's retries pass the networks again. A balancer's retries begin behind the balancer.
         """
         failing = self._answers.none_of(call.targets) if call.spec.retries is not None else 0.0
-        return 1.0 + failing * max(0.0, self._attempts(call) / attempts_through_balancers(call, REPORTED) - 1)
+        attempts_by_caller = self._attempts(call) / attempts_through_balancers(call, REPORTED)
+        retries_by_caller = max(0.0, attempts_by_caller - 1)
+        return 1.0 + failing * retries_by_caller
 
     def arriving(self, flow: Flow) -> float | None:
         """Return the flow's peak rate at its entry, with the retries of its balancer."""
@@ -146,8 +158,10 @@ class ShiftedTraffic(TrafficMap):
         if balancer is None or balancer.attempts == 1 or flow.entry not in self._answers.touched:
             return 0.0
         entry_calls = (call for call in ways_in(given(flow.entry)).values() if call.through == flow.through)
-        retries = max(map(self._attempts, entry_calls), default=1.0) - 1
-        return retries and retries * self._answers.failing(flow)
+        retries_per_failure = max(map(self._attempts, entry_calls), default=1.0) - 1
+        if not retries_per_failure:
+            return retries_per_failure
+        return retries_per_failure * self._answers.failing(flow)
 
     def asked(self, call: Call) -> Iterator[tuple[Component, float]]:
         """Yield the components that a call reaches, each with its mean number of attempts: targets, then fallbacks."""
@@ -157,18 +171,27 @@ class ShiftedTraffic(TrafficMap):
             failing = answers.failing(target)
             retries = failing * (self._attempts(call) - 1) if failing > LEAST else 0.0
             yield target, (1 + retries) / max(1, len(working))
-            share = self._rejected.get(target)
-            if isinstance(target, Cache) and share:
+            rejected_share = self._rejected.get(target)
+            if isinstance(target, Cache) and rejected_share:
                 # Requests for the keys on lost cache nodes go to the store.
                 stores = self._pass_through_store(target) or self._behind_optional_cache(call)
-                yield from ((store, share / max(1, len(working))) for store in stores if store not in call.fallbacks)
-        tried = tuple(working) or call.targets
+                yield from (
+                    (store, rejected_share / max(1, len(working))) for store in stores if store not in call.fallbacks
+                )
+        if call.fallbacks:
+            yield from self._fallback_shares(call, tried=tuple(working) or call.targets)
+
+    def _fallback_shares(self, call: Call, tried: tuple[Component, ...]) -> Iterator[tuple[Component, float]]:
+        """Yield each working fallback of the call, with the share of requests that nothing before it has answered."""
         for fallback in call.fallbacks:
-            unanswered = answers.none_of(tried)
-            if fallback is None or unanswered <= LEAST:
+            unanswered = self._answers.none_of(tried)
+            if fallback is None:
+                return  # this fallback needs no component, so it always answers
+            if unanswered <= LEAST:
                 return
             tried = (*tried, fallback)
-            yield from ((server, unanswered) for server in self._server_for(fallback))
+            for server in self._server_for(fallback):
+                yield server, unanswered
 
     def _behind_optional_cache(self, call: Call) -> list[Component]:
         """Return, in a list, the working store that the caller asks when its optional cache fails."""
@@ -221,10 +244,10 @@ def shifted(
         if component not in traffic:
             return healthy.handled.get(component, arriving)
         if is_down(component):
-            return Amount(sources=1)
+            return Amount(sources=1)  # a load that is known to be zero
         return offered(healthy, component, arriving, 1.0 - refused.get(component, 0.0))
 
-    moved = solve(traffic, handled, lambda component: False)
+    moved = solve(traffic, handled, cut=lambda component: False)
     return Solution({**healthy.arriving, **moved.arriving}, {**healthy.handled, **moved.handled})
 
 
@@ -243,5 +266,5 @@ def offered(healthy: Solution, component: Component, arriving: Amount, accepted:
 
 
 def _shifted_part(usual: RunningSum, arriving: RunningSum, before: RunningSum, accepted: float) -> RunningSum:
-    """Return (usual + arriving - before) x accepted, and at least 0."""
+    """Return the `usual` load plus the change in arriving load, for the `accepted` share of requests; at least 0."""
     return RunningSum(max(0.0, usual.value + arriving.value - before.value) * accepted, usual.complete)

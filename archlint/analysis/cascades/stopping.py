@@ -41,12 +41,16 @@ class SharedFate:
     """
 
     def __init__(self, figures: OutageModel) -> None:
+        """Find the domains that hold just one component, so that their loss can be reported as that component's.
+
+        Regions, and domains that declare their availability, keep their own name.
+        """
         by_domain: dict[Domain, list[Component]] = {}
         for component in figures.losses.components:
             if component.host is component:
                 for domain in figures.losses.shares(component):
                     by_domain.setdefault(domain, []).append(component)
-        self._only = {
+        self._sole_component_by_domain = {
             domain: components[0]
             for domain, components in by_domain.items()
             if len(components) == 1
@@ -59,7 +63,7 @@ class SharedFate:
         """Return the element that represents this one: a topic's broker, a domain's only component, or itself."""
         if isinstance(element, Component):
             return element.host
-        sole_component = self._only.get(element)
+        sole_component = self._sole_component_by_domain.get(element)
         if sole_component is not None and self._losses.shares(sole_component)[element].whole:
             return sole_component
         return element
@@ -97,10 +101,10 @@ class Stopping:
     def singles(self, entry: Entry) -> dict[Element, float]:
         """Return the elements whose loss alone stops requests of the entry, with that share, the largest first."""
         levels = self._levels_of(entry)
-        alone = self._single_loss_bits(entry)
+        single_loss_bits = self._single_loss_bits(entry)
         shares = dict[Element, float]()
-        for share, bits in levels:
-            elements = chosen(self._element_by_bit, bits & alone)
+        for share, needed_bits in levels:
+            elements = chosen(self._element_by_bit, needed_bits & single_loss_bits)
             # The largest share comes first, so an element keeps the first one that it gets.
             new_elements = filterfalse(shares.__contains__, elements) if shares else elements
             shares.update(dict.fromkeys(new_elements, share))
@@ -114,6 +118,7 @@ class Stopping:
         levels = self._levels_of(entry)
         node = self._entry_node(entry)
         single_bits = self._single_loss_bits(entry)
+        # Only an element that has an alternative can be half of a pair.
         redundant_bits = self._cut_sets.spare(node) & ~single_bits
         elements = self._element_by_bit
         candidates = [
@@ -124,21 +129,32 @@ class Stopping:
         ]
         if len(candidates) > MOST_FOR_PAIRS:
             return None
-        earlier_bits = 0
-        parts = list[tuple[float, int, int]]()
-        # Pair each candidate with the earlier ones, whose shares are larger, so a pair gets the smaller share.
-        for share, position in candidates:
-            bit = 1 << position
-            partners = self._cut_sets.beside(node, bit) & earlier_bits if earlier_bits else 0
-            if partners:
-                parts.append((share, position, partners))
-            earlier_bits |= bit
+        partners = self._fatal_partners(node, candidates)
+
+        # Two domains can also stop a required component together, by leaving it too few replicas.
         domain_pairs = []
         for share, bits in levels:
             for first, second in self._fatal_domain_pairs(bits & single_bits):
                 if first not in singles and second not in singles:
                     domain_pairs.append((share, (first, second)))
-        return self._cached_pairs(tuple(parts), tuple(domain_pairs))
+        return self._cached_pairs(tuple(partners), tuple(domain_pairs))
+
+    def _fatal_partners(
+        self, node: Node | _NodeForFlow, candidates: Sequence[tuple[float, int]]
+    ) -> list[tuple[float, int, int]]:
+        """Extend each candidate (share, bit position) with the bit mask of earlier ones that stop the node with it.
+
+        Candidates without a partner are dropped. Larger shares come first, so a pair gets the smaller of its two.
+        """
+        earlier_bits = 0
+        with_partners = []
+        for share, position in candidates:
+            bit = 1 << position
+            partners = self._cut_sets.beside(node, bit) & earlier_bits if earlier_bits else 0
+            if partners:
+                with_partners.append((share, position, partners))
+            earlier_bits |= bit
+        return with_partners
 
     def _pairs_from_bits(
         self, parts: Sequence[tuple[float, int, int]], domains: Sequence[tuple[float, Pair]]
@@ -163,10 +179,11 @@ class Stopping:
 
     def _single_loss_bits(self, entry: Entry) -> int:
         """Return the bit mask of the elements whose loss alone stops the entry."""
-        return self._cut_sets.alone(self._entry_node(entry)) | self._bits.of(start_of(entry)[0])
+        entry_component, _flow = start_of(entry)
+        return self._cut_sets.alone(self._entry_node(entry)) | self._bits.of(entry_component)
 
     def _levels_of(self, entry: Entry) -> list[tuple[float, int]]:
-        """Return shares of the entry's requests, the largest first, each with the bits of the elements it needs."""
+        """Group the elements by the share of the entry's requests that need them: (share, bit mask), largest first."""
         if entry not in self._levels:
             start, flow = start_of(entry)
             starts = (start, *(passed_by(flow) if flow else ()))
@@ -174,33 +191,38 @@ class Stopping:
             reached = list(
                 self._reach.levels(starts, lambda component: graph.asked(component, flow, entered=component in starts))
             )
-            # The levels share no bits, so their sum is their union.
-            seen = sum(bits for _, bits in reached)
-            levels = []
-            for share, bits in reached:
-                # Replace each substitute's bit with its component's, unless that is reached anyway.
-                substitute_components = map(_unwrap_substitute, self._bits.named(bits & self._substitute_bits))
-                substitutes = self._bits.of(*substitute_components) & ~seen
-                levels.append((share, bits & ~self._substitute_bits | substitutes))
-                seen |= substitutes
-            self._levels[entry] = levels
+            self._levels[entry] = self._resolve_substitutes(reached)
+            # The search gives bits to the elements that it sees for the first time, so extend the lookup table.
             new_members = self._bits.members[len(self._element_by_bit) :]
             self._element_by_bit += map(self._fates.of, map(_unwrap_substitute, new_members))
         return self._levels[entry]
+
+    def _resolve_substitutes(self, levels: list[tuple[float, int]]) -> list[tuple[float, int]]:
+        """Return the (share, bit mask) levels with the bit of each substitute replaced by that of its component.
+
+        A substitute, such as a failover target, is only used after a loss. It is dropped if it is in a level already.
+        """
+        seen = sum(bits for _, bits in levels)  # the levels share no bits, so their sum is their union
+        resolved = []
+        for share, bits in levels:
+            direct_bits = bits & ~self._substitute_bits
+            substitutes = self._bits.named(bits & self._substitute_bits)
+            new_bits = self._bits.of(*map(_unwrap_substitute, substitutes)) & ~seen
+            resolved.append((share, direct_bits | new_bits))
+            seen |= new_bits
+        return resolved
 
     def _component_bits(self, component: Component) -> int:
         """Return the bits of the component, its substitutes and its domains, and record its fatal pairs of domains."""
         losses = self._losses
         bit = self._bits.of(component)
         targets = {target for _, target in losses.graph.asked(component, None, entered=False)}
-        named = (node for group in losses.groups_of(component, None) for node in group.alternatives)
-        substitutes = self._bits.of(
-            *(
-                _Substitute(alternative)
-                for alternative in named
-                if isinstance(alternative, Component) and alternative not in targets
-            )
-        )
+        # A substitute, such as a failover target, is an alternative that gets no requests in normal operation.
+        substitutes = 0
+        for group in losses.groups_of(component, flow=None):
+            for alternative in group.alternatives:
+                if isinstance(alternative, Component) and alternative not in targets:
+                    substitutes |= self._bits.of(_Substitute(alternative))
         self._substitute_bits |= substitutes
         if pairs := tuple(self.figures.parts.fatal_pairs(component)):
             self._owners_of_fatal_pairs[pairs] = self._owners_of_fatal_pairs.get(pairs, 0) | bit
@@ -213,7 +235,7 @@ class Stopping:
 
     @staticmethod
     def _entry_node(entry: Entry) -> Node | _NodeForFlow:
-        return _NodeForFlow(entry, entry) if isinstance(entry, Flow) else entry
+        return _NodeForFlow(flow=entry, node=entry) if isinstance(entry, Flow) else entry
 
     def _groups(self, node: Node | _NodeForFlow) -> Sequence[Group[Node | _NodeForFlow]]:
         """Return the groups that the node needs. For a flow's node, the alternatives are specific to that flow."""
@@ -225,7 +247,9 @@ class Stopping:
             component = alternative.of if isinstance(alternative, StoreLeader) else alternative
             if not isinstance(component, Component) or alternative not in self._flow_specific_nodes:
                 return alternative
-            return _NodeForFlow(self._losses.graph.same.first(node.flow, component), alternative)
+            # Flows that make the same calls below the component share one node.
+            representative_flow = self._losses.graph.same.first(node.flow, component)
+            return _NodeForFlow(representative_flow, alternative)
 
         groups = self._losses.groups_of(node.node, node.flow)
         return [Group(tuple(map(for_flow, group.alternatives)), group.needed) for group in groups]

@@ -28,29 +28,41 @@ def failing_over(figures: OutageModel, end: Cascade) -> Iterator[Component]:
     """
     losses = figures.losses
     loss = end.loss
-    if loss.domains or loss.instances:
-        for store in end.answers.touched:
-            size = losses.redundancy(store)
-            can_fail_over = isinstance(size, Known) and (
-                size.value.leader or (size.value.copies > 1 and has_standby(store))
-            )
-            # Losing all active instances also triggers a failover, to the standbys.
-            if standbys(store) and isinstance(count := figures.capacity.most_at_peak(store), Known):
-                can_fail_over = can_fail_over or dict(loss.instances).get(store, 0) >= count.value
-            if not can_fail_over or end.answers.is_down(store) or spreads_itself(store):
-                continue
-            lost_domains = (domain for domain in losses.shares(store) if domain in loss.domains)
-            if store in dict(loss.instances) or any(
-                primary_stands_in(store, domain, losses.topologies) for domain in lost_domains
-            ):
-                yield store
+    if not loss.domains and not loss.instances:
+        return
+    lost_instances = dict(loss.instances)
+    for store in end.answers.touched:
+        if not _has_replica_to_promote(figures, store, lost_instances.get(store, 0)):
+            continue
+        if end.answers.is_down(store) or spreads_itself(store):
+            continue
+        lost_domains = (domain for domain in losses.shares(store) if domain in loss.domains)
+        if store in lost_instances or any(
+            primary_stands_in(store, domain, losses.topologies) for domain in lost_domains
+        ):
+            yield store
+
+
+def _has_replica_to_promote(model: OutageModel, component: Component, lost_instances: int) -> bool:
+    """Return whether the component recovers by switching to a new leader or a standby."""
+    size = model.losses.redundancy(component)
+    if isinstance(size, Known) and (size.value.leader or (size.value.copies > 1 and has_standby(component))):
+        return True
+    if not standbys(component):
+        return False
+    # Losing all active instances also triggers a failover, to the standbys.
+    active = model.capacity.most_at_peak(component)
+    return isinstance(active, Known) and lost_instances >= active.value
 
 
 def cached_for(figures: OutageModel, end: Cascade) -> Iterator[tuple[Dependency, float]]:
     """Yield the edges for which only cached responses are left, with the seconds that these last (`max_age`)."""
-    for edge, bridge in figures.losses.bridges.items():
-        if not end.answers.is_down(edge.source) and end.answers.none_of(bridge.others):
-            yield edge, bridge.max_age
+    for edge, cached_fallback in figures.losses.bridges.items():
+        if end.answers.is_down(edge.source):
+            continue
+        share_without_provider = end.answers.none_of(cached_fallback.others)
+        if share_without_provider:
+            yield edge, cached_fallback.max_age
 
 
 def scaling_up(figures: OutageModel, end: Cascade) -> Iterator[tuple[Service, Use]]:
@@ -72,17 +84,17 @@ def shortages_in(model: OutageModel, end: Cascade, latencies: Latencies, load: L
     """Yield the pools, consumers and the like that the loss overloads, or overloads further."""
     scenario = scenario_of(model, end.loss)
     services: list[Caller] = [component for component in strained(model, end) if isinstance(component, Service)]
-    # A group is reported at its first member, whichever member loses instances.
+    # A consumer group is reported at its first member, whichever member loses instances.
     services += [first_in_group(consume).consumer for service in services for consume in service.consumes]
     for service in dict.fromkeys(services):
         usual = load.at_least(service)
-        multiple = 1.0 + end.added.get(service, 0.0) / usual if usual else 1.0
+        load_growth = 1.0 + end.added.get(service, 0.0) / usual if usual else 1.0
         for usage in usages(service, load, latencies):
             if usage.resource == "rate":
-                continue
+                continue  # the cascade itself reports too many requests, as an overload
             healthy, after = before_and_after(usage, load, scenario)
-            if not after.consumes:
-                after = replace(after, peak=after.peak * multiple)
+            if not after.consumes:  # a consumer's demand comes from its topic, not from requests
+                after = replace(after, peak=after.peak * load_growth)
             if after.serving and exceeds(after.used, max(1.0, healthy.used)):
                 yield Shortage(healthy, after)
 

@@ -37,6 +37,7 @@ class Needed:
             return self._bits.of(component) if component in (among or ()) else 0
 
         marks = self._bits.of if among is None else bit_if_reported
+        # Only reachability matters here, so these arguments give every path the same value, whatever its share.
         self._closures = Closures[Component](graph.asked_by_all, marks, free=0.0, along=min)
 
     def by(self, entries: Iterable[Entry]) -> set[Component]:

@@ -66,7 +66,17 @@ class ZoneLoss:
         return not self.usage(survivors(self.service, count, LARGEST_ZONE)).is_overloaded
 
     def usage(self, replicas: int) -> Usage:
-        return Usage(self.service, "rate", "replicas", "/s", self.offered, self.rate_of_one, replicas, self.count)
+        """Return the service's request rate against its capacity, if only this many replicas serve."""
+        return Usage(
+            self.service,
+            resource="rate",
+            field="replicas",
+            unit="/s",
+            peak=self.offered,
+            each=self.rate_of_one,
+            serving=replicas,
+            running=self.count,
+        )
 
     @property
     def fails_before(self) -> bool:

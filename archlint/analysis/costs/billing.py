@@ -52,7 +52,8 @@ def _item_charges(name: str, least: float, most: float, tariff: Tariff) -> Itera
     price, tariff = _find_item_price(name, tariff)
     if not most:
         return
-    if price is None or (price.pays == "instance" and not SPOT.isdisjoint(tariff.words)):
+    is_spot = not SPOT.isdisjoint(tariff.words)  # spot prices change daily, so the list has none
+    if price is None or (price.pays == "instance" and is_spot):
         yield Unpriced(name, "cost", is_part=True)
     elif price.pays == "instance":
         yield from with_licence(price, least, most, tariff)
@@ -65,11 +66,14 @@ def _item_charges(name: str, least: float, most: float, tariff: Tariff) -> Itera
 def _find_item_price(name: str, tariff: Tariff) -> tuple[Price | None, Tariff]:
     """Return the price of a billing item, or None, and the tariff that applies to the item."""
     items = _monthly_prices(tariff.prices)
-    for technology in (tariff.technology, None):
+    for technology in (tariff.technology, None):  # None has the items that any technology can use
         price = items.get((technology, name.lower()))
         if price is not None:
-            return tariff.here(price.under(tariff.words)), tariff
-    # Words after the name of a machine give its variant: `P1v3 windows`.
+            price_of_variant = price.under(tariff.words)
+            regional_price = tariff.here(price_of_variant)
+            return regional_price, tariff
+
+    # Otherwise the item may be a machine. Words after its name give its variant: `P1v3 windows`.
     machine_name, *variant = name.split() or [name]
     variant_tariff = replace(tariff, words=tariff.words.union(map(word_of, variant)))
     machine = variant_tariff.machine_named(machine_name)

@@ -119,14 +119,15 @@ def _all_charges(component: Component, tariff: Tariff, load: Load) -> Iterator[C
         yield from _external_or_job_charges(component, tariff, load)
         return
     yield from usage_charges(component, usage_prices(tariff), load, tariff.words)
-    if tariff.of("busy_memory") and not tariff.of("warm_memory") and kept_ready(component):
+    prices_only_busy_time = tariff.of("busy_memory") and not tariff.of("warm_memory")
+    if prices_only_busy_time and kept_ready(component):
         yield Unpriced("warm instances", "cost", is_part=True)
-    is_listed = lists_machines(component.spec, tariff, named_machine(component))
-    if not is_listed and _needs_machines(component, tariff):
+    billing_lists_machines = lists_machines(component.spec, tariff, named_machine(component))
+    if not billing_lists_machines and _needs_machines(component, tariff):
         yield from instance_charges(component, tariff, load)
     yield from credit_charges(component, tariff)
     yield from storage_charges(component, tariff)
-    yield from _extra_charges(component, tariff, load, is_listed)
+    yield from _extra_charges(component, tariff, load, billing_lists_machines)
 
 
 def _extra_charges(component: Component, tariff: Tariff, load: Load, is_listed: bool = False) -> Iterator[CostTerm]:
@@ -134,8 +135,10 @@ def _extra_charges(component: Component, tariff: Tariff, load: Load, is_listed: 
 
     `is_listed` means that `billing` counts the component's capacity, so no setting is needed for it.
     """
-    options = option_charges(component, tariff, load)
-    yield from (part for part in options if not is_listed or isinstance(part, Charge) or part.is_part)
+    for option in option_charges(component, tariff, load):
+        asks_for_capacity = isinstance(option, Unpriced) and not option.is_part
+        if not (is_listed and asks_for_capacity):
+            yield option
     yield from backup_charges(component, tariff)
     if stated(component.spec, "billing") is not None:
         yield from billed_charges(component.spec, tariff, instances(component, load))
@@ -145,6 +148,7 @@ def _extra_charges(component: Component, tariff: Tariff, load: Load, is_listed: 
 def _external_or_job_charges(component: Component, tariff: Tariff, load: Load) -> Iterator[CostTerm]:
     """Yield the charges of an external service or a job: usage at its provider's prices, and `billing` items."""
     prices = tariff.prices.sold_by(str(stated(component.spec, "provider") or component.name))
+    # A cloud provider's list covers many products, so its name alone doesn't say which usage prices apply.
     sells_machines = any(price.pays == "instance" for price in prices)
     parts: list[CostTerm] = [] if sells_machines else list(usage_charges(component, prices, load))
     parts += billed_charges(component.spec, tariff, instances(component, load))
@@ -156,14 +160,18 @@ def _needs_machines(component: Component, tariff: Tariff) -> bool:
 
     It does not if the provider sells the technology by use, as a whole, or in units of capacity.
     """
-    if any(price.is_capacity and price.by for price in tariff.of("other")):
+    is_sold_in_capacity_units = any(price.is_capacity and price.by for price in tariff.of("other"))
+    if is_sold_in_capacity_units:
         return False
-    if tariff.technology is None or named_machine(component) is not None or tariff.of("vcpu", "node"):
+    is_self_hosted = tariff.technology is None
+    if is_self_hosted or named_machine(component) is not None or tariff.of("vcpu", "node"):
         return True
-    if any(price.all_copies and price.per == "gb_hour" for price in tariff.of("storage")):
+    is_sold_by_size = any(price.all_copies and price.per == "gb_hour" for price in tariff.of("storage"))
+    if is_sold_by_size:
         return False
     if tariff.prices.machines(tariff.technology):
         return True
+    # Any other price covers the machines, unless it is only a fee on top of them.
     main_prices = [
         price
         for price in tariff.listed

@@ -103,6 +103,7 @@ def _peak_loads(component: Component, analyses: DerivedCapacity) -> dict[str, fl
             "messages": sum(inflow.messages for inflow in inflows),
             "bytes": sum(inflow.bytes for inflow in inflows),
         }
+    # The load of a logical store counts at the server that hosts it.
     stores = () if server_of(component) else (component, *logical_stores(component))
     return {kind: sum(analyses.load.access_at_least(store, kind) for store in stores) for kind in ("reads", "writes")}
 
@@ -123,8 +124,9 @@ def _cluster_size(component: Component, analyses: DerivedCapacity) -> Cluster | 
 
     factors = [topic.spec.replication_factor for topic in getattr(component, "topics", {}).values()]
     copies = min(filter(None, [replication_factor(component), *factors]), default=COPIES)
-    is_unsharded = behaves(component, "locks-rows") and behaves(component, "has-one-leader")
-    shards = stated(component.spec, "shards") or (1 if is_unsharded else max(1, nodes.value // copies))
+    is_single_leader_database = behaves(component, "locks-rows") and behaves(component, "has-one-leader")
+    default_shards = 1 if is_single_leader_database else max(1, nodes.value // copies)
+    shards = stated(component.spec, "shards") or default_shards
     return Cluster(vcpu, nodes.value, shards, max(1, min(copies, nodes.value)))
 
 

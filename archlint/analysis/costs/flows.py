@@ -52,6 +52,7 @@ class _SingleFlowTraffic(AssumedTraffic):
                 if isinstance(call.caller, Client):
                     self._add_call(call, added)
             added = defaultdict(Traffic, {flow.entry: added[flow.entry]})
+        # The flow's own requests arrive at its entry, and at the networks that no other component sends load to.
         for component in (flow.entry, *(network for network in flow.through if not usual[network].inflows)):
             added[component].constant.append((self._of_flow(flow), access_at(component)))
         for item in self._sends_by_flow.get(flow, ()):
@@ -59,10 +60,7 @@ class _SingleFlowTraffic(AssumedTraffic):
                 self._add_call(item, added)
             elif item.topic is not None:
                 self._add(item, added[item.topic], 1, WRITE)
-        for store in list(added):
-            server = server_of(store)
-            if server is not None and stated(store.spec, "load") is None:
-                added[server].constant.extend(added[store].constant)
+        _pass_load_to_servers(added)
         return added
 
     @cached_property
@@ -81,10 +79,19 @@ class _SingleFlowTraffic(AssumedTraffic):
 
     def _flows_of(self, item: Call | Publish) -> Sequence[Flow] | None:
         """Return the flows whose rates decide the rate of the call or publish."""
-        # The declared share of an operation says how much load it causes, not for which flow.
-        if restriction_of(item) and causes_of(item).operations and self._only_flows_enter(item.owner):
+        is_limited_to_operations = restriction_of(item) and causes_of(item).operations
+        if is_limited_to_operations and self._only_flows_enter(item.owner):
+            # An operation's declared `share` would spread the cost over all flows, so use those that request it.
             return causes_of(item).entering_flows
         return super()._flows_of(item)
+
+
+def _pass_load_to_servers(traffic: defaultdict[Component, Traffic]) -> None:
+    """Add the constant rates of each logical store to the server that hosts it, unless the store declares its load."""
+    for store in list(traffic):
+        server = server_of(store)
+        if server is not None and stated(store.spec, "load") is None:
+            traffic[server].constant.extend(traffic[store].constant)
 
 
 class _LoadByFlow:
@@ -94,36 +101,27 @@ class _LoadByFlow:
     """
 
     def __init__(self, load: AssumedLoad) -> None:
+        """Solve the baseline load, which exists without any flow, and index where each component sends load."""
         self._map = _SingleFlowTraffic(load)
         self._traffic = self._map.collect()
-        self._baseline = solve(self._traffic, _handle_all, lambda _: False).arriving
+        self._baseline = solve(self._traffic, _handle_all, cut=lambda _: False).arriving
         self._outflows: dict[Component, list[tuple[Component, Inflow]]] = defaultdict(list)
         self._without_flows: dict[Component, Traffic] = {}
         for target, traffic in self._traffic.items():
             for inflow in traffic.inflows:
                 self._outflows[inflow.source].append((target, inflow))
-            busy = [inflow for inflow in traffic.inflows if self._baseline[inflow.source].total.value]
-            self._without_flows[target] = Traffic([(rate, access) for rate, access in traffic.constant if rate], busy)
+            nonzero_inflows = [inflow for inflow in traffic.inflows if self._baseline[inflow.source].total.value]
+            nonzero_rates = [(rate, access) for rate, access in traffic.constant if rate]
+            self._without_flows[target] = Traffic(nonzero_rates, nonzero_inflows)
 
     def by(self, flow: Flow) -> Iterator[tuple[Component, str, float]]:
         """Yield the requests per second that the flow adds, by component and part: total, reads or writes."""
-        added = self._map.added_by(flow, self._traffic)
         # Solve only the components that the flow reaches, and subtract the load that they have without any flow.
-        reached = postorder(added, lambda source: (target for target, _ in self._outflows.get(source, ())))
-        traffic = {
-            component: Traffic([*self._without_flows[component].constant, *added[component].constant])
-            for component in reached
-        }
-        for component, component_traffic in traffic.items():
-            component_traffic.inflows += (
-                inflow for inflow in self._without_flows[component].inflows if inflow.source not in traffic
-            )
-            for target, inflow in self._outflows.get(component, ()):
-                traffic[target].inflows.append(inflow)
+        traffic = self._traffic_with(flow)
         solved = solve(
             traffic,
-            lambda component, arriving: arriving if component in traffic else self._baseline[component],
-            lambda _: False,
+            handled=lambda component, arriving: arriving if component in traffic else self._baseline[component],
+            cut=lambda _: False,
         )
         for component, amount in solved.arriving.items():
             for part in ("total", "reads", "writes"):
@@ -131,6 +129,22 @@ class _LoadByFlow:
                 usual = self._baseline[component].part(part).value
                 if not math.isclose(with_flow, usual, rel_tol=SETTLED):
                     yield component, part, with_flow - usual
+
+    def _traffic_with(self, flow: Flow) -> dict[Component, Traffic]:
+        """Return the baseline traffic plus that of the flow, for the components that the flow reaches."""
+        added = self._map.added_by(flow, self._traffic)
+        reached = postorder(added, lambda source: (target for target, _ in self._outflows.get(source, ())))
+        traffic = {
+            component: Traffic([*self._without_flows[component].constant, *added[component].constant])
+            for component in reached
+        }
+        for component, component_traffic in traffic.items():
+            # Senders that the flow doesn't reach add only their baseline. Those that it reaches pass on everything.
+            baseline_inflows = self._without_flows[component].inflows
+            component_traffic.inflows += [inflow for inflow in baseline_inflows if inflow.source not in traffic]
+            for target, inflow in self._outflows.get(component, ()):
+                traffic[target].inflows.append(inflow)
+        return traffic
 
 
 def rate_of(flow: Flow) -> float | None:

@@ -35,8 +35,10 @@ def machine_price(component: Component, tariff: Tariff) -> Price | Unpriced:
     """Return the price of one instance, or an Unpriced that names the field to set."""
     if not SPOT.isdisjoint(tariff.words):
         return Unpriced("spot prices vary", "cost")
-    if machine := tariff.machine or next(map(tariff.here, tariff.of("node")), None):
-        return machine
+    if tariff.machine:
+        return tariff.machine
+    if node_prices := tariff.of("node"):
+        return tariff.here(node_prices[0])
     if size := size_of(component):
         return _price_by_size(*size, tariff) or Unpriced("cloud provider unknown", "topology.regions")
     if name := named_machine(component):
@@ -50,13 +52,17 @@ def instance_charges(component: Component, tariff: Tariff, load: Load) -> Iterat
     if isinstance(machine, Unpriced):
         yield machine
         return
-    if tariff.machine is None and not tariff.of("node") and (size := size_of(component)):
-        yield from _missing_size(*size, tariff)
+    is_priced_by_size = tariff.machine is None and not tariff.of("node")
+    if is_priced_by_size and (size := size_of(component)):
+        cpu, memory = size
+        yield from _missing_size(cpu, memory, tariff)
+    # A price that covers all replicas is paid exactly once.
     count = Known((1, 1)) if machine.all_copies else instances(component, load)
     if isinstance(count, Unknown):
         yield Unpriced(f"{machine.item} count not set", count.fields[0])
     else:
-        yield from with_licence(machine, *count.value, tariff, is_at_mean_load=count.basis == "derived")
+        least, most = count.value
+        yield from with_licence(machine, least, most, tariff, is_at_mean_load=count.basis == "derived")
 
 
 def with_licence(
@@ -65,20 +71,26 @@ def with_licence(
     """Yield the charge for `least` to `most` machines, then the charge for their licence if they need one."""
     label = f"{shown_count(least, most)} x {machine.item}" + (" at mean load" if is_at_mean_load else "")
     yield Charge(label, least * machine.amount, most * machine.amount, source_of(machine))
+    yield from _licence_charges(machine, least, most, tariff)
+
+
+def _licence_charges(machine: Price, least: float, most: float, tariff: Tariff) -> Iterator[Charge | Unpriced]:
+    """Yield the per-vCPU licence fee for `least` to `most` machines, or an Unpriced if a fee is due but unknown."""
     licence = next(iter(tariff.of("licence")), None)
-    if licence is None and _LICENSED_SOFTWARE.isdisjoint(tariff.words):
-        return
     if licence is None:
-        yield Unpriced("the licence", "settings.edition", is_part=True)
+        needs_licence = not _LICENSED_SOFTWARE.isdisjoint(tariff.words)
+        if needs_licence:
+            yield Unpriced("the licence", "settings.edition", is_part=True)
         return
     if not licence.usd:
         return
-    is_t_instance = _BURSTABLE.match(machine.item)
-    has_own_licence_fee = machine.use == "burstable" or (machine.technology is None and is_t_instance)
-    if not machine.vcpu or has_own_licence_fee:
+    is_aws_burstable = _BURSTABLE.match(machine.item)
+    is_plain_machine = machine.technology is None
+    has_special_fee = machine.use == "burstable" or (is_plain_machine and is_aws_burstable)
+    if not machine.vcpu or has_special_fee:
         yield Unpriced("the licence", "cost", is_part=True)
         return
-    min_vcpu = 2 if is_t_instance else 0
+    min_vcpu = 2 if is_aws_burstable else 0  # even their small sizes keep two CPUs
     fee_per_machine = licence.amount * max(machine.vcpu, min_vcpu)
     yield Charge(licence.item, least * fee_per_machine, most * fee_per_machine, source_of(licence))
 
@@ -88,9 +100,9 @@ def credit_charges(component: Component, tariff: Tariff) -> Iterator[Dependent]:
 
     From T3 on, AWS bills for work above the baseline, unless `cpu_credits` is `standard` or `none`.
     """
-    listed = stated(component.spec, "billing.total") or {}
+    billed_items = stated(component.spec, "billing.total") or {}
     mode = (tariff.settings or {}).get("cpucredits")
-    machine_names = (named_machine(component) or "", *listed)
+    machine_names = (named_machine(component) or "", *billed_items)
     burstable = next(filter(None, map(_BURSTABLE.match, machine_names)), None)
     if burstable is None:
         return
@@ -100,8 +112,9 @@ def credit_charges(component: Component, tariff: Tariff) -> Iterator[Dependent]:
         return
     item = "CPU credits of a database" if database_prefix else "CPU credits"
     price = next((candidate for candidate in tariff.prices.of(None) if candidate.item == item), None)
-    if price is not None and item not in listed:
-        yield Dependent(item, price.usd, "vCPU-hour", ("billing.total" if mode else "settings.cpu_credits",))
+    if price is not None and item not in billed_items:
+        field_to_set = "billing.total" if mode else "settings.cpu_credits"
+        yield Dependent(item, price.usd, "vCPU-hour", (field_to_set,))
 
 
 def size_of(component: Component) -> tuple[float, float] | None:
@@ -112,7 +125,10 @@ def size_of(component: Component) -> tuple[float, float] | None:
     name = named_machine(component)
     if name is not None:
         custom = re.fullmatch(_CUSTOM_MACHINE, name)
-        return (int(custom[1]), int(custom[2]) * 2**20) if custom else None
+        if custom is None:
+            return None  # only a custom machine has its size in its name, such as `db-custom-2-7680`
+        cpu_count, mebibytes = custom.groups()
+        return int(cpu_count), int(mebibytes) * 2**20
     cpu = stated(component.spec, "scheduling.requests.cpu")
     memory = stated(component.spec, "scheduling.requests.memory")
     if memory is None:

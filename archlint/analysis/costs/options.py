@@ -43,12 +43,15 @@ _NEUTRAL_VALUES = frozenset(
 def option_charges(component: Component, tariff: Tariff, load: Load) -> Iterator[Charge | Unpriced]:
     """Yield the charges for settings that count something paid for, such as IOPS or capacity units."""
     for price in tariff.of("other"):
-        least = tariff.setting(price.by)
+        quantity_keys = price.by
+        least = tariff.setting(quantity_keys)
         if least is None:
-            if price.is_capacity and price.by:
-                yield Unpriced(f"{price.item} not set", f"settings.{price.by[0]}")
+            if price.is_capacity and quantity_keys:
+                yield Unpriced(f"{price.item} not set", f"settings.{quantity_keys[0]}")
             continue
-        most = max(least, tariff.setting(price.by_most) or least)
+        declared_maximum = tariff.setting(price.by_most)
+        most = max(least, declared_maximum or least)
+
         # A price that covers all replicas is paid once per region, and any other once per node.
         count = (regions_of(component),) * 2
         if not price.all_copies:
@@ -76,9 +79,9 @@ def unpriced_options(component: Component, tariff: Tariff) -> Iterator[Unpriced]
     if not price_settings and mode not in MODES:
         return
     priced_words = _priced_words(component, tariff)
-    counted_keys = {word_of(name) for price in tariff.listed for name in (*price.by, *price.by_most)
-               if price.applies(tariff.words)}  # fmt: skip
+    counted_keys = _priced_quantities(tariff)
     for key, value in price_settings.items():
+        # A variant, such as `storage_type`, is priced by its value. A quantity, such as `iops`, is priced by its key.
         if word_of(key) in VARIANTS:
             is_priced = word_of(str(value)) in priced_words
         else:
@@ -89,9 +92,24 @@ def unpriced_options(component: Component, tariff: Tariff) -> Iterator[Unpriced]
         yield Unpriced(f"mode {software.mode}", "cost", is_part=True)
 
 
+def _priced_quantities(tariff: Tariff) -> set[str]:
+    """Return the normalised keys of the settings that a price of the tariff is multiplied by, such as `iops`."""
+    return {
+        word_of(key) for price in tariff.listed for key in (*price.by, *price.by_most) if price.applies(tariff.words)
+    }
+
+
 def _priced_words(component: Component, tariff: Tariff) -> set[str]:
     """Return the values of settings that the tariff's prices account for, or that change no price."""
-    prices = (*tariff.listed, *filter(None, [tariff.machine]))
-    words = (word for price in prices for word in (*price.when, *price.unless, *dict(price.factors)))
-    engine = tariff.machine.engine if tariff.machine else None
-    return {*_NEUTRAL_VALUES, *SPOT, *map(word_of, (*words, named_machine(component) or "", engine or ""))}
+    prices = list(tariff.listed)
+    engine = None
+    if tariff.machine:
+        prices.append(tariff.machine)
+        engine = tariff.machine.engine
+    values = [named_machine(component) or "", engine or ""]
+    for price in prices:
+        # A value can select a price, rule it out, or scale it.
+        values += price.when
+        values += price.unless
+        values += [value for value, _factor in price.factors]
+    return {*_NEUTRAL_VALUES, *SPOT, *map(word_of, values)}

@@ -25,8 +25,11 @@ def storage_charges(component: Component, tariff: Tariff) -> Iterator[Charge | D
     disk = _stated_number(component, "disk.size")
     has_data = isinstance(component, Datastore | Broker) and not does(component, "keeps-in-memory")
     is_sold_by_size = isinstance(component, Cache) and tariff.machine is None and tariff.technology is not None
-    if not (has_data or is_sold_by_size or disk) or _fits_on_local_disks(component, tariff, disk):
+    if not (has_data or is_sold_by_size or disk):
         return
+    if _fits_on_local_disks(component, tariff, disk):
+        return
+
     price = _storage_price(component, tariff)
     if price is None:
         if disk or (isinstance(component, Datastore) and _stated_number(component, "size")):
@@ -53,7 +56,10 @@ def _size_text(billed: float, declared: float | None) -> str:
 def _fits_on_local_disks(component: Component, tariff: Tariff, disk: float | None) -> bool:
     """Return whether the disks included in the machines hold the data, and no volume type is chosen."""
     local_bytes = tariff.machine.disk if tariff.machine else None
-    if not local_bytes or any(price.when for price in tariff.of("storage")):
+    if not local_bytes:
+        return False
+    chooses_volume_type = any(price.when for price in tariff.of("storage"))
+    if chooses_volume_type:
         return False
     size = kept(component)
     nodes = stated(component.spec, "nodes") or 1
@@ -63,22 +69,26 @@ def _fits_on_local_disks(component: Component, tariff: Tariff, disk: float | Non
 
 def _storage_price(component: Component, tariff: Tariff) -> Price | None:
     """Return the storage price for the component. A price for its kind of machine wins over a general one."""
-    use = tariff.machine.use if tariff.machine else None
+    machine_kind = tariff.machine.use if tariff.machine else None
     size = one_copy(component)
     gb = billed_bytes(size.value) / 1e9 if isinstance(size, Known) else 0.0
     fitting = (
         candidate
         for candidate in tariff.of("storage")
-        if candidate.use in (None, use) and (not candidate.up_to or gb <= candidate.up_to)
+        if candidate.use in (None, machine_kind) and (not candidate.up_to or gb <= candidate.up_to)
     )
     price = min(fitting, key=lambda candidate: candidate.use is None, default=None)
     return None if price is None else tariff.here(price)
 
 
 def _paid_size(component: Component, price: Price, disk: float | None) -> Known[float] | Unknown:
-    """Return the bytes of storage that are billed, as the provider counts them."""
+    """Return the bytes of storage that are billed, as the provider counts them.
+
+    `disk` is the provisioned size of one node's disk. If it is set, it is billed instead of the data on it.
+    """
     size = one_copy(component)
     nodes = stated(component.spec, "nodes")
+    # If the price includes replication, one copy is billed per region. Otherwise every node's disk is.
     if price.all_copies:
         size = Known(disk) if disk else size
         return size if isinstance(size, Unknown) else Known(billed_bytes(size.value) * regions_of(component))

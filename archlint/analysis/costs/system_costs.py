@@ -116,16 +116,14 @@ class Costs:
             (cost for cost in all_costs if cost is not None), key=lambda cost: (-cost.most, cost.component.name)
         )
         transfers = (self.transfers.of(system, "region"), self.transfers.of(system, "zone"))
+        # The system's own `billing` items may name plain machines (None) or App Service plans.
         prices = self.knowledge.prices
         tariff = Tariff(
             prices, provider_of_system(system, prices), region_of_system(system), sellers=(None, "app-service")
         )
-        billed_parts = list(billed_charges(system.spec, tariff, Known((1, 1))))
+        billed_parts = list(billed_charges(system.spec, tariff, count=Known((1, 1))))
         system_charges = tuple(part for part in billed_parts if isinstance(part, Charge))
-        payers: list[ComponentCost | Tariff] = [cost for cost in costs if any(charge.source for charge in cost.charges)]
-        if system_charges:
-            payers.append(tariff)
-        places = tuple(dict.fromkeys((payer.provider, payer.region) for payer in payers if payer.provider))
+        places = _billed_places(costs, tariff if system_charges else None)
         unlisted_regions = dict.fromkeys(region for _, region in places if region and region not in regions())
         unpriced = [part for part in billed_parts if isinstance(part, Unpriced)]
         unpriced += (Unpriced(f"the {region} surcharge", "cost", is_part=True) for region in unlisted_regions)
@@ -181,6 +179,14 @@ class Costs:
         for moved in cost.moved:
             for transfer in moved.by_cause:
                 yield Charge(transfer.what, transfer.cost, transfer.cost), self._shares.of_item(transfer.at)
+
+
+def _billed_places(costs: list[ComponentCost], system_tariff: Tariff | None) -> tuple[tuple[str, str | None], ...]:
+    """Return each distinct (provider, region) whose list prices are used, by components or the system's own items."""
+    payers: list[ComponentCost | Tariff] = [cost for cost in costs if any(charge.source for charge in cost.charges)]
+    if system_tariff is not None:
+        payers.append(system_tariff)
+    return tuple(dict.fromkeys((payer.provider, payer.region) for payer in payers if payer.provider))
 
 
 def _cost_per_million_requests(flow: Flow, month: float) -> float | None:

@@ -59,7 +59,10 @@ class Tariff:
         return technology_prices
 
     def of(self, *pays: str) -> list[Price]:
-        """Return the prices that apply and pay for one of `pays`. A declared variant's price precedes a general one."""
+        """Return the applicable prices for these kinds of cost, such as "storage", adjusted to the settings.
+
+        Prices with a `when` condition, such as a disk type, come before general ones.
+        """
         applicable = (price for price in self.listed if price.pays in pays and price.applies(self.words))
         return [price.under(self.words) for price in sorted(applicable, key=lambda price: not price.when)]
 
@@ -79,7 +82,8 @@ class Tariff:
             return not price.all_copies or self.machine is not None
         if price.all_copies:
             return False
-        return price.pays in ("instance", "node", "vcpu") or bool(price.by)
+        is_per_node_option = bool(price.by)  # such as provisioned IOPS
+        return price.pays in ("instance", "node", "vcpu") or is_per_node_option
 
     def machine_named(self, name: str) -> Price | None:
         """Return the price of the named machine for the component's engine, or else for another engine."""
@@ -88,9 +92,12 @@ class Tariff:
             candidates = _machine_prices_named(self.prices, seller, name)
             if candidates:
                 break
+        if not candidates:
+            return None
         fitting = (price for price in candidates if price.engine is None or word_of(price.engine) in self.words)
-        best = max(fitting, key=self._engine_match_rank, default=candidates[0] if candidates else None)
-        return None if best is None else self.here(best.under(self.words))
+        best = max(fitting, key=self._engine_match_rank, default=candidates[0])
+        price_of_variant = best.under(self.words)
+        return self.here(price_of_variant)
 
     def _engine_match_rank(self, price: Price) -> tuple[bool, bool]:
         """Return a sort key: an engine that a setting names ranks above the technology's usual engine."""
@@ -115,9 +122,12 @@ def tariff_of(component: Component, prices: PriceList) -> Tariff:
     if software and software.mode:
         selectors.append(software.mode)
     words = frozenset(map(word_of, selectors))
-    technology = next((slug for slug in slugs if prices.of(slug)), "ecs" if "fargate" in slugs else None)
+
+    default_technology = "ecs" if "fargate" in slugs else None  # Fargate's prices are listed under ECS
+    technology = next((slug for slug in slugs if prices.of(slug)), default_technology)
     provider = billed_by(component, prices, technology)
     tariff = Tariff(prices, provider, region_of(component), technology, _sellers(slugs), words, settings)
+    # A named machine type shows best who bills the component, so its price overrides the guesses above.
     name = named_machine(component)
     machine = None if name is None else tariff.machine_named(name)
     if machine is None:
@@ -126,10 +136,14 @@ def tariff_of(component: Component, prices: PriceList) -> Tariff:
 
 
 def _sellers(slugs: tuple[str, ...]) -> tuple[str | None, ...]:
-    """Return the technologies whose price lists may have the machine, in order. None means plain machines."""
+    """Return the products whose price lists to search for a machine, in order. None means plain virtual machines.
+
+    `slugs` are the component's technologies, the most specific first.
+    """
     if "aurora" in slugs:  # Aurora's instance classes have RDS names but cost about a fifth more, so skip RDS prices
         return (*slugs[: slugs.index("aurora") + 1], None)
-    return (*slugs, None, *(seller for slug in slugs[:2] for seller in _sold_as().get(slug, ())))
+    managed_products = [product for slug in slugs[:2] for product in _sold_as().get(slug, ())]
+    return (*slugs, None, *managed_products)
 
 
 @cache
@@ -178,11 +192,12 @@ def _provider_prices(prices: PriceList, technology: str | None, provider: str | 
 @lru_cache(maxsize=16)
 def _plain_machine_extras(prices: PriceList, provider: str | None) -> tuple[Price, ...]:
     """Return the provider's prices for what comes with plain machines: storage, licences, backups and options."""
-    return tuple(
-        price
-        for price in _provider_prices(prices, None, provider)
-        if price.pays in ("storage", "licence", "backup") or price.by
-    )
+    extras = []
+    for price in _provider_prices(prices, None, provider):
+        is_option = bool(price.by)  # it is multiplied by a setting, such as IOPS
+        if price.pays in ("storage", "licence", "backup") or is_option:
+            extras.append(price)
+    return tuple(extras)
 
 
 @lru_cache(maxsize=1024)

@@ -49,8 +49,8 @@ def usage_charges(
     `words` are those of the component's mode and settings.
     """
     for price in prices:
-        included = price.technology is not None and not price.usd and not price.tiers
-        if included or price.pays not in _METERS:
+        is_free_with_product = price.technology is not None and not price.usd and not price.tiers
+        if is_free_with_product or price.pays not in _METERS:
             continue
         label, unit, count_usage = _METERS[price.pays]
         amount = count_usage(component, load, price)
@@ -69,13 +69,12 @@ def _assumptions(component: Component, price: Price, words: Collection[str]) -> 
         yield price.assumes
     if price.unit_bytes and price.pays in _SIZE_FIELDS:
         field = _SIZE_FIELDS[price.pays]
-        calls = (call for call in component.incoming_calls if f"{call.access}s" == price.pays)
-        counts = {
-            _billing_units(stated(call.spec, field), price) if stated(call.spec, field) else None for call in calls
-        }
+        access = price.pays.removesuffix("s")  # "read" or "write"
+        sizes = [stated(call.spec, field) for call in component.incoming_calls if call.access == access]
+        units_per_call = {_billing_units(call_size, price) if call_size else None for call_size in sizes}
         # The smallest size is billed, which is only an assumption if the calls differ or don't all set one.
-        if len(counts) != 1 or None in counts:
-            size = _billing_units(least_size(component, price.pays.removesuffix("s")), price) * price.unit_bytes
+        if len(units_per_call) != 1 or None in units_per_call:
+            size = _billing_units(least_size(component, access), price) * price.unit_bytes
             yield f"{price.pays} of at most {size / 1024:g}KiB (`{field}` on each call)"
     if price.pays == "busy_vcpu" and stated(component.spec, _CONCURRENCY) is None:
         yield f"one request at a time on each instance (`{_CONCURRENCY}`)"
@@ -100,16 +99,17 @@ def _monthly_writes(component: Component, load: Load, price: Price) -> Amount:
 
 
 def _monthly_requests(component: Component, load: Load, price: Price) -> Amount:
-    times = _billing_units(least_size(component, "read"), price)
+    """Return the billed requests a month. For a datastore, prefer reads plus writes to its total rate."""
+    units_per_request = _billing_units(least_size(component, "read"), price)
     total = load.mean_of(component)
     if not isinstance(component, Datastore):
-        return _per_month(total, times)
+        return _per_month(total, units_per_request)
     reads = load.mean_part(component, "reads")
     writes = load.mean_part(component, "writes")
     if isinstance(reads, Known) and isinstance(writes, Known):
-        return _per_month(Known(reads.value + writes.value), times)
+        return _per_month(Known(reads.value + writes.value), units_per_request)
     if isinstance(total, Known):
-        return _per_month(total, times)
+        return _per_month(total, units_per_request)
     return reads if isinstance(reads, Unknown) else writes
 
 
@@ -124,9 +124,10 @@ def _monthly_messages(component: Component, load: Load, price: Price) -> Amount:
                 continue
             return rate
         size = min((publish.spec.size or 0.0 for publish in topic.publishers), default=topic.spec.message_size)
-        # Sending and receiving carry the message; deleting does not.
-        further_parts = (_billing_units(size, price) - 1) * min(price.times, 2)
-        total += rate.value * (1 + further_parts / price.times)
+        # The price covers several operations per message. Only two, sending and receiving, cost more for a large one.
+        operations_per_message = price.times
+        extra_units = (_billing_units(size, price) - 1) * min(operations_per_message, 2)
+        total += rate.value * (1 + extra_units / operations_per_message)
     return _per_month(Known(total)) if topics else Unknown("topics")
 
 
@@ -141,6 +142,7 @@ def _busy_resource_seconds(field: str, component: Component, load: Load, price: 
     concurrency = _stated_amount(component, _CONCURRENCY)
     # Requests that an instance serves concurrently share its time.
     if isinstance(concurrency, Known) and concurrency.value > 1 and not runs(component, "lambda"):
+        # Sharing only starts to save time once one instance is busy all the time.
         busy_instances = max(min(busy_instances, 1.0), mean.value * time.value / concurrency.value)
     return Known(busy_instances * MONTH * size.value, "derived")
 
@@ -176,6 +178,7 @@ def _billed_memory(size: float) -> float:
     is_multiple_of_128_mb = size % 128e6 == 0
     is_whole_gb = size % 1e9 == 0
     if is_multiple_of_128_mb and not is_whole_gb:
+        # Such a size is really in MiB, of which 1,024 make a billed GB.
         return size / 1.024
     return billed_bytes(size)
 
@@ -248,6 +251,7 @@ def kept(component: Component) -> Known[float] | Unknown:
     if isinstance(size, Unknown):
         return size
     replication = replication_of(component)
+    # The nodes of a sharded store don't show how many copies there are, so count just one.
     has_unknown_copies = isinstance(replication.copies, Unknown) and (replication.shards or 1) > 1
     copies = 1 if has_unknown_copies or not keeps_data(component) else replication.most_copies
     return Known(size.value * (copies or 1), "derived")

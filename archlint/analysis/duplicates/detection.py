@@ -167,10 +167,12 @@ def _causes_of(call: Call, analyses: Analyses) -> Iterator[CallCause]:
     resend = resend_of(call)
     if fallback := repeating_fallback(call):
         yield fallback
+    # An idempotency key doesn't help if the repeat goes to another provider, which has never seen it.
     is_protected = idempotency_of(call) not in (None, NONE)
-    has_rival_providers = is_protected and len(call.targets) > 1 and share_no_keys(call.targets)
-    if has_rival_providers and (repeat := resend or _unreported_redelivery(call, analyses)):
-        yield ProviderSwitch(repeat)
+    if is_protected and len(call.targets) > 1 and share_no_keys(call.targets):
+        repeat = resend or _unreported_redelivery(call, analyses)
+        if repeat:
+            yield ProviderSwitch(repeat)
     if call.writes and (conflict := later_conflict(call)):
         yield conflict
     if resend and _is_known_write(call):
@@ -181,10 +183,14 @@ def _causes_of(call: Call, analyses: Analyses) -> Iterator[CallCause]:
 
 
 def _distinct_requests(call: Call) -> Iterable[ResentRequest]:
-    """Return the first resent request of each kind, because a protection may stop only some kinds."""
+    """Return the first resent request of each kind, because a protection may stop only some kinds.
+
+    Two are of one kind if they got past a guard for the same reason, and both or neither came through a queue.
+    """
     by_kind: dict[tuple[Shortfall | None, bool], ResentRequest] = {}
     for request in resent_requests(call):
-        by_kind.setdefault((request.shortfall, request.publisher is None), request)
+        is_direct = request.publisher is None  # it wasn't passed on as a message
+        by_kind.setdefault((request.shortfall, is_direct), request)
     return by_kind.values()
 
 
@@ -198,8 +204,12 @@ def _overlapping_deploys(call: Call) -> Iterator[Timer]:
 
 def _unreported_redelivery(call: Call, analyses: Analyses) -> RepeatedWork | None:
     """Return the redelivery that repeats the call, unless a guard stops it or another finding covers it."""
-    if is_exposed(call) or is_guarded(call) or resent_requests(call):
+    if is_exposed(call):
+        return None  # an unprotected write is reported at its consumer
+    if is_guarded(call):
         return None
+    if resent_requests(call):
+        return None  # reported as a request that its sender repeats
     return redelivery_behind(call, analyses)
 
 
@@ -211,13 +221,18 @@ def _is_known_write(call: Call) -> bool:
 
 
 def _raise_unless_protected(call: Call, *, can_start_twice: bool) -> None:
-    """Raise NotApplicable if the call is never repeated, or Unknown with the missing fields if it is unprotected."""
+    """Raise NotApplicable if the call is never repeated, or Unknown with the missing fields if it is unprotected.
+
+    `can_start_twice` means that the job or timer behind the call may run a second time.
+    """
     resend = resend_of(call)
-    if resend is None and call.spec.retries is not None and not can_start_twice:
+    has_only_safe_retries = resend is None and call.spec.retries is not None
+    if has_only_safe_retries and not can_start_twice:
         raise NotApplicable
     if not is_exposed(call):
         return
-    fields = [] if call.writes or call.spec.idempotency else ["access", "idempotency"]
+    is_known_write = call.writes or call.spec.idempotency
+    fields = [] if is_known_write else ["access", "idempotency"]
     if can_start_twice and call.writes and call.spec.idempotency is None and not is_guarded(call):
         fields.append("idempotency")
     if resend is None and call.spec.retries is None:
@@ -240,6 +255,7 @@ def _coverage_of_call(call: Call) -> Coverage:
     """Classify the call's protection against duplicates: downstream, insufficient, absent or not declared."""
     if keys_downstream(call):
         return Coverage.DOWNSTREAM
+    # The call is known to write twice, so declaring it a read or idempotent wasn't enough.
     if call.reads or idempotency_of(call) not in (None, NONE):
         return Coverage.INSUFFICIENT
     return Coverage.NOT_STATED if call.spec.idempotency is None else Coverage.ABSENT
@@ -250,6 +266,7 @@ def duplicates_of_consume(consume: Consume, analyses: Analyses) -> Iterator[Dupl
 
     Raises NotApplicable if no message is delivered twice, and Unknown if the manifest doesn't say.
     """
+    # Each payment by a retried background job is reported separately from the consumer's other work.
     payments = _payments_of_jobs(consume)
     yield from (_repeated_payment(payment, consume) for payment in payments)
     if payments and not _states_other_harm_of_jobs(consume):
@@ -285,12 +302,7 @@ def _states_no_key(call: Call) -> bool:
 def _duplicates_without_dedupe(consume: Consume, writes: list[Call], analyses: Analyses) -> Iterator[RepeatedMessage]:
     """Yield the repeated work of a consumer with no effective `dedupe`, unless it is safe to repeat."""
     cause = repeat_of_message(consume, analyses)
-    # A consumer that only declares reads may still have undeclared side effects.
-    is_reader = only_reads(consume) and consume.spec.max_deliveries != 1
-    # A message that is published again is a new one, however few deliveries each has.
-    is_new_message = isinstance(cause, Restart | SecondCopy)
-    is_safe = has_only_safe_effects(consume) if is_new_message else tolerates_duplicates(consume, analyses)
-    if is_safe and not is_reader:
+    if _is_safe_to_repeat(consume, cause, analyses):
         return
     needs_key = _writes_not_covered_by_dedupe(consume, writes)
     has_other_effects = len(exposed_effects_of(consume)) > len(needs_key)
@@ -306,6 +318,15 @@ def _duplicates_without_dedupe(consume: Consume, writes: list[Call], analyses: A
         is_question=consume.spec.dedupe is None and not has_effect and not writes,
         has_slo=analyses.promises.concern(consume),
     )
+
+
+def _is_safe_to_repeat(consume: Consume, cause: MessageCause, analyses: Analyses) -> bool:
+    """Return whether the manifest shows that handling a message again, for this cause, does no harm."""
+    may_have_undeclared_effects = only_reads(consume) and consume.spec.max_deliveries != 1
+    # A message that is published again is a new one, so a limit on deliveries doesn't stop it.
+    is_new_message = isinstance(cause, Restart | SecondCopy)
+    is_safe = has_only_safe_effects(consume) if is_new_message else tolerates_duplicates(consume, analyses)
+    return is_safe and not may_have_undeclared_effects
 
 
 def _duplicates_despite_dedupe(consume: Consume, writes: list[Call], analyses: Analyses) -> Iterator[RepeatedMessage]:
@@ -327,30 +348,38 @@ def _duplicates_despite_dedupe(consume: Consume, writes: list[Call], analyses: A
 
 
 def _contradicts_repeatable_work(write: Call, uncovered: list[Call]) -> bool:
-    """Return whether the write is known to be unsafe to repeat, although its consumer sets `dedupe: natural`."""
+    """Return whether an unprotected write contradicts its consumer's claim to be idempotent (`dedupe: natural`).
+
+    `uncovered` are the serious writes that saving the message ID wouldn't protect either.
+    """
     if write.spec.idempotency is None:
+        # The write itself declares nothing, so trust the claim unless it leads to a non-idempotent write.
         return write in uncovered and unsafe_write_behind(write) is not None
-    return harm_of_call(write) is Harm.HARMFUL if stays_in_a_store(write) else write in uncovered
+    if stays_in_a_store(write):
+        return harm_of_call(write) is Harm.HARMFUL
+    return write in uncovered
 
 
 def _writes_not_covered_by_dedupe(consume: Consume, writes: list[Call]) -> list[Call]:
     """Return the serious writes that would be repeated after a crash before the message ID is saved."""
     # Notifications are left out: few email providers take an idempotency key, so saved IDs are the best option.
     serious = [write for write in writes if not harm_of_writes(consume, [write]).is_slight]
-    return beyond_saved_ids([write for write in serious if not keys_downstream(write)])
+    not_deduplicated_downstream = [write for write in serious if not keys_downstream(write)]
+    # Writes that commit in one transaction with the message ID are safe.
+    return beyond_saved_ids(not_deduplicated_downstream)
 
 
 def _coverage_of_message(consume: Consume, writes: list[Call]) -> Coverage:
     """Classify the consumer's protection against duplicates: insufficient, absent or not declared."""
-    without_key = [write for write in writes if _states_no_key(write)]
+    declared_without_key = [write for write in writes if _states_no_key(write)]
     if consume.spec.dedupe == NONE:
         return Coverage.ABSENT
-    if without_key and harm_of_writes(consume, without_key) is Harm.HARMFUL:
+    if declared_without_key and harm_of_writes(consume, declared_without_key) is Harm.HARMFUL:
         return Coverage.ABSENT
     # These writes are unprotected, so any protection that is declared for them isn't enough.
     if shortfall_of_dedupe(consume) or any(write.spec.idempotency not in (None, NONE) for write in writes):
         return Coverage.INSUFFICIENT
-    if consume.spec.dedupe is not None and without_key:
+    if consume.spec.dedupe is not None and declared_without_key:
         return Coverage.INSUFFICIENT
     return Coverage.NOT_STATED
 
@@ -372,7 +401,8 @@ def _payments_of_jobs(consume: Consume) -> list[Call]:
 
 
 def _repeated_payment(call: Call, consume: Consume) -> RepeatedCall:
-    job = call.operation or ""
+    """Return the duplicate for a payment that a retried background job makes without an idempotency key."""
+    job = call.operation or ""  # a draft declares each job as an operation
     elements = (call, *call.targets, consume, consume.consumer)
     cause = JobRetry(
         job,

@@ -34,6 +34,7 @@ class Harm(IntEnum):
 
     @property
     def is_slight(self) -> bool:
+        """Return whether a duplicate is known to cost at most disposable data or a repeated notification."""
         return self < Harm.UNKNOWN
 
 
@@ -63,7 +64,8 @@ def _may_harm_at_provider(write: Call) -> bool:
 
 
 def harm_at_targets(call: Call) -> Harm:
-    """Return the harm of the call, without that of the writes which its targets make in turn."""
+    """Return the harm of a duplicate of the call: as it declares, or else the worst at its targets and fallbacks."""
+    # A call that is declared harmless isn't, if it causes a write that is declared harmful.
     if harmful_write_behind(call):
         return Harm.HARMFUL
     if call.spec.duplicates is not None:
@@ -72,11 +74,23 @@ def harm_at_targets(call: Call) -> Harm:
 
 
 def exposed_behind(sent: Sent) -> Iterator[Sent]:
-    """Yield the unprotected calls and publishes that a duplicate's receivers repeat, unless they set `duplicates`."""
+    """Yield the unprotected calls and publishes that the receivers of a duplicate make again.
+
+    The search stops at a call or service that sets `duplicates`, because that declares the harm of all behind it.
+    """
     if isinstance(sent, Call) and sent.spec.duplicates is not None:
         return
+    for send in _sends_of_receivers(sent):
+        if stated(send.owner.spec, "duplicates") is not None:
+            continue
+        if isinstance(send, Call) or not is_sent_once(send):
+            yield send
+
+
+def _sends_of_receivers(sent: Sent) -> list[Sent]:
+    """Return the unprotected writes and the publishes of the services and consumers that get a duplicate of `sent`."""
     workers: list[Caller] = [*workers_behind(sent)]
-    if isinstance(sent, Call):
+    if isinstance(sent, Call) and sent.fallbacks:
         workers += (fallback for fallback in sent.fallbacks if isinstance(fallback, Service))
     sends: list[Sent] = []
     for worker in workers:
@@ -85,9 +99,7 @@ def exposed_behind(sent: Sent) -> Iterator[Sent]:
     for consume in consumes_behind(sent):
         if not skips_resent_messages(consume) and consume.spec.duplicates != "harmless":
             sends += (*exposed_effects_of(consume), *publishes_of_message(consume))
-    for send in sends:
-        if stated(send.owner.spec, "duplicates") is None and (isinstance(send, Call) or not is_sent_once(send)):
-            yield send
+    return sends
 
 
 _HARMFUL_WRITES = DownstreamSearch(exposed_behind, lambda _: True, lambda write: harm_at_targets(write) is Harm.HARMFUL)
@@ -149,7 +161,7 @@ def _harm_at(target: Component, call: Call) -> Harm:
     matters = is_guaranteed(call.caller) or is_critical(target)
     if is_notice(call, target):
         return Harm.CRITICAL_NOTICE if matters or is_critical(call.caller) else Harm.NOTICE
-    # A service may do more than its calls show, so these never make the harm slight.
+    # A service may have side effects that its manifest doesn't show, so its data never counts as disposable.
     if not matters and not isinstance(target, Service) and _is_disposable(target, call):
         return Harm.DISPOSABLE_DATA
     return Harm.UNKNOWN
@@ -178,6 +190,7 @@ def _is_short_lived_cache(target: Component) -> bool:
 
 
 def _keeps_records(store: Component) -> bool:
+    """Return whether the store's data must not be lost: it coordinates other components, or declares an RPO."""
     return coordinates(store) or stated(store.spec, "rpo") is not None
 
 

@@ -180,19 +180,25 @@ def _window_of_resends(flow: Flow) -> RepeatWindow:
     """Return the declared time between the first and last attempt of the flow's sender."""
     policy = given(present(flow.spec.retries))
     if policy.base is None:
-        return RepeatWindow(0.0, () if policy.backoff == NONE else ("flows.*.retries.base",))
+        retries_at_once = policy.backoff == NONE
+        return RepeatWindow(0.0, missing=() if retries_at_once else ("flows.*.retries.base",))
+    # A policy that doesn't set `attempts` retries at least once.
     attempts = math.inf if policy.attempts == "unlimited" else float(policy.attempts or 2)
     seconds = longest_waits(attempts, policy.backoff or "fixed", policy.base, policy.max, policy.jitter)
     return RepeatWindow(seconds, flow=flow)
 
 
 def _own_window(item: Call | Consume, analyses: Analyses) -> RepeatWindow:
-    """Return the time of the retries of calls, and of the deliveries of messages."""
+    """Return for how long retries can repeat a call, or redeliveries a message.
+
+    If fields are missing, return the lower bound that the declared ones give, with the names of the missing ones.
+    """
     if isinstance(item, Consume):
         full_window = redelivery(item)
         lower_bound = least_redelivery(item, analyses.measures)
     else:
         full_window = analyses.retries.key_horizon(item)
+        # The message that causes the call may be redelivered, and the last delivery then retries the call too.
         redeliveries = (least_redelivery(consume, analyses.measures) for consume in consumes_causing(item))
         retry_time = analyses.retries.least_horizon(item) + max(redeliveries, default=0.0)
         lower_bound = max(analyses.retries.least_key_horizon(item), retry_time)

@@ -71,9 +71,10 @@ def delivery_of(topic: Topic, analyses: HasMeasures) -> str | None:
 
 
 def delivered_again(topic: Topic | None, analyses: HasMeasures) -> str:
-    """Return the technology that makes the topic redeliver by default, or "" if `delivery` says so.
+    """Require that the topic redelivers messages, and return the technology whose default is the reason.
 
-    Raises NotApplicable if no message is delivered twice, and Unknown if the manifest doesn't say.
+    The result is "" if the manifest itself declares at-least-once delivery. Raises NotApplicable if no message is
+    delivered twice, and Unknown if the manifest doesn't say.
     """
     return redelivering_technology(topic, None if topic is None else delivery_of(topic, analyses))
 
@@ -119,6 +120,7 @@ def repeat_of_message(consume: Consume, analyses: HasMeasures) -> MessageCause:
     topic = consume.topic
     if topic is None:
         raise Unknown(DELIVERY)
+    # If the consumer is safe from redelivery, prefer a cause that it isn't safe from, such as a second publish.
     is_transaction = is_stated_harmful(consume) and uses_transaction(consume, analyses)
     is_handled_once = is_transaction or verdict_of_deliveries(consume) is ONE_DELIVERY
     if is_handled_once and (cause := _repeat_beside_broker(consume, topic)):
@@ -129,8 +131,9 @@ def repeat_of_message(consume: Consume, analyses: HasMeasures) -> MessageCause:
     if delivery == "at-most-once" and (field := _field_requesting_redelivery(consume)):
         return Redelivery(refuted=CONSUMER_ASKS_AGAIN.shortfall(field=field))
     if topic.spec.delivery == "exactly-once" and _writes_beyond_broker(consume):
-        # These are repeated whether the broker has that delivery or not, so no default is assumed.
-        return Crash() if delivery else Redelivery(refuted=_impossible_delivery(topic))
+        # Exactly-once delivery doesn't cover writes outside the broker, so these repeat in either case.
+        broker_provides_it = bool(delivery)
+        return Crash() if broker_provides_it else Redelivery(refuted=_impossible_delivery(topic))
     if delivery is None and (redelivery := _unstated_redelivery(consume, topic, analyses)):
         return redelivery
     if cause := _repeat_beside_broker(consume, topic):
@@ -146,7 +149,8 @@ def redelivery_behind(call: Call, analyses: HasMeasures) -> RepeatedWork | None:
         with unless_undecided():
             cause = repeat_of_message(consume, analyses)
             is_handled_once = verdict_of_deliveries(consume) is ONE_DELIVERY or acknowledges_late(consume) is False
-            if isinstance(cause, Restart | SecondCopy) or not is_handled_once:
+            is_new_message = isinstance(cause, Restart | SecondCopy)  # handling each message once doesn't stop it
+            if is_new_message or not is_handled_once:
                 reason = "" if isinstance(cause, Crash) else cause.default
                 return RepeatedWork(consume, reason, is_default=is_technology_default(cause))
     return None
@@ -164,39 +168,56 @@ def _field_requesting_redelivery(consume: Consume) -> str:
 
 
 def _impossible_delivery(topic: Topic) -> Shortfall | None:
-    """Return the shortfall for a declared `delivery` that the broker can't provide, or None if it isn't set."""
+    """Return the explanation that the broker can't provide the topic's `delivery`, or None if that isn't set.
+
+    The caller must already know that a declared `delivery` is impossible.
+    """
     delivery = topic.spec.delivery
     return None if delivery is None else BROKER_CANNOT.shortfall(technology=_technology_name(topic), delivery=delivery)
 
 
 def _unstated_redelivery(consume: Consume, topic: Topic, analyses: HasMeasures) -> Redelivery | None:
-    """Return the redelivery that the broker or consumer implies, or None if the queue delivers at most once."""
+    """Return the redelivery that the broker or consumer implies, or None if the queue delivers at most once.
+
+    Use it for a topic without a valid `delivery`. Raises Unknown if nothing implies either.
+    """
+    # A consumer that allows several deliveries shows that they happen, so no default must be assumed.
     if not _technology_redelivers(topic) and consume.spec.max_deliveries not in (None, 1):
         return Redelivery()
-    answer = answer_of(topic, "AtLeastOnceDelivery", "messages", analyses, consume.consumer)
-    if _delivers_at_most_once(topic, answer):
+    at_least_once = answer_of(topic, "AtLeastOnceDelivery", "messages", analyses, consume.consumer)
+    if _delivers_at_most_once(topic, at_least_once):
         return None
     if redelivers_by_default(topic):
         default = f"at-least-once delivery, the default for {_kind_of_broker(topic)}"
         return Redelivery(default, _impossible_delivery(topic), is_default=True)
-    if answer.given or acknowledges_late(consume):
+    if at_least_once.given or acknowledges_late(consume):
         return Redelivery(f"'{topic.broker.label}' redelivers a message until it is acknowledged")
-    # A draft of job queues sets `delivery` where the source retries the jobs.
+    # Job queues are excluded, because the importer sets their `delivery` if the source code retries jobs.
     if does(consume.consumer, "delivers-again") and not runs_jobs(consume):
         return Redelivery(f"the default retry policy of {_technology_name(consume.consumer)}", is_default=True)
     raise Unknown(DELIVERY)
 
 
 def _delivers_at_most_once(topic: Topic, answer: Answer) -> bool:
-    """Return whether a queue never waits for an acknowledgement, as with auto-ack, QoS 0 or core NATS."""
-    # This excludes logs, which redeliver everything after the last committed offset.
-    return can_skip_acknowledgements(topic) and any(
-        loss.key in (None, *ACKNOWLEDGEMENT_KEYS) and not loss.is_default for loss in answer.lost
-    )
+    """Return whether a queue never waits for an acknowledgement, as with auto-ack, QoS 0 or core NATS.
+
+    `answer.lost` has the reasons why the queue lacks at-least-once delivery.
+    """
+    if not can_skip_acknowledgements(topic):
+        return False  # a log, for example, redelivers everything after the last committed offset
+    for cause in answer.lost:
+        is_inherent = cause.key is None
+        is_switched_off = cause.key in ACKNOWLEDGEMENT_KEYS and not cause.is_default
+        if is_inherent or is_switched_off:
+            return True
+    return False
 
 
 def _writes_beyond_broker(consume: Consume) -> bool:
-    """Return whether the consumer makes an unprotected write outside the broker."""
+    """Return whether the consumer makes an unprotected write outside the broker.
+
+    A call also counts as a write if it sets `idempotency: none`, or the consumer sets `dedupe: none`.
+    """
     effects = exposed_effects_of(consume)
     return any(call.writes or NONE in (call.spec.idempotency, consume.spec.dedupe) for call in effects)
 

@@ -27,29 +27,34 @@ class RepeatedWrites:
     def __init__(self, analyses: Analyses) -> None:
         self._analyses = analyses
         self._bits = Bits[Call]()
-        self._harmful = 0
-        self._behind = Closures[Sent](_next_sends, self._register)
+        self._harmful_bits = 0
+        self._downstream_writes = Closures[Sent](_next_sends, self._register)
 
     def all_of(self, repeated: Element) -> list[Call]:
         """Return the unprotected writes that happen again when the call or the consumer's work is repeated."""
         direct_writes = self._first_writes(repeated)
-        return _of_same_flows(self._bits.named(self._behind.of(direct_writes)), direct_writes)
+        write_bits = self._downstream_writes.of(direct_writes)
+        return _of_same_flows(self._bits.named(write_bits), direct_writes)
 
     def harmful_of(self, repeated: Element) -> list[Call]:
-        """Return those of the writes whose duplicates are known to be harmful."""
+        """Return the writes, at any depth, that repeating the element duplicates with known harm."""
         direct_writes = self._first_writes(repeated)
-        write_bits = self._behind.of(direct_writes)
-        harmful_bits = write_bits & self._harmful
+        write_bits = self._downstream_writes.of(direct_writes)
+        harmful_bits = write_bits & self._harmful_bits
         if isinstance(repeated, Consume) and stated_harm(repeated) == "harmful":
-            # The consumer's own setting covers each write that nothing else describes.
-            unknown = (write for write in direct_writes if harm_at_targets(write) is Harm.UNKNOWN)
-            harmful_bits |= self._bits.of(*(write for write in unknown if not self._behind.of([write]) & self._harmful))
+            # The consumer declares harm, so blame its writes of unknown harm, unless a write behind them explains it.
+            for write in direct_writes:
+                if harm_at_targets(write) is not Harm.UNKNOWN:
+                    continue
+                leads_to_harmful_write = self._downstream_writes.of([write]) & self._harmful_bits
+                if not leads_to_harmful_write:
+                    harmful_bits |= self._bits.of(write)
         return _of_same_flows(self._bits.named(harmful_bits), direct_writes)
 
     def serious_of(self, repeated: Element) -> list[Call]:
         """Return the harmful writes, and the declared writes whose duplicates are assumed to be harmful."""
         direct_writes = self._first_writes(repeated)
-        # A service's own writes may be safe in ways that its callers' manifests don't show.
+        # A write further downstream may be safe in ways that the manifest doesn't show, so it needs a known risk.
         writes = (write for write in self.all_of(repeated) if write in direct_writes or _is_known_risk(write))
         return list(dict.fromkeys((*self.harmful_of(repeated), *filter(_is_assumed_harmful, writes))))
 
@@ -88,7 +93,7 @@ class RepeatedWrites:
             return 0
         bit = self._bits.of(sent)
         if harm_at_targets(sent) is Harm.HARMFUL:
-            self._harmful |= bit
+            self._harmful_bits |= bit
         return bit
 
 
@@ -104,6 +109,7 @@ def _is_assumed_harmful(call: Call) -> bool:
 
 
 def _next_sends(sent: Sent) -> Edges[Sent]:
+    """Return the graph edges, all of weight 1, to the calls and publishes that a duplicate of `sent` repeats."""
     return ((1.0, following) for following in exposed_behind(sent))
 
 

@@ -67,7 +67,10 @@ def _is_resent(flow: Flow) -> bool:
 
 
 def _arrivals(flow: Flow) -> Iterable[_Arrival]:
-    """Return the calls at which a repeated request of the flow ends, and the consumers that get its messages."""
+    """Trace a request that the flow's sender repeats, and return each place where the duplicate arrives.
+
+    These are the consumers, the deduplicated publishes, and the calls whose targets do more than pass it on.
+    """
     starts = starts_of([flow])
     requests = {
         unit: ResentRequest(flow, publisher=flow if isinstance(flow.entry, Topic) else None) for _, unit in starts
@@ -90,6 +93,7 @@ def _arrivals(flow: Flow) -> Iterable[_Arrival]:
             arrivals.setdefault(item, request)
         if not _continues_behind(link):
             return False
+        # From a topic on, the duplicate is a new message, so remember who published it.
         makes_message = isinstance(step.end.component, Topic) and link.kind != "subscription"
         requests.setdefault(step.end, replace(request, publisher=link.source) if makes_message else request)
         return True
@@ -101,11 +105,16 @@ def _arrivals(flow: Flow) -> Iterable[_Arrival]:
 
 
 def _unguarded(step: Step, link: Link, request: ResentRequest) -> ResentRequest | None:
-    """Return the repeated request after this step, or None if it writes nothing there or a guard stops it."""
+    """Return the repeated request after this step, or None if it writes nothing there or a guard stops it.
+
+    If a guard exists but falls short, the returned request records why.
+    """
     send = link.item
     if isinstance(send, Consume) or relays_repeats(link):
         return request
-    if send is None or not isinstance(link.source, Caller) or (isinstance(send, Call) and not send.may_write):
+    if send is None or not isinstance(link.source, Caller):
+        return None
+    if isinstance(send, Call) and not send.may_write:
         return None
     guards = [guard for guard in guards_of(link.source) if may_make(guard, request.flow, step.source.consume)]
     verdict = _verdict_of_send(send, guards, request.flow)
@@ -115,11 +124,14 @@ def _unguarded(step: Step, link: Link, request: ResentRequest) -> ResentRequest 
 
 
 def _verdict_of_send(send: Call | Publish, guards: list[Call], flow: Flow) -> Protection | Shortfall | None:
-    """Return the guard that stops a retried request from repeating this send, why it doesn't, or None."""
+    """Return the guard that stops a retried request from repeating this send, why it doesn't, or None.
+
+    A guard is an earlier write with a key, which detects the duplicate before the send is made.
+    """
     verdict = verdict_of_guards(send, guards, flow)
-    is_suggested = isinstance(verdict, Shortfall) and verdict.gap is GUARD_IS_NOT_STATED
+    has_probable_guard = isinstance(verdict, Shortfall) and verdict.gap is GUARD_IS_NOT_STATED
     # Without `idempotency: none`, a probable guard is trusted here, and leads to a question instead of a finding.
-    if is_suggested and not (isinstance(send, Call) and send.spec.idempotency == NONE):
+    if has_probable_guard and not (isinstance(send, Call) and send.spec.idempotency == NONE):
         return GUARD
     if isinstance(send, Publish) and verdict is not GUARD:
         publish_verdict = verdict_of_publish(send)
@@ -129,15 +141,18 @@ def _verdict_of_send(send: Call | Publish, guards: list[Call], flow: Flow) -> Pr
 
 
 def _continues_behind(link: Link) -> bool:
-    """Return whether to follow the repeat past this link, because its targets only repeat their own writes."""
+    """Return whether to keep tracing a repeated request past this link, instead of ending the trace there."""
     item = link.item
     if isinstance(item, Consume):
         return not skips_resent_messages(item)
     if not isinstance(item, Call) or _is_passed_on(item):
         return True
-    # A call that may read or write is no finding itself, and brings the repeat to the writes behind it.
-    is_open = item.access is None and item.spec.idempotency is None and all(map(_keeps_no_state, link.targets))
-    return is_open and unsafe_write_behind(item) is None and harm_of_call(item) is not Harm.HARMFUL
+    # A call that declares nothing, to stateless services, gets no finding unless it is known to do harm.
+    if item.access is not None or item.spec.idempotency is not None:
+        return False
+    if not all(map(_keeps_no_state, link.targets)):
+        return False
+    return unsafe_write_behind(item) is None and harm_of_call(item) is not Harm.HARMFUL
 
 
 def _is_passed_on(call: Call) -> bool:

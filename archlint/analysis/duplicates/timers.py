@@ -34,6 +34,7 @@ def timer_in_each_instance(call: Call) -> Timer | None:
     caller = call.caller
     if isinstance(caller, Job):
         period = usual_gap(caller)
+        # For a job, the trigger "request" means that each run makes the call.
         has_timer = call.trigger == "request" and (period is not None or caller.spec.at is not None)
     else:
         period = call.spec.every
@@ -54,7 +55,7 @@ def timer_in_deploys(call: Call) -> Timer | None:
         return None
     if not may_overlap(service) or standbys(service):
         return None
-    return Timer(2, call.spec.every, in_deploys=True)
+    return Timer(instances=2, period=call.spec.every, in_deploys=True)
 
 
 def start_spread(call: Call) -> float:
@@ -70,10 +71,14 @@ def verdict_of_locks(call: Call, timer: Timer, analyses: Analyses) -> Protection
     """
     caller = call.caller
     singleton = stated(caller.spec, "singleton")
-    # OPS098 reports the deploys of a scheduler only if they are declared to overlap.
-    trusts_singleton = singleton and (not timer.in_deploys or overlaps(caller))
-    if trusts_singleton or (singleton is False and call.spec.idempotency != NONE):
+    # OPS098 reports a singleton with two instances, but in deploys only if they are declared to overlap.
+    is_checked_elsewhere = singleton and (not timer.in_deploys or overlaps(caller))
+    if is_checked_elsewhere:
         return SINGLETON
+    # `singleton: false` declares that a second instance duplicates no work. Trust it unless the call says otherwise.
+    if singleton is False and call.spec.idempotency != NONE:
+        return SINGLETON
+
     locks = [lock for lock in caller.system.locks.values() if caller.name in (lock.spec.holders or ())]
     shortfalls = [_shortfall(lock, caller, call, analyses) for lock in locks]
     effective_locks = [lock for lock, shortfall in zip(locks, shortfalls, strict=True) if shortfall is None]
@@ -87,18 +92,26 @@ def verdict_of_locks(call: Call, timer: Timer, analyses: Analyses) -> Protection
 
 
 def verdict_of_scheduler_locks(service: Service, analyses: Analyses) -> Protection | Shortfall | None:
-    """Return whether a lock lets only one instance start the service's periodic tasks; None if it declares none."""
+    """Return `LOCK` if some lock keeps the service's timers to one instance, else why the first lock doesn't.
+
+    Returns None if the service has no such lock.
+    """
     shortfalls = [_scheduler_shortfall(lock, service, analyses) for lock in scheduler_locks(service)]
     return LOCK if None in shortfalls else next(iter(shortfalls), None)
 
 
 def _scheduler_shortfall(lock: Lock, service: Service, analyses: Analyses) -> Shortfall | None:
     """Return the first reason why the lock doesn't keep the service's timers to one instance, or None."""
+    # The service's zones aren't declared, so it may run in several, each with its own lock.
     if lock.spec.scope == "zone" and not possible_zones(service):
         return LOCK_IN_EACH_PLACE.shortfall(lock=lock.name, place="zone")
     writes = [call for call in service.calls if call.trigger == "timer" and call.may_write]
-    shortfalls = (_shortfall(lock, service, write, analyses) for write in (None, *writes))
-    return next(filter(None, shortfalls), None)
+    if general_shortfall := _shortfall(lock, service, call=None, analyses=analyses):
+        return general_shortfall
+    for write in writes:
+        if shortfall := _shortfall(lock, service, write, analyses):
+            return shortfall
+    return None
 
 
 def _shortfall(lock: Lock, holder: Caller, call: Call | None, analyses: Analyses) -> Shortfall | None:
@@ -110,9 +123,12 @@ def _shortfall(lock: Lock, holder: Caller, call: Call | None, analyses: Analyses
         return LOCK_IN_EACH_PLACE.shortfall(lock=lock.name, place=place)
     if not works(spec):
         return HAS_FAILED.shortfall(protection=f"the '{lock.name}' lock")
-    # A leader renews its lock, and keeps it between two runs.
-    in_each_run = None if spec.scope == "leader" else _early_end(lock, holder, call) or _taken_in_turn(lock, call)
-    return in_each_run or _lost_by_store(lock, call)
+    # A leader renews its lock and keeps it between runs, so only other locks can be released too soon.
+    if spec.scope != "leader":
+        released_too_soon = _early_end(lock, holder, call) or _taken_in_turn(lock, call)
+        if released_too_soon:
+            return released_too_soon
+    return _lost_by_store(lock, call)
 
 
 def shortfall_between_runs(lock: Lock, job: Job) -> Shortfall | None:
@@ -134,7 +150,9 @@ def _early_end(lock: Lock, holder: Caller, call: Call | None) -> Shortfall | Non
     hold = lock.spec.hold
     work_seconds = max(hold or 0.0, stated(holder.spec, "duration_max") or 0.0)
     start_jitter = 0.0 if call is None else start_spread(call)
-    for lifetime, delay in ((ttl, work_seconds), (min(ttl, hold or math.inf), start_jitter)):
+    released_after = min(ttl, hold or math.inf)
+    # Each pair is how long the lock lasts, and how long it has to.
+    for lifetime, delay in ((ttl, work_seconds), (released_after, start_jitter)):
         if lifetime < delay:
             return LOCK_ENDS_EARLY.shortfall(
                 lock=lock.name, lifetime=format_duration(lifetime), delay=format_duration(delay)

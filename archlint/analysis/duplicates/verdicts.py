@@ -102,7 +102,7 @@ def _verdicts(call: Call, cause: CallCause, analyses: Analyses) -> Iterator[Prot
 
 
 def _missed_cause(protection: Protection, call: Call, cause: CallCause) -> Shortfall | None:
-    """Return why a protection of the write itself does not act on this cause, or None if it does."""
+    """Return why the write's idempotency doesn't stop a duplicate with this cause, or None if it does."""
     idempotency = idempotency_of(call)
     if idempotency is None:
         return None
@@ -111,11 +111,14 @@ def _missed_cause(protection: Protection, call: Call, cause: CallCause) -> Short
         if has_key(call) or harm_of_call(call) is Harm.HARMFUL:
             return OTHER_PROVIDER.shortfall()
         return None
+    # The consumer of a fallback queue sends the write again with a different key.
     if isinstance(cause, Fallback) and cause.resend is not None:
         other = key_of(cause.resend) or ""
         return OTHER_KEY.shortfall(consumer=cause.provider.label, other=other, key=key_of(call) or "")
+    # Hedged attempts run at the same time, so neither sees the result of the other.
     if isinstance(cause, Hedge) and protection is NATURAL and _is_harmful_at_provider(call):
         return CONCURRENT_ATTEMPTS.shortfall()
+    # A request that is published again gets a new message ID, so that ID doesn't work as a key.
     key = stated(idempotency, "key") or ""
     if isinstance(cause, ResentRequest) and cause.publisher is not None and is_given_by_broker(key):
         return ID_OF_BROKER.shortfall(publisher=cause.publisher.label, key=key)
@@ -126,7 +129,7 @@ def _may_reach_other_provider(call: Call, cause: CallCause) -> bool:
     """Return whether the repeat may go to a different provider, which doesn't know the idempotency key."""
     if isinstance(cause, Fallback):
         return not cause.can_share_key
-    # Where the call is itself sent again, that is reported as a switch of the provider.
+    # If the caller retries too, a separate `ProviderSwitch` cause already reports this.
     if isinstance(cause, ResentRequest) and resend_of(call) is None:
         return len(call.targets) > 1 and share_no_keys(call.targets)
     return isinstance(cause, ProviderSwitch)
@@ -141,7 +144,9 @@ def _lower_layer(call: Call) -> Shortfall | None:
     policy = present(call.spec.retries)
     if policy is None or not policy.layers:
         return None
-    is_safe = policy.attempts == 1 or AMBIGUOUS.isdisjoint(policy.on or ("any",))
+    # After an ambiguous failure, such as a timeout, the write may already have happened.
+    retried_failures = policy.on or ("any",)
+    is_safe = policy.attempts == 1 or AMBIGUOUS.isdisjoint(retried_failures)
     return LOWER_LAYER_RETRIES.shortfall() if is_safe else None
 
 
