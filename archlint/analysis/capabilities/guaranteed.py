@@ -264,7 +264,7 @@ class _Settings:
 
     def _explain_why_it_holds(self, ruling: Ruling) -> str:
         """Return the technology's name with the distinct reasons why it gives the capability."""
-        texts = []
+        texts: list[str] = []
         for reason in ruling.kept:
             # An exception can only take the capability away, so it is no reason while it has its default.
             if reason.value is None and reason.guarantee.exception:
