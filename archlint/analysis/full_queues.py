@@ -41,8 +41,10 @@ def lapse_by_full_queue(component: Component, lost: Instance | Domain, analyses:
     """Return the flows that go down because a queue overflows before the component recovers from this loss."""
     failures = analyses.single_failures
     overflows = _overflows(analyses)
-    # A group with no other alternative means that this loss alone takes the component down.
-    if not overflows or Group((lost,)) not in failures.losses.groups.get(component, ()):
+    if not overflows:
+        return None
+    has_no_alternative = Group((lost,)) in failures.losses.groups.get(component, ())
+    if not has_no_alternative:
         return None
     if isinstance(lost, Instance):
         failure = failures.failure_of(component)
@@ -51,14 +53,18 @@ def lapse_by_full_queue(component: Component, lost: Instance | Domain, analyses:
     else:
         return None
     for overflow in takewhile(lambda overflow: overflow.after < failure.recovery, overflows):
-        if component not in _needed_by_all(overflow.readers, analyses):
+        stops_all_readers = component in _needed_by_all(overflow.readers, analyses)
+        if not stops_all_readers:
             continue
-        hits = _hits(overflow, analyses)
-        if not hits:
+        affected_flows = _hits(overflow, analyses)
+        if not affected_flows:
             continue
+        # The queue hides the outage until it overflows.
         remaining_outage = replace(failure, recovery=failure.recovery - overflow.after)
         critical = analyses.promises.matters(overflow.topic)
-        point = SinglePoint(lost, component, (component,), "replicas", hits, remaining_outage, critical=critical)
+        point = SinglePoint(
+            lost, component, (component,), "replicas", affected_flows, remaining_outage, critical=critical
+        )
         lasts = format_duration(overflow.after)
         shortfall = overflow.gap.shortfall(topic=overflow.topic.label, lasts=lasts)
         return ExpiredProtection(point, overflow.after, shortfall)
@@ -72,19 +78,23 @@ def _needed_by_all(readers: tuple[Consume, ...], analyses: Analyses) -> Set[Comp
 
 
 def _hits(overflow: _Overflow, analyses: Analyses) -> tuple[Hit, ...]:
-    """Return the flows whose messages the topic rejects or loses."""
+    """Return the flows whose messages the topic rejects or loses.
+
+    These are the flows that fail with the topic. If none does and the topic loses messages, they are the flows that may
+    publish to it through an outbox or buffer.
+    """
     failures = analyses.single_failures
-    hits = failures.hits(overflow.topic)
-    if hits or overflow.gap is QUEUE_REJECTS:
-        return hits
+    failing_with_topic = failures.hits(overflow.topic)
+    if failing_with_topic or overflow.gap is QUEUE_REJECTS:
+        return failing_with_topic
     # An outbox or buffer resends rejected messages, but not those that the broker accepts and then drops.
-    by_flow = {
-        hit.flow or hit.entry: hit
-        for publish in overflow.topic.publishers
-        if publish.is_relayed or publish.is_buffered
-        for hit in failures.hits(publish.publisher)
-        if hit.flow is not None and request_makes(publish, hit.flow) is not False
-    }
+    by_flow: dict[object, Hit] = {}
+    for publish in overflow.topic.publishers:
+        if not publish.is_relayed and not publish.is_buffered:
+            continue
+        for hit in failures.hits(publish.publisher):
+            if hit.flow is not None and request_makes(publish, hit.flow) is not False:
+                by_flow[hit.flow] = hit
     return tuple(by_flow.values())
 
 

@@ -27,15 +27,17 @@ def _lacks_spare(analyses: Analyses, component: Component) -> bool:
 
 
 def needs_every_instance(analyses: Analyses, component: Component) -> bool:
+    """Return whether losing one instance leaves the component short of any resource at peak."""
     return bool(shortages(usages(component, analyses.load, analyses.latencies), analyses.load, ONE_INSTANCE))
 
 
 def instance_overloads(analyses: Analyses, candidates: list[Component]) -> Iterator[tuple[Component, Cascade]]:
     """Yield each candidate that stays overloaded without one instance, with the resulting state of the system."""
     for component in candidates:
-        end = cascade(analyses.outages, Loss(instances=((component, 1),)))
-        if component in end.failed or any(pool.server is component for pool in end.full_servers.values()):
-            yield component, end
+        final_state = cascade(analyses.outages, Loss(instances=((component, 1),)))
+        full_pools = final_state.full_servers.values()
+        if component in final_state.failed or any(pool.server is component for pool in full_pools):
+            yield component, final_state
 
 
 def time_with_one_lost(analyses: Analyses, component: Component) -> Ends | None:
@@ -44,5 +46,6 @@ def time_with_one_lost(analyses: Analyses, component: Component) -> Ends | None:
     instance = analyses.outages.parts.figure_of_whole(Instance(component))
     if not isinstance(count, Known) or instance is None:
         return None
-    down = 1 - instance.usual**count.value
-    return Ends(down, down)
+    availability_of_one = instance.usual
+    any_down = 1 - availability_of_one**count.value
+    return Ends(any_down, any_down)

@@ -59,10 +59,13 @@ class Exact:
         slopes = self.compiled.derivatives(self._level_probabilities(works))
         for level, slope in slopes.items():
             members = self.levels[level]
-            for position, others in zip(members, products_of_others([works[p] for p in members]), strict=True):
-                yield position, slope * others
+            # Chain rule: a level's probability is the product of its members' probabilities.
+            other_members_work = products_of_others([works[member] for member in members])
+            for position, others_work in zip(members, other_members_work, strict=True):
+                yield position, slope * others_work
 
     def _level_probabilities(self, works: Sequence[float]) -> list[float]:
+        """Return, for each level of the diagram, the probability that all of its variables work."""
         return [math.prod([works[position] for position in members]) for members in self.levels]
 
 
@@ -80,8 +83,11 @@ class Alternatives:
 
     def interval(self, works: Sequence[float]) -> Interval:
         """Return bounds on the probability that at least one alternative works."""
-        low = max(math.prod([works[position] for position in members]) for members in self.enough)
-        all_fail = math.prod(1.0 - math.prod([works[position] for position in members]) for members in self.least)
+        # Each alternative has a set of variables that is sufficient for it to work, and a set that is necessary.
+        surely_works = [math.prod([works[position] for position in sufficient]) for sufficient in self.enough]
+        may_work = [math.prod([works[position] for position in necessary]) for necessary in self.least]
+        low = max(surely_works)
+        all_fail = math.prod(1.0 - probability for probability in may_work)
         return Interval(low, max(low, 1.0 - all_fail))
 
 
@@ -110,15 +116,17 @@ class Bounded:
     def interval(self, works: Sequence[float]) -> Interval:
         """Return bounds on the probability that all groups work."""
         parts = [group.interval(works) for group in self.groups]
-        bounds = self._bounds_by_two_failures(works)
-        low = max(math.prod([part.low for part in parts]), bounds.low)
+        by_two_failures = self._bounds_by_two_failures(works)
+        # Shared variables make groups fail together, so treating them as independent gives a lower bound.
+        low = max(math.prod([part.low for part in parts]), by_two_failures.low)
         # Groups that share no variable are independent, so their product is an upper bound. Take the weakest first.
-        high, used = 1.0, 0
-        for part, support in sorted(zip(parts, self.supports, strict=True), key=lambda pair: pair[0].high):
-            if not used & support:
+        high = 1.0
+        used_variables_mask = 0
+        for part, variables_mask in sorted(zip(parts, self.supports, strict=True), key=lambda pair: pair[0].high):
+            if not used_variables_mask & variables_mask:
                 high = high * part.high
-                used = used | support
-        return Interval(low, max(low, min(high, bounds.high)))
+                used_variables_mask = used_variables_mask | variables_mask
+        return Interval(low, max(low, min(high, by_two_failures.high)))
 
     def _bounds_by_two_failures(self, works: Sequence[float]) -> Interval:
         """Return bounds on the probability that the block works, from the states with at most two failed levels.
@@ -137,8 +145,11 @@ class Bounded:
             one_down = one_down * up + none_down * down
             none_down = none_down * up
             odds.append(down / up if up > 0.0 else math.inf)
-        if self.pairs is None or math.inf in odds:
+        # No single failure stops a block, so only the states with two failures need a closer look.
+        fatal_pairs = self.pairs
+        if fatal_pairs is None or math.inf in odds:
             return Interval(none_down + one_down, 1.0)
-        lost = none_down * math.fsum(odds[first] * odds[second] for first, second in self.pairs)
-        low = max(none_down + one_down, none_down + one_down + two_down - lost)
-        return Interval(low, low + max(0.0, 1.0 - none_down - one_down - two_down))
+        fatal_pair_down = none_down * math.fsum(odds[first] * odds[second] for first, second in fatal_pairs)
+        low = max(none_down + one_down, none_down + one_down + two_down - fatal_pair_down)
+        three_or_more_down = max(0.0, 1.0 - none_down - one_down - two_down)
+        return Interval(low, low + three_or_more_down)

@@ -32,7 +32,9 @@ SMALL = 60
 MANY = 90
 """No diagram is tried for more variables than this."""
 
-_ALWAYS, _AT_BEST = 0b11, 0b01
+_NEVER = 0b00
+_SOMETIMES = 0b01
+_ALWAYS = 0b11
 """Two-bit masks. The low bit means that a node works in the best case, and the high bit in the worst case."""
 
 
@@ -79,13 +81,13 @@ class Chances(Generic[N]):
         self._effort = effort
         self._groups: dict[N, Sequence[Group[N]]] = {}
         self._order: list[list[N]] = []
-        self._extremes: dict[N, int] = {}
+        self._when_it_works: dict[N, int] = {}
         self._uncertain_groups: dict[N, Sequence[Group[N]]] = {}
-        self._variables: dict[N, int] = {}
+        self._variable_masks: dict[N, int] = {}
         self._independent: set[N] = set()
         self._works: dict[N, float] = {}
         self._samples: dict[N, int] = {}
-        self._sampled = 0
+        self._sampled_cycle_count = 0
 
     @property
     def is_sampled(self) -> bool:
@@ -108,68 +110,72 @@ class Chances(Generic[N]):
         """Return the groups that make the node fail, worst first. The order treats alternatives as independent."""
         if self.of(node) >= 1:
             return []
-        shares = {
+        failing_shares = {
             group: math.prod(1.0 - self.of(alternative) for alternative in group.alternatives)
             for group in self._groups[node]
         }
-        return sorted(filter(shares.__getitem__, shares), key=shares.__getitem__, reverse=True)
+        failing = [group for group, share in failing_shares.items() if share]
+        return sorted(failing, key=failing_shares.__getitem__, reverse=True)
 
     def _explore(self, start: N) -> None:
-        """Read the new nodes below `start`: which are certain, and which variables the others depend on."""
+        """Visit the new nodes below `start`, and record whether each works always, sometimes or never."""
         graph: Graph[N] = Graph(() if start in self._groups else (start,))
         to_visit = list(graph)
         for node in to_visit:
             self._groups[node] = self._groups_of(node)
             for dependency in _all_alternatives(self._groups[node]):
-                if dependency in self._extremes:
+                if dependency in self._when_it_works:
                     continue
                 if dependency not in graph:
                     to_visit.append(dependency)
                 graph.add_edge(node, dependency)
         for cycle in strongly_connected_components(graph):
             self._order.append(cycle)
-            _propagate_failures(cycle, self._groups, self._extremes, self._extreme_cases)
+            _propagate_failures(cycle, self._groups, self._when_it_works, self._extreme_cases)
             self._record_dependencies(cycle)
 
     def _extreme_cases(self, node: N) -> int:
-        """Return two bits: whether the node itself works for every request, and for at least some."""
+        """Return whether the node itself works always, sometimes or never, ignoring its dependencies."""
         share = self._share(node)
         if share is None or share >= 1:
             return _ALWAYS
-        return _AT_BEST if share > 0 else 0
+        return _SOMETIMES if share > 0 else _NEVER
 
     def _record_dependencies(self, cycle: Sequence[N]) -> None:
-        """Record for each node of a cycle whether it is certain, or else its uncertain groups and variables."""
-        extremes = self._extremes
-        variables = 0
+        """Record the variables that a cycle's nodes depend on, and settle those nodes that always or never work."""
+        cycle_mask = 0
         for node in cycle:
-            if extremes[node] != _AT_BEST:
-                self._works[node] = float(bool(extremes[node]))
+            if self._when_it_works[node] != _SOMETIMES:
+                self._works[node] = 0.0 if self._when_it_works[node] == _NEVER else 1.0
                 self._uncertain_groups[node] = ()
                 continue
-            # Drop the groups that always work, and the alternatives that never do.
-            groups = (group.alternatives for group in self._groups[node])
-            needed = (
-                tuple(filter(extremes.__getitem__, alternatives))
-                for alternatives in groups
-                if _ALWAYS not in map(extremes.get, alternatives)
-            )
-            self._uncertain_groups[node] = [Group(alternatives) for alternatives in dict.fromkeys(needed)]
-            masks = [self._variables.get(member, 0) for member in _all_alternatives(self._uncertain_groups[node])]
+            groups = self._groups_that_may_fail(node)
+            self._uncertain_groups[node] = groups
+
+            masks = [self._variable_masks.get(member, 0) for member in _all_alternatives(groups)]
             if self._share(node) is not None:
                 masks.append(1 << len(self._order))  # a new bit for the node's own variable
             for mask in masks:
-                variables |= mask
+                cycle_mask |= mask
             # The sum of bit masks equals their union only if they share no variable.
-            if len(cycle) == 1 and sum(masks) == variables and 0 not in masks:
+            if len(cycle) == 1 and sum(masks) == cycle_mask and 0 not in masks:
                 self._independent.add(node)
-        self._variables.update(dict.fromkeys(cycle, variables))
+        self._variable_masks.update(dict.fromkeys(cycle, cycle_mask))
+
+    def _groups_that_may_fail(self, node: N) -> list[Group[N]]:
+        """Return the node's distinct groups that don't always work, without the alternatives that never work."""
+        distinct: dict[tuple[N, ...], None] = {}
+        for group in self._groups[node]:
+            if _ALWAYS in map(self._when_it_works.get, group.alternatives):
+                continue
+            usable = [member for member in group.alternatives if self._when_it_works[member] != _NEVER]
+            distinct[tuple(usable)] = None
+        return [Group(alternatives) for alternatives in distinct]
 
     def _factors(self, node: N) -> Iterator[N]:
         """Yield the nodes whose probabilities are needed to compute this node's probability as a product."""
-        return _all_alternatives(
-            self._uncertain_groups[node] if node in self._independent and node not in self._works else ()
-        )
+        is_unsolved_product = node in self._independent and node not in self._works
+        return _all_alternatives(self._uncertain_groups[node] if is_unsolved_product else ())
 
     def _probability_as_product(self, node: N) -> float:
         """Return the probability that a node works, if its alternatives share no variable."""
@@ -185,32 +191,41 @@ class Chances(Generic[N]):
     def _probability_by_diagram(self, node: N) -> float:
         """Return the probability that a node works: exact by a diagram if the budget allows, else from samples."""
         effort = self._effort
-        count = self._variables[node].bit_count()
-        if (effort.left > 0 and count <= MANY) or (count <= FEW and len(self._groups) <= SMALL):
-            function = StructureFunction[N](node, self._uncertain_groups.__getitem__, self._is_variable, DIAGRAM)
-            effort.left -= len(self._groups) + count * count
-            if function.exact:
-                return function.probability([self._share(variable) or 0.0 for variable in function.variables]).low
-            effort.left -= DIAGRAM
+        variable_count = self._variable_masks[node].bit_count()
+        node_count = len(self._groups)
+        is_affordable = effort.left > 0 and variable_count <= MANY
+        is_always_cheap = variable_count <= FEW and node_count <= SMALL
+        if not is_affordable and not is_always_cheap:
+            return self._probability_by_samples(node)
+
+        function = StructureFunction[N](node, self._uncertain_groups.__getitem__, self._is_variable, budget=DIAGRAM)
+        setup_cost = node_count + variable_count * variable_count
+        effort.left -= setup_cost
+        if function.exact:
+            return function.probability([self._share(variable) or 0.0 for variable in function.variables]).low
+        effort.left -= DIAGRAM  # the abandoned diagram used up its whole budget
         return self._probability_by_samples(node)
 
     def _is_variable(self, node: N) -> bool:
         return self._share(node) is not None
 
     def _probability_by_samples(self, node: N) -> float:
-        """Return the share of sample requests for which the node works."""
+        """Return the share of sample requests for which the node works.
+
+        A set of sample requests is a bit mask, with one bit per request.
+        """
         all_requests = (1 << SAMPLES) - 1
 
         def initial_samples(member: N) -> int:
             """Return the sample requests for which the node itself works, ignoring its groups."""
-            if self._extremes[member] != _AT_BEST:
-                return all_requests if self._extremes[member] else 0
+            if self._when_it_works[member] != _SOMETIMES:
+                return 0 if self._when_it_works[member] == _NEVER else all_requests
             share = self._share(member)
             return all_requests if share is None else self._effort.requests(member, share)
 
-        for cycle in self._order[self._sampled :]:
+        for cycle in self._order[self._sampled_cycle_count :]:
             _propagate_failures(cycle, self._uncertain_groups, self._samples, initial_samples)
-        self._sampled = len(self._order)
+        self._sampled_cycle_count = len(self._order)
         # Never return 0 or 1: the node is known to work for some requests, but not for all.
         return min(max(self._samples[node].bit_count(), 0.5), SAMPLES - 0.5) / SAMPLES
 
@@ -220,22 +235,22 @@ def _all_alternatives(groups: Sequence[Group[N]]) -> Iterator[N]:
 
 
 def _propagate_failures(
-    cycle: Sequence[N], groups: dict[N, Sequence[Group[N]]], bits: dict[N, int], initial: Callable[[N], int]
+    cycle: Sequence[N], groups: dict[N, Sequence[Group[N]]], working_masks: dict[N, int], initial: Callable[[N], int]
 ) -> None:
-    """Store in `bits` the requests for which each member of a cycle works.
+    """Store in `working_masks` the requests for which each member of a cycle works.
 
     Each mask starts at `initial`, and loses requests until nothing changes.
     """
-    bits.update((node, initial(node)) for node in cycle)
+    working_masks.update((node, initial(node)) for node in cycle)
     changed = True
     while changed:
         changed = False
         for node in cycle:
-            working = bits[node]
+            working = working_masks[node]
             for group in groups[node]:
                 any_works = 0
                 for alternative in group.alternatives:
-                    any_works |= bits[alternative]
+                    any_works |= working_masks[alternative]
                 working &= any_works
-            changed = changed or (len(cycle) > 1 and working != bits[node])
-            bits[node] = working
+            changed = changed or (len(cycle) > 1 and working != working_masks[node])
+            working_masks[node] = working

@@ -76,10 +76,13 @@ class Diagram:
 
     def _conjunction(self, left: int, right: int) -> int:
         """Return the AND of two functions, by splitting on their lowest variable (Bryant's apply algorithm)."""
+        # The constants have the smallest numbers, so sorting puts a constant on the left.
         if left > right:
             left, right = right, left
-        if left <= TRUE:  # the constants are the smallest numbers
-            return right if left else FALSE
+        if left == FALSE:
+            return FALSE
+        if left == TRUE:
+            return right
         if left == right:
             return left
         # Pack both node numbers into one cache key.
@@ -106,10 +109,13 @@ class Diagram:
 
     def _disjunction(self, left: int, right: int) -> int:
         """Return the OR of two functions, by splitting on their lowest variable (Bryant's apply algorithm)."""
+        # The constants have the smallest numbers, so sorting puts a constant on the left.
         if left > right:
             left, right = right, left
-        if left <= TRUE:
-            return TRUE if left else right
+        if left == FALSE:
+            return right
+        if left == TRUE:
+            return TRUE
         if left == right:
             return left
         # Pack both node numbers into one cache key.
@@ -146,10 +152,11 @@ class Diagram:
                 stack += (low, high)
         order = sorted(used)  # what a node leads to has a smaller number
         positions = {node: position for position, node in enumerate(order)}
-        rows = [
-            (level, positions[low], positions[high]) for level, low, high in (self._nodes[node] for node in order[2:])
-        ]
-        return Compiled(rows, positions[function])
+        rows = []
+        for node in order[2:]:  # the constants FALSE and TRUE come first, and have no row
+            level, low, high = self._nodes[node]
+            rows.append((level, positions[low], positions[high]))
+        return Compiled(rows, top=positions[function])
 
 
 class Compiled:

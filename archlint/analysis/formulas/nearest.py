@@ -45,6 +45,7 @@ class NearestGoalSearch(Generic[N]):
         return goal
 
     def _representative(self, node: N) -> N:
+        """Return the first node seen of the same kind. Such nodes have the same successors, so share one search."""
         return self._first_by_kind.setdefault(self._kind(node), node)
 
     def _search(self, start: N) -> None:
@@ -55,25 +56,29 @@ class NearestGoalSearch(Generic[N]):
         def new_nodes_behind(node: N) -> list[N]:
             following = list(self._following(node))
             goal = next(filter(self._is_goal, following), None)
-            adjacent_goals[node] = None if goal is None else (1, goal)
-            passed = filter(self._passes, following) if goal is None else ()
-            successors[node] = list(dict.fromkeys(map(self._representative, passed)))
+            if goal is not None:
+                adjacent_goals[node] = (1, goal)
+                successors[node] = []  # no goal can be nearer than one step
+                return []
+            adjacent_goals[node] = None
+            passable = filter(self._passes, following)
+            successors[node] = list(dict.fromkeys(map(self._representative, passable)))
             return [successor for successor in successors[node] if successor not in self._nearest_goals]
 
         queue = deque(postorder([start], new_nodes_behind))
         self._nearest_goals.update(adjacent_goals)
+
+        # Pass distances back towards the start. In a cycle, a node may have to be revisited.
         predecessors: dict[N, list[N]] = {}
         for node in queue:
             for successor in successors[node]:
                 predecessors.setdefault(successor, []).append(node)
         while queue:
             node = queue.popleft()
-            nearest = min(
-                filter(None, map(self._nearest_goals.get, successors[node])), key=lambda way: way[0], default=None
-            )
-            if nearest is None:
+            distances_and_goals = list(filter(None, map(self._nearest_goals.get, successors[node])))
+            if not distances_and_goals:
                 continue
-            distance, goal = nearest
+            distance, goal = min(distances_and_goals, key=lambda distance_and_goal: distance_and_goal[0])
             if self._nearest_goals[node] != (distance + 1, goal):
                 self._nearest_goals[node] = (distance + 1, goal)
                 queue.extend(predecessors.get(node, ()))

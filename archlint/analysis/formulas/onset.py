@@ -18,7 +18,7 @@ WIDTH = 1e-4
 BRIEF = 0.01
 """An overload, or a pause in one, does not count if it ends before the load has grown by this share."""
 
-_INSIDE = 1e-7
+_STEP_MARGIN = 1e-7
 """The relative offset that keeps a sample off a step, where the use jumps."""
 
 
@@ -33,39 +33,47 @@ def onset(use: Use, low: float, high: float, steps: Sequence[float] = ()) -> flo
     Return 0 if the overload starts below `low`, and None if there is none up to `high`. The use may fall only at
     `steps`, the sorted multiples at which the limit rises.
     """
+    # Exactly at the limit, it only counts as overloaded if a slightly lower load is at the limit too.
     is_overloaded_today = exceeds(use(1.0), 1.0) or (is_over(use(1.0)) and is_over(use(1 - WIDTH)))
     if is_overloaded_today:
-        steps_below = [step for step in reversed(steps) if low < step < 1 - _INSIDE]
+        steps_below = [step for step in reversed(steps) if low < step < 1 - _STEP_MARGIN]
         return _start_of_current_overload(use, [1.0, *steps_below, low])
     steps_above = [step for step in steps if 1 < step < high]
     return _start_of_next_overload(use, [1.0, *steps_above, high])
 
 
 def _start_of_current_overload(use: Use, ends: Sequence[float]) -> float:
-    """Return the multiple at which today's overload starts, or 0. `ends` are the steps from 1 downwards."""
+    """Return the load multiple at which today's overload starts, or 0 if it is overloaded throughout.
+
+    `ends` descend from 1 (today's load), and split the load where capacity is added. Between two of them, the use never
+    falls as the load grows.
+    """
     for top, bottom in pairwise(ends):
-        last = top if top == 1 else top * (1 - _INSIDE)
-        first = bottom * (1 + _INSIDE)
-        if is_over(use(last)) and is_over(use(first)):
+        below_top = top if top == 1 else top * (1 - _STEP_MARGIN)
+        above_bottom = bottom * (1 + _STEP_MARGIN)
+        if is_over(use(below_top)) and is_over(use(above_bottom)):
             continue
-        start = crossing(use, first, last) if is_over(use(last)) else top
+        start = crossing(use, above_bottom, below_top) if is_over(use(below_top)) else top
         # A brief pause doesn't end the overload.
-        earlier = start * (1 - BRIEF) * (1 - WIDTH)
-        if earlier > first or not is_over(use(earlier)):
+        shortly_before = start * (1 - BRIEF) * (1 - WIDTH)
+        if shortly_before > above_bottom or not is_over(use(shortly_before)):
             return start
     return 0.0
 
 
 def _start_of_next_overload(use: Use, ends: Sequence[float]) -> float | None:
-    """Return the multiple at which the next lasting overload starts, or None. `ends` are the steps from 1 up."""
+    """Return the load multiple at which the next lasting overload starts, or None.
+
+    `ends` ascend from 1, and split the load where capacity is added. Between two of them, the use never falls.
+    """
     for bottom, top in pairwise(ends):
-        first = bottom * (1 + _INSIDE)
-        last = top * (1 - _INSIDE)
-        if first < last and is_over(use(last)):
-            start = bottom if is_over(use(first)) else crossing(use, first, last)
+        above_bottom = bottom * (1 + _STEP_MARGIN)
+        below_top = top * (1 - _STEP_MARGIN)
+        if above_bottom < below_top and is_over(use(below_top)):
+            start = bottom if is_over(use(above_bottom)) else crossing(use, above_bottom, below_top)
             # Ignore an overload that the next step ends almost at once.
-            later = start * (1 + BRIEF) * (1 + WIDTH)
-            if later < last or is_over(use(later)):
+            shortly_after = start * (1 + BRIEF) * (1 + WIDTH)
+            if shortly_after < below_top or is_over(use(shortly_after)):
                 return start
     return None
 
@@ -77,14 +85,16 @@ def crossing(use: Use, low: float, high: float) -> float:
     piece in one step. If two steps do not halve the range, the next step bisects.
     """
     points = [(multiple, use(multiple)) for multiple in (low, high)]
-    ranges = [math.inf, math.inf]
+    earlier_widths = [math.inf, math.inf]
     while (width := math.log(high / low)) > WIDTH:
         guess = _secant(points)
-        if not low < guess <= high or width > ranges[-2] / 2:
+        is_converging_slowly = width > earlier_widths[-2] / 2
+        if is_converging_slowly or not low < guess <= high:
             guess = math.sqrt(low * high)
-        ranges.append(width)
+        earlier_widths.append(width)
         value = use(guess)
-        if abs(value - 1) <= TOLERANCE:  # the answer, unless a rate limit holds the use at 1
+        if abs(value - 1) <= TOLERANCE:
+            # A rate limit can hold the use at 1 over a whole range, so check that this is where it starts.
             just_below = guess * (1 - WIDTH)
             value = use(just_below)
             if not is_over(value):

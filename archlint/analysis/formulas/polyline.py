@@ -70,6 +70,7 @@ class Polyline:
         xs, _, slopes = self._pieces
         before = {x: change for x, change in self.bends.items() if x < end}
         last_slope = slopes[bisect_left(xs, end) - 1]
+        # A bend is a change of slope, so this last one makes the line flat from `end` on.
         return Polyline(self.start, self.slope, {**before, end: -last_slope})
 
     @cached_property

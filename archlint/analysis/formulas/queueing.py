@@ -115,6 +115,7 @@ class MMc:
             return 0.0
         if share == 0 or not self.stable:
             return math.inf
+        # Solve P(wait > t) = wait_probability x exp(-t (servers - offered_load) / service_time) for t.
         excess = math.log(self.wait_probability / share)
         return excess * self.service_time / (self.servers - self.offered_load)
 

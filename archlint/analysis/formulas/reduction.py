@@ -30,6 +30,7 @@ class Reduced(Generic[N]):
 def reduce_choices(entry: N, groups_of: Callable[[N], Sequence[Group[N]]]) -> Reduced[N]:
     """Split the structure below the entry into the required nodes and independent blocks of choices."""
     groups = _groups_by_node(entry, groups_of)
+    # Without any alternatives, every node is required.
     if all(len(group.alternatives) == 1 for node_groups in groups.values() for group in node_groups):
         return Reduced(nodes=tuple(groups), required=tuple(groups), blocks=(), members={}, groups={})
     required = _required_nodes(entry, groups)
@@ -81,20 +82,25 @@ def _without_required(group: Group[N], required: dict[N, None]) -> Iterator[Grou
 def _merge_private_dependencies(
     groups: dict[N, list[Group[N]]], members: dict[N, list[N]], choices: list[Group[N]]
 ) -> None:
-    """Merge into each node the nodes that it always needs and that nothing else uses."""
+    """Merge into each node the nodes that it always needs and that nothing else uses.
+
+    `groups` and `members` change in place: a merged node becomes a member of its user, which inherits its groups.
+    """
     uses: dict[N, int] = {}
     for group in (*choices, *(group for node_groups in groups.values() for group in node_groups)):
         for node in group.alternatives:
             uses[node] = uses.get(node, 0) + 1
     for node in list(groups):
         if node not in groups:
-            continue
+            continue  # already merged into another node
         pending = groups[node]
         remaining = list[Group[N]]()
         while pending:
             group = pending.pop()
             dependency = group.alternatives[0]
-            if group.spare or len(group.alternatives) > 1 or uses[dependency] > 1:
+            is_choice = group.spare or len(group.alternatives) > 1
+            is_shared = uses[dependency] > 1
+            if is_choice or is_shared:
                 remaining.append(group)
             elif dependency != node:  # a node that needs itself needs nothing
                 members[node].extend(members.pop(dependency))

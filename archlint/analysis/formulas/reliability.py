@@ -41,12 +41,15 @@ def _binomial_tail(first: int, end: int, copies: int, availability: float) -> fl
     failed = 1.0 - availability
     if copies <= EXACT_BINOMIALS:
         return math.fsum(math.comb(copies, k) * availability**k * failed ** (copies - k) for k in range(first, end))
+    is_lower_tail = first == 0
     if copies > MOST_COPIES:
         # Normal approximation, with a continuity correction.
+        mean = copies * availability
         spread = math.sqrt(2.0 * copies * availability * failed)
-        beyond = (end - 0.5 - copies * availability) if first == 0 else (copies * availability - first + 0.5)
-        return math.erfc(-beyond / spread) / 2.0 if spread > 0 else float(beyond > 0)
-    return _sum_terms_away_from_mean(end - 1 if first == 0 else first, copies, availability, down=first == 0)
+        past_mean = end - 0.5 - mean if is_lower_tail else mean - first + 0.5
+        return math.erfc(-past_mean / spread) / 2.0 if spread > 0 else float(past_mean > 0)
+    nearest_to_mean = end - 1 if is_lower_tail else first
+    return _sum_terms_away_from_mean(nearest_to_mean, copies, availability, down=is_lower_tail)
 
 
 def _sum_terms_away_from_mean(start: int, copies: int, availability: float, *, down: bool) -> float:
@@ -56,8 +59,13 @@ def _sum_terms_away_from_mean(start: int, copies: int, availability: float, *, d
     term = _binomial_term(k, copies, availability)
     while term > total * NEGLIGIBLE:
         total += term
-        term *= k / (copies - k + 1) / odds if down else (copies - k) / (k + 1) * odds
-        k += -1 if down else 1
+        # Each term follows from its neighbour, which avoids huge binomial coefficients.
+        if down:
+            term *= k / (copies - k + 1) / odds
+            k -= 1
+        else:
+            term *= (copies - k) / (k + 1) * odds
+            k += 1
     return total
 
 
@@ -111,14 +119,14 @@ class Placement:
     A component that needs no copy always works.
     """
 
-    __slots__ = ("_alone", "cells", "copies", "domains", "needed")
+    __slots__ = ("_domains_by_copies", "cells", "copies", "domains", "needed")
 
     def __init__(self, needed: int, cells: tuple[tuple[frozenset[object], int], ...]) -> None:
         self.needed = needed
         self.cells = cells
         self.copies = sum(count for _, count in cells)
         self.domains: frozenset[object] = frozenset().union(*(domains for domains, _ in cells))
-        self._alone = _domains_by_copy_count(cells)
+        self._domains_by_copies = _domains_by_copy_count(cells)
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Placement) and (self.needed, self.cells) == (other.needed, other.cells)
@@ -128,11 +136,12 @@ class Placement:
 
     def left_after(self, lost: Set[object]) -> int:
         """Return the number of copies that are in none of the lost domains."""
-        if self._alone is None:
+        if self._domains_by_copies is None:
+            # Some copies are in several domains, so subtracting per domain would count them twice.
             return sum(count for domains, count in self.cells if domains.isdisjoint(lost))
-        # This runs for each state of the domains. An intersection of sets computes no hash again.
+        # Fast path: no copy is in two domains, so each lost domain takes its own copies.
         left = self.copies
-        for count, domains in self._alone:
+        for count, domains in self._domains_by_copies:
             left -= count * len(domains.intersection(lost))
         return left
 

@@ -88,14 +88,14 @@ class Requirements(Generic[N]):
         """
         seeds = sorted((node for node in set(lost) if node in self), key=self._position_by_node.__getitem__)
         failed: dict[N, N | None] = dict.fromkeys(seeds)
-        spare: dict[tuple[N, int], int] = {}
+        spares_left: dict[tuple[N, int], int] = {}
         queue = deque(failed)
         while queue:
             node = queue.popleft()
-            for user in self._groups_using.get(node, ()):
-                owner, position = user
-                spare[user] = spare.get(user, self._groups[owner][position].spare) - 1
-                if spare[user] < 0 and owner not in failed:
+            for group_id in self._groups_using.get(node, ()):
+                owner, position = group_id
+                spares_left[group_id] = spares_left.get(group_id, self._groups[owner][position].spare) - 1
+                if spares_left[group_id] < 0 and owner not in failed:
                     failed[owner] = node
                     queue.append(owner)
         return failed
@@ -118,12 +118,12 @@ class Requirements(Generic[N]):
             return distinct
         used = self._closure(entry)
         undecided = [node for node in undecided if node in used]
+        # A node behind a choice is still critical if too many alternatives depend on it, so simulate its loss.
         if undecided:
             components = self._dependencies_first(entry)
             for start in range(0, len(undecided), CHUNK):
-                critical.update(
-                    dict.fromkeys(self._losses_that_stop(entry, undecided[start : start + CHUNK], components))
-                )
+                fatal = self._losses_that_stop(entry, undecided[start : start + CHUNK], components)
+                critical.update(dict.fromkeys(fatal))
         return [node for node in distinct if node in critical]
 
     def critical_pairs(self, entry: N, candidates: Iterable[N]) -> list[tuple[N, N]]:
@@ -138,7 +138,7 @@ class Requirements(Generic[N]):
         return [
             (first, second)
             for position, first in enumerate(used_candidates)
-            for second in self._losses_that_stop(entry, used_candidates[position + 1 :], components, first)
+            for second in self._losses_that_stop(entry, used_candidates[position + 1 :], components, also_lost=first)
         ]
 
     def _closure(self, entry: N, *, needed: bool = False) -> dict[N, None]:
@@ -183,8 +183,11 @@ class Requirements(Generic[N]):
         if also_lost is not None:
             masks[also_lost] = (1 << len(lost)) - 1
         for component in components:
-            while sum([self._update_mask(node, masks) for node in component]) and len(component) > 1:
-                pass  # a cycle: sweep again until nothing changes
+            is_cycle = len(component) > 1
+            needs_sweep = True
+            while needs_sweep:
+                changed = [self._update_mask(node, masks) for node in component]
+                needs_sweep = is_cycle and any(changed)
         return [node for position, node in enumerate(lost) if masks[entry] >> position & 1]
 
     def _update_mask(self, node: N, masks: dict[N, int]) -> bool:

@@ -110,7 +110,11 @@ class Usl:
         """
         if wanted <= 1:
             return 1
-        if wanted > MOST or wanted * (1 - 1e-9) > self.capacity(self.most(MOST)):
+        enough = wanted * (1 - 1e-9)  # allow for rounding error
+        if wanted > MOST:
+            return None
+        peak_capacity = self.capacity(self.most(MOST))
+        if enough > peak_capacity:
             return None
         a = self.beta * wanted
         c = wanted * (1 - self.alpha)
@@ -122,7 +126,7 @@ class Usl:
         if needed > MOST:
             return None
         nearest = (max(1, math.floor(needed)), max(1, math.ceil(needed)))
-        return next((count for count in nearest if self.capacity(count) >= wanted * (1 - 1e-9)), None)
+        return next((count for count in nearest if self.capacity(count) >= enough), None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,18 +155,26 @@ def fit(points: Iterable[Point]) -> Fit | None:
     if len({n for n, _ in measured}) < FEWEST_SIZES or not top_rate:
         return None
     scaled = [(n, x / top_rate) for n, x in measured]
-    starts = [(0.0, 0.0), *_linear_estimate(scaled)]
-    free_choices: tuple[tuple[bool, bool], ...] = ((False, False), (True, False), (False, True), (True, True))
-    candidates = [_gauss_newton(scaled, start, free) for start in starts for free in free_choices]
-    candidates.extend(_gauss_newton(scaled, (1.0, beta), (True, False)) for _, beta in starts)
-    alpha, beta = min(candidates, key=lambda pair: _squared_error(scaled, *pair))
+    alpha, beta = _best_coefficients(scaled)
     rate = _best_rate(scaled, alpha, beta)
     mean = math.fsum(x for _, x in scaled) / len(scaled)
     error = math.sqrt(_squared_error(scaled, alpha, beta) / len(scaled)) / mean
     return Fit(Usl(alpha, beta), rate * top_rate, max(n for n, _ in scaled), error)
 
 
+def _best_coefficients(points: Sequence[Point]) -> tuple[float, float]:
+    """Return the alpha and beta with the smallest squared error, from several Gauss-Newton searches."""
+    starts = [(0.0, 0.0), *_linear_estimate(points)]
+    # The best fit may lie at the end of a coefficient's range, so also search with each one held fixed.
+    free_choices = [(alpha_free, beta_free) for beta_free in (False, True) for alpha_free in (False, True)]
+    candidates = [_gauss_newton(points, start, free) for start in starts for free in free_choices]
+    # Then vary only alpha, from its upper end.
+    candidates.extend(_gauss_newton(points, start=(1.0, beta), free=(True, False)) for _, beta in starts)
+    return min(candidates, key=lambda coefficients: _squared_error(points, *coefficients))
+
+
 def _relative_capacity(n: float, alpha: float, beta: float) -> float:
+    """Return the capacity of n instances relative to one, by the universal scalability law."""
     return n / (1 + alpha * (n - 1) + beta * n * (n - 1))
 
 
@@ -204,23 +216,33 @@ def _gauss_newton(points: Sequence[Point], start: tuple[float, float], free: tup
     error = _squared_error(points, alpha, beta)
     for _ in range(_STEPS):
         step = _gauss_newton_step(points, alpha, beta, free)
-        # Halve the step until it lowers the error.
-        scale, better = 1.0, None
-        while step is not None and scale > 1e-10:
-            trial = min(1.0, max(0.0, alpha + scale * step[0])), max(0.0, beta + scale * step[1])
-            trial_error = _squared_error(points, *trial)
-            if trial_error < error:
-                better = trial, trial_error
-                break
-            scale /= 2
+        if step is None:
+            break
+        better = _halve_until_better(points, alpha, beta, step, error)
         if better is None:
             break
         previous_error = error
-        (alpha, beta), error = better
+        alpha, beta, error = better
         gained = previous_error - error
         if gained <= _CONVERGED * error:
             break
     return alpha, beta
+
+
+def _halve_until_better(
+    points: Sequence[Point], alpha: float, beta: float, step: tuple[float, float], error: float
+) -> tuple[float, float, float] | None:
+    """Halve the step until it lowers the error. Return the new alpha, beta and error, or None if it never does."""
+    alpha_change, beta_change = step
+    scale = 1.0
+    while scale > 1e-10:
+        new_alpha = min(1.0, max(0.0, alpha + scale * alpha_change))
+        new_beta = max(0.0, beta + scale * beta_change)
+        new_error = _squared_error(points, new_alpha, new_beta)
+        if new_error < error:
+            return new_alpha, new_beta, new_error
+        scale /= 2
+    return None
 
 
 def _gauss_newton_step(
@@ -230,20 +252,20 @@ def _gauss_newton_step(
     rate = _best_rate(points, alpha, beta)
     is_alpha_free, is_beta_free = free
     rows = []
-    for n, x in points:
-        shape = _relative_capacity(n, alpha, beta)
-        slope = -rate * shape * shape
+    for n, measured_rate in points:
+        relative_capacity = _relative_capacity(n, alpha, beta)
+        slope = -rate * relative_capacity * relative_capacity
         # The derivatives by the rate, and by each free coefficient.
-        row = [shape]
+        derivatives = [relative_capacity]
         if is_alpha_free:
-            row.append(slope * ((n - 1) / n))
+            derivatives.append(slope * ((n - 1) / n))
         if is_beta_free:
-            row.append(slope * (n - 1))
-        rows.append((tuple(row), x - rate * shape))
+            derivatives.append(slope * (n - 1))
+        rows.append((tuple(derivatives), measured_rate - rate * relative_capacity))
     solved = _least_squares(rows)
     if solved is None or not any(free):
         return None
-    changes = iter(solved[1:])
+    changes = iter(solved[1:])  # the first is the change of the rate, which is refitted anyway
     alpha_change = next(changes) if is_alpha_free else 0.0
     beta_change = next(changes) if is_beta_free else 0.0
     return alpha_change, beta_change

@@ -91,14 +91,21 @@ def entries_for_hit_ratio(wanted: float, keys: float, exponent: float) -> float:
     if wanted >= 1:
         return float(math.floor(_checked_quantity(keys)))
     groups = _popularity_groups(math.floor(_checked_quantity(keys)), _checked_quantity(exponent))
-    time = _solve_rising(
-        lambda t: math.fsum(-count * p * math.expm1(-p * t) for count, p in groups), _checked_quantity(wanted)
-    )
-    return math.fsum(-count * math.expm1(-p * time) for count, p in groups)
+
+    # Che's approximation: if entries stay for t reads, a key of popularity p is cached with probability 1 - exp(-p t).
+    def hit_ratio(lifetime: float) -> float:
+        return math.fsum(-count * p * math.expm1(-p * lifetime) for count, p in groups)
+
+    needed_lifetime = _solve_rising(hit_ratio, _checked_quantity(wanted))
+    return math.fsum(-count * math.expm1(-p * needed_lifetime) for count, p in groups)
 
 
 def _characteristic_time(groups: tuple[tuple[float, float], ...], entries: float) -> float:
-    """Return the number of reads for which an unused entry stays in an LRU cache (Che's approximation)."""
+    """Return the number of reads for which an unused entry stays in an LRU cache (Che's approximation).
+
+    After t reads, a key of popularity p is cached with probability 1 - exp(-p t). The result is the t at which the
+    expected number of cached keys equals `entries`.
+    """
     return _solve_rising(lambda t: math.fsum(-count * math.expm1(-p * t) for count, p in groups), entries)
 
 
@@ -120,21 +127,27 @@ def _solve_rising(rising: Callable[[float], float], target: float) -> float:
 
 @lru_cache(maxsize=256)
 def _popularity_groups(keys: int, exponent: float) -> tuple[tuple[float, float], ...]:
-    """Return groups of ranks as (number of keys, mean popularity): single keys first, then growing groups."""
+    """Return groups of ranks as (number of keys, mean popularity): single keys first, then growing groups.
+
+    Under Zipf's law, the key of rank k has the weight k^-exponent. Its popularity is its share of all weight.
+    """
     total = harmonic(keys, exponent)
     groups = [(1.0, math.pow(k, -exponent) / total) for k in range(1, min(keys, HEAD) + 1)]
     first = HEAD
     while first < keys:
         last = min(keys, math.ceil(first * _GROWTH))
-        groups.append(
-            (float(last - first), _partial_harmonic_sum(float(first), float(last), exponent) / (last - first) / total)
-        )
+        size = last - first
+        mean_weight = _partial_harmonic_sum(float(first), float(last), exponent) / size
+        groups.append((float(size), mean_weight / total))
         first = last
     return tuple(groups)
 
 
 def _partial_harmonic_sum(first: float, last: float, s: float) -> float:
-    """Return the sum of k^-s over the ranks first + 1 to last."""
+    """Return the sum of k^-s over the ranks first + 1 to last.
+
+    This is the Euler-Maclaurin formula: the integral, corrected by the values and slopes at both ends.
+    """
     # A difference of two harmonic sums would lose digits.
     ends = (math.pow(last, -s) - math.pow(first, -s)) / 2
     slopes = s / 12 * (math.pow(first, -s - 1) - math.pow(last, -s - 1))
@@ -162,8 +175,8 @@ def fullest_share(keys: float, partitions: int) -> float:
     high = count
     while low < high:
         middle = (low + high) // 2
-        crowded = partitions * at_least_of(middle + 1, count, 1 / partitions) > 0.5
-        if crowded:
+        fullest_likely_holds_more = partitions * at_least_of(middle + 1, count, 1 / partitions) > 0.5
+        if fullest_likely_holds_more:
             low = middle + 1
         else:
             high = middle

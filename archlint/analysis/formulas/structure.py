@@ -62,18 +62,18 @@ class StructureFunction(Generic[N]):
         varies: Callable[[N], bool],
         budget: int = BUDGET,
     ) -> None:
-        nodes, numbered = _number_nodes(entry, groups)
-        reduced = reduce_choices(0, numbered)
-        variables = [number for number in reduced.nodes if varies(nodes[number])]
-        self.variables = tuple(nodes[number] for number in variables)
-        positions = {number: position for position, number in enumerate(variables)}
+        nodes, groups_by_number = _number_nodes(entry, groups)
+        reduced = reduce_choices(entry=0, groups_of=groups_by_number)
+        variable_numbers = [number for number in reduced.nodes if varies(nodes[number])]
+        self.variables = tuple(nodes[number] for number in variable_numbers)
+        positions = {number: position for position, number in enumerate(variable_numbers)}
         self.required = tuple(positions[node] for node in reduced.required if node in positions)
         """Positions of the variables without which the entry cannot work."""
         self._choices = [_Block(reduced, choices, positions) for choices in reduced.blocks]
         self._budget = budget
         self._solved_for: dict[tuple[float, ...], list[Interval]] = {}
         self.work = len(reduced.nodes) + CHOICE * sum(map(len, reduced.members.values()))
-        """About what it takes to solve the function, in nodes that are needed in any case."""
+        """The estimated cost of solving: 1 for each node, plus CHOICE for each node below a choice."""
 
     @cached_property
     def blocks(self) -> list[Exact | Bounded]:
@@ -119,34 +119,41 @@ class StructureFunction(Generic[N]):
         if not self._choices and len(self.required) == len(works):
             return products_of_others(works)
         slopes = [0.0] * len(self.variables)
-        parts = [part.low for part in self._block_probabilities(works)]
-        needed = [works[position] for position in self.required]
-        rest = math.prod(parts)
-        for position, others in zip(self.required, products_of_others(needed), strict=True):
-            slopes[position] = others * rest
-        rest = math.prod(needed)
-        for block, others in zip(self.blocks, products_of_others(parts), strict=True):
+        # The entry's probability is a product of required variables and blocks, so the product rule applies.
+        block_chances = [interval.low for interval in self._block_probabilities(works)]
+        required_chances = [works[position] for position in self.required]
+
+        all_blocks_work = math.prod(block_chances)
+        for position, other_required_work in zip(self.required, products_of_others(required_chances), strict=True):
+            slopes[position] = other_required_work * all_blocks_work
+
+        all_required_work = math.prod(required_chances)
+        for block, other_blocks_work in zip(self.blocks, products_of_others(block_chances), strict=True):
             if isinstance(block, Exact):
                 for position, slope in block.derivatives(works):
-                    slopes[position] += slope * others * rest
+                    slopes[position] += slope * other_blocks_work * all_required_work
         return slopes
 
     def overlaps(self, idle: Mapping[int, float], absent: Set[int] = frozenset()) -> dict[int, Interval]:
-        """Return the variables whose loss stops more or fewer requests if the `idle` variables are correlated.
+        """Return how far the share of requests that a loss stops may be off, if `idle` variables are correlated.
 
-        `idle` has, by position, the share of requests for which each such variable holds. `absent` variables never
-        hold. Each interval is in multiples of the share that is stopped with independence. Only exact blocks count.
+        Variables are given by position. Each `idle` variable holds for the given share of requests, and `absent` ones
+        never hold. An interval of 0.5 to 2 means that losing the variable stops between half and twice as many requests
+        as with independent `idle` variables. Only exact blocks count, and unaffected variables are left out.
         """
         works = [idle.get(position, float(position not in absent)) for position in range(len(self.variables))]
         factors: dict[int, Interval] = {}
         for block, solved in zip(self._choices, self.blocks, strict=True):
-            if not isinstance(solved, Exact) or sum(member in idle for level in solved.levels for member in level) < 2:
+            if not isinstance(solved, Exact):
                 continue
-            bounds = block.stopped(idle, absent)
-            for position, share in solved.derivatives(works):
-                least, most = bounds.get(position, (share, share))
-                if share > 0 and most - least > ROUNDING:
-                    factors[position] = Interval(min(1.0, least / share), max(1.0, most / share))
+            idle_count = sum(member in idle for level in solved.levels for member in level)
+            if idle_count < 2:
+                continue  # a correlation takes two variables
+            stopped_bounds = block.stopped(idle, absent)
+            for position, if_independent in solved.derivatives(works):
+                least, most = stopped_bounds.get(position, (if_independent, if_independent))
+                if if_independent > 0 and most - least > ROUNDING:
+                    factors[position] = Interval(min(1.0, least / if_independent), max(1.0, most / if_independent))
         return factors
 
 
@@ -200,6 +207,7 @@ def any_stopped(each: Sequence[_Stopped[N]], share: float) -> _Stopped[N]:
         for loss, (least, most) in combined.items():
             if loss in alternative:
                 other_least, other_most = alternative[loss]
+                # Fréchet bounds: the two sets of failing requests overlap as little, or as much, as they can.
                 stopping_both[loss] = max(0.0, least + other_least - 1.0), min(most, other_most)
         combined = stopping_both
     return combined if share == 1 else {key: (least * share, most * share) for key, (least, most) in combined.items()}
@@ -218,43 +226,51 @@ class _Block(Generic[N]):
         whole, used = self._try_diagram(self._choices, int(budget * WHOLE))
         if whole is not None:
             return whole, used
+        # One diagram would be too large, so solve each choice on an equal share of the remaining budget.
         groups = list[Exact | Alternatives]()
-        supports = list[int]()
+        variable_masks = list[int]()
         for number, choice in enumerate(self._choices):
-            share = (budget - used) // (len(self._choices) - number)
-            exact, group_used = self._try_diagram([choice], share)
+            choice_budget = (budget - used) // (len(self._choices) - number)
+            exact, group_used = self._try_diagram([choice], choice_budget)
             used += group_used
             groups.append(exact if exact is not None else self._bounding_alternatives(choice))
-            supports.append(self._support(choice))
-        return Bounded(groups, supports, *self._levels_and_critical_pairs(budget)), used
+            variable_masks.append(self._support(choice))
+        levels, critical_pairs = self._levels_and_critical_pairs(budget)
+        return Bounded(groups, variable_masks, levels, critical_pairs), used
 
     def stopped(self, idle: Mapping[int, float], absent: Set[int]) -> _Stopped[int]:
-        """Return for each variable the bounds of the share of requests that its loss stops in this block.
+        """Return for each variable the lowest and highest share of requests that its loss stops in this block.
 
-        An edge that closes a cycle adds nothing.
+        Variables are given by position. Each `idle` variable holds for the given share of requests, which then need no
+        other alternative of its group. `absent` variables never hold. An edge that closes a cycle adds nothing.
         """
-        by_node: dict[N, _Stopped[int]] = {}
+        stopped_by_node: dict[N, _Stopped[int]] = {}
 
         def group_shares(group: Group[N]) -> _Stopped[int]:
-            share, others = 1.0, []
+            share_needing_group = 1.0
+            stopped_by_alternative = []
             for node in group.alternatives:
-                position = self._positions.get(node, -1)
+                position = self._positions.get(node, -1)  # -1 if the node isn't a variable
                 if position in idle:
-                    share *= 1.0 - idle[position]
+                    share_needing_group *= 1.0 - idle[position]
                 elif position not in absent:
-                    others.append(by_node.get(node, {}))
-            return any_stopped(others, share)
+                    stopped_by_alternative.append(stopped_by_node.get(node, {}))
+            return any_stopped(stopped_by_alternative, share_needing_group)
 
         for node in reversed(self._nodes_below(self._choices)):
             own_losses = dict.fromkeys(self._variable_positions(node), (1.0, 1.0))
-            by_node[node] = all_stopped((*map(group_shares, self._reduced.groups[node]), own_losses))
+            stopped_by_node[node] = all_stopped((*map(group_shares, self._reduced.groups[node]), own_losses))
         return all_stopped(map(group_shares, self._choices))
 
     def _levels_and_critical_pairs(self, budget: int) -> tuple[list[tuple[int, ...]], list[tuple[int, int]] | None]:
-        """Return the levels, and the pairs of levels whose loss stops the block (None if there are too many)."""
+        """Return the levels, and the pairs of levels whose loss stops the block (None if there are too many).
+
+        A level is the variables of one node, which only matter together. A pair has two indexes into the levels.
+        """
         below = self._nodes_below(self._choices)
         nodes = [node for node in below if self._variable_positions(node)]
         levels = [self._variable_positions(node) for node in nodes]
+        # Testing all pairs takes quadratic time.
         if len(nodes) > min(LEVELS, math.isqrt(budget)):
             return levels, None
         entry = self._reduced.nodes[0]
@@ -269,31 +285,31 @@ class _Block(Generic[N]):
         from archlint.analysis.formulas.ordering import arranged
 
         nodes = self._nodes_below(choices)
-        count = sum(1 for node in nodes if self._variable_positions(node))
-        if count > min(LEVELS, budget // NODES_OF_ONE):
+        variable_count = sum(1 for node in nodes if self._variable_positions(node))
+        max_variables = min(LEVELS, budget // NODES_OF_ONE)
+        if variable_count > max_variables:
             return None, 0
         graph = self._dependency_graph(nodes)
         # Try the discovery order on a small budget before searching for a better variable order.
-        exact, used = self._try_diagram_in_order(choices, graph, nodes, count * NODES_AS_FOUND)
+        exact, used = self._try_diagram_in_order(choices, graph, nodes, budget=variable_count * NODES_AS_FOUND)
         if exact is not None:
             return exact, used
-        return self._try_diagram_in_order(
-            choices, graph, arranged(graph, self._sets_to_keep_close(choices, nodes)), budget
-        )
+        better_order = arranged(graph, self._sets_to_keep_close(choices, nodes))
+        return self._try_diagram_in_order(choices, graph, better_order, budget)
 
     def _try_diagram_in_order(
         self, choices: Sequence[Group[N]], graph: Graph[N], nodes: list[N], budget: int
     ) -> tuple[Exact | None, int]:
         """Return the diagram with variables in the order of `nodes`, or None if over budget, and the nodes used."""
         ordered = [node for node in nodes if self._variable_positions(node)]
-        levels = [self._variable_positions(node) for node in ordered]
-        level = {node: number for number, node in enumerate(ordered)}
+        variables_by_level = [self._variable_positions(node) for node in ordered]
+        level_by_node = {node: number for number, node in enumerate(ordered)}
         diagram = Diagram(budget)
         try:
-            top = _groups_function(diagram, choices, self._node_functions(diagram, graph, level))
+            root = _groups_function(diagram, choices, self._node_functions(diagram, graph, level_by_node))
         except OverBudget:
             return None, budget
-        return Exact(diagram.compiled(top), levels), len(diagram)
+        return Exact(diagram.compiled(root), variables_by_level), len(diagram)
 
     def _dependency_graph(self, nodes: list[N]) -> Graph[N]:
         graph = Graph(nodes)
@@ -345,12 +361,14 @@ class _Block(Generic[N]):
 
     def _bounding_alternatives(self, choice: Group[N]) -> Alternatives:
         """Return the necessary and the sufficient variables of each alternative, which bound the choice."""
-        least = [self._needed_variables([node], sufficient=False) for node in choice.alternatives]
+        necessary = [self._needed_variables([node], sufficient=False) for node in choice.alternatives]
         if choice.needed > 1:
-            return Alternatives(
-                least, [self._needed_variables(list(choice.alternatives[: choice.needed]), sufficient=True)]
-            )
-        return Alternatives(least, [self._needed_variables([node], sufficient=True) for node in choice.alternatives])
+            # No alternative is enough alone, so take one combination that is.
+            first_quorum = list(choice.alternatives[: choice.needed])
+            sufficient = [self._needed_variables(first_quorum, sufficient=True)]
+        else:
+            sufficient = [self._needed_variables([node], sufficient=True) for node in choice.alternatives]
+        return Alternatives(least=necessary, enough=sufficient)
 
     def _needed_variables(self, starts: list[N], *, sufficient: bool) -> tuple[int, ...]:
         """Return the variables that the starts always need or, with `sufficient`, a set that makes them work.
@@ -361,8 +379,9 @@ class _Block(Generic[N]):
         queue = list(starts)
         while queue:
             for group in self._reduced.groups[queue.pop()]:
-                chosen = group.alternatives[: group.needed] if sufficient or not group.spare else ()
-                new_nodes = [node for node in chosen if node not in reached]
+                if not sufficient and group.spare:
+                    continue  # with a spare, no single alternative is always needed
+                new_nodes = [node for node in group.alternatives[: group.needed] if node not in reached]
                 reached.update(dict.fromkeys(new_nodes))
                 queue.extend(new_nodes)
         return tuple(position for node in reached for position in self._variable_positions(node))

@@ -99,10 +99,15 @@ class Quantiles:
 
         An answer is late only if both requests are. They count as independent.
         """
-        known = self.points if self.slowest is None else self.slowest
-        fastest = tuple((p if value <= after else 1 - (1 - p) ** 2, value) for p, value in self.points)
-        slowest = (*known, *((1 - (1 - p) ** 2, after + value) for p, value in known))
-        return Quantiles(fastest, self.longest, self.mean, slowest)
+        # One request exceeds its p-quantile with probability 1 - p, so both do with (1 - p)^2.
+        lower_bounds = []
+        for p, seconds in self.points:
+            is_done_before_hedge = seconds <= after
+            lower_bounds.append((p if is_done_before_hedge else 1 - (1 - p) ** 2, seconds))
+
+        upper_by_first = self.points if self.slowest is None else self.slowest
+        upper_by_both = [(1 - (1 - p) ** 2, after + seconds) for p, seconds in upper_by_first]
+        return Quantiles(tuple(lower_bounds), self.longest, self.mean, slowest=(*upper_by_first, *upper_by_both))
 
     def no_longer_than(self, limit: float) -> Quantiles:
         """Return this latency with a timeout of `limit` seconds."""
@@ -139,10 +144,10 @@ class LatencyTerm:
         return -(-self.count // (self.parallel or 1))  # ceiling division
 
     def least(self, q: float) -> float:
-        """Return a lower bound of the q-quantile of the time that all requests spend on this part.
+        """Return a lower bound on the q-quantile of the time that requests spend on these `count` calls.
 
-        Leaves count as independent, as Dean and Barroso assume; one leaf needs no such assumption. Of leaves in
-        sequence the slow ones add: there are as many as the q-quantile of their binomial distribution.
+        It is the larger of two bounds: the slowest single call, and the sum of the slow rounds if calls run in
+        sequence. Calls count as independent, as Dean and Barroso assume.
         """
         q_of_callers = share_quantile(q, self.share)
         if q_of_callers <= 0:
@@ -151,12 +156,13 @@ class LatencyTerm:
         full_rounds = self.count // max(1, min(self.parallel, self.count))
         if full_rounds < 2:
             return slowest
-        width = max(1, self.parallel)
-        added = [
-            min(value, self.latency.longest) * _slow_rounds(full_rounds, slow_share(1 - p, width), q_of_callers)
-            for p, value in self.latency.points
-        ]
-        return max(slowest, *added) if added else slowest
+        calls_per_round = max(1, self.parallel)
+        bounds = [slowest]
+        for quantile, seconds in self.latency.points:
+            chance_of_slow_round = slow_share(1 - quantile, calls_per_round)
+            slow_rounds = _slow_rounds(full_rounds, chance_of_slow_round, q_of_callers)
+            bounds.append(min(seconds, self.latency.longest) * slow_rounds)
+        return max(bounds)
 
     def stated_most(self, tail: float) -> float:
         """Return the time that at most the share `tail` of requests exceeds, or infinity without a declared quantile.
@@ -241,11 +247,13 @@ CUT = 0.001
 
 
 def slowest_healthy(latency: Quantiles) -> float:
-    """Return the seconds within which all but CUT of the answers come.
+    """Return the seconds within which 99.9% (1 - CUT) of the responses arrive.
 
     The tail beyond the declared values is assumed to be exponential.
     """
     if not latency.points:
         return latency.mean * -math.log(CUT)
-    q, seconds = latency.points[-1]
-    return max(latency.mean, seconds * max(1.0, math.log(CUT) / math.log(1 - q) - 1e-9))
+    highest_quantile, seconds = latency.points[-1]
+    # In an exponential tail, the time is proportional to the logarithm of the share that takes longer.
+    extrapolation = max(1.0, math.log(CUT) / math.log(1 - highest_quantile) - 1e-9)
+    return max(latency.mean, seconds * extrapolation)

@@ -26,7 +26,7 @@ _UNITS = {
 }
 _LONG_UNITS = {"s": (("d", 86_400.0), ("h", 3_600.0), ("m", 60.0))}
 """People write 30m, not 1800s."""
-_LEAST_ROUNDED = 14
+_MIN_COUNT_TO_ROUND = 14
 """From this many of a long unit on, rounding to a whole number is off by less than 8%."""
 _ROUND_DURATIONS = (
     *(step * scale / 1000 for scale in (1, 10, 100, 1000) for step in (1, 1.5, 2, 2.5, 3, 4, 5, 6, 8)),
@@ -99,22 +99,36 @@ def round_durations(longest: float, down_to: float) -> Iterator[float]:
 
 @lru_cache(maxsize=1024)  # a system has few different timeouts and rates
 def _round_to_threshold(value: float, unit: str, towards: Callable[[float], int]) -> Threshold:
-    """Round to three digits, or to a whole number if that has more. Counts and long units are always whole."""
+    """Round up or down to a readable quantity, such as `30m`, `1.25GB` or `12`.
+
+    A duration becomes whole days, hours or minutes if that is exact or nearly so. A count (unit "") becomes a whole
+    number. Other values keep three significant digits, or all digits before the decimal point.
+    """
     for name, factor in _LONG_UNITS.get(unit, ()):
         if value < factor / 2:  # far from even one of this unit
             continue
         whole = _round_to_threshold(value / factor, "", towards)
         is_exact = math.isclose(whole.value * factor, value)
-        if whole.value >= (1 if is_exact else _LEAST_ROUNDED):
+        if whole.value >= (1 if is_exact else _MIN_COUNT_TO_ROUND):
             return Threshold(whole.value * factor, whole.text + name)
-    name, factor = next(((n, f) for n, f in reversed(_UNITS[unit]) if value >= f), _UNITS[unit][0])
+
+    name, factor = _UNITS[unit][0]
+    for larger_name, larger_factor in _UNITS[unit]:
+        if value >= larger_factor:
+            name = larger_name
+            factor = larger_factor
     number = value / factor
-    places = max(0, DIGITS - 1 - math.floor(math.log10(number))) if unit and number > 0 else 0
+
+    places = 0
+    if unit and number > 0:
+        digits_before_point = math.floor(math.log10(number)) + 1
+        places = max(0, DIGITS - digits_before_point)
     scaled = number * 10**places
     # Keep floating-point noise from rounding an exact value to the next step.
     nudge = min(0.5, TOLERANCE * max(1.0, scaled))  # more would change a large whole number
     steps = towards(scaled - nudge if towards is math.ceil else scaled + nudge)
     rounded = steps / 10**places
+
     text = f"{rounded:.{places}f}"
     if "." in text:
         text = text.rstrip("0").rstrip(".")

@@ -27,7 +27,7 @@ DAMPING = 18.4
 DIGITS = 6
 """The digits of a probability from the series. Further digits are rounding error."""
 
-_EULER = [math.comb(11, place) / 2**11 for place in range(12)]
+_EULER_WEIGHTS = [math.comb(11, place) / 2**11 for place in range(12)]
 """Weights of the last partial sums."""
 
 MANY = 500.0
@@ -70,42 +70,45 @@ def _chance_with_one_kind(count: float, room: float) -> float:
     `room` is the budget in mean failure times. The result is the sum over n of the Poisson probability of n, times the
     probability that n exponential times of mean 1 fit into `room`.
     """
-    failures = math.exp(-count)
-    total = failures
-    # That n times fit: 1 - e^-room x the sum of room^k / k! below n.
+    chance_of_n = math.exp(-count)
+    total = chance_of_n
+    # The probability that n failures fit is 1 - e^-room x the sum of room^k / k! below n.
     term = math.exp(-room)
-    fits = 1.0
+    chance_that_n_fit = 1.0
     n = 0
     # Terms more than 12 standard deviations above the mean are negligible.
     while n < count + 12 * math.sqrt(count) + 60:
         n += 1
-        failures *= count / n
-        fits = max(0.0, fits - term)
+        chance_of_n *= count / n
+        chance_that_n_fit = max(0.0, chance_that_n_fit - term)
         term *= room / n
-        total += failures * fits
+        total += chance_of_n * chance_that_n_fit
     return min(1.0, total)
 
 
 @lru_cache(maxsize=256)  # flows with the same dependencies repeat the same arguments
 def _chance_with_many_kinds(kinds: tuple[Failing, ...], window: float, budget: float) -> float:
-    """Return the probability that failures of several kinds fit into the budget, by Laplace inversion."""
-    # Times are fractions of the budget here.
+    """Return the probability that failures of several kinds fit into the budget, by Laplace inversion.
+
+    This is Abate and Whitt's EULER method: sum an alternating series of the transform's values, and average the last
+    partial sums until that estimate stops changing.
+    """
+    # For each kind: how many failures are expected, and how many average ones the budget affords.
     scaled_kinds = [(window * kind.rate, budget / kind.cost) for kind in kinds]
 
     def term(number: int) -> float:
         """Return the term with this number of the alternating series."""
         point = complex(DAMPING / 2, number * math.pi)
-        transform = (
-            cmath.exp(DAMPING / 2 - point * sum([count / (point + room) for count, room in scaled_kinds])) / point
-        )
+        sum_over_kinds = sum([expected / (point + affordable) for expected, affordable in scaled_kinds])
+        transform = cmath.exp(DAMPING / 2 - point * sum_over_kinds) / point
         return -transform.real if number % 2 else transform.real
 
-    sums = [term(0) / 2]
+    partial_sums = [term(0) / 2]
     estimate = -1.0
     previous = math.inf
-    while len(sums) < STEPS and abs(estimate - previous) > 10 ** -(DIGITS + 1):
-        for _ in _EULER:
-            sums.append(sums[-1] + term(len(sums)))
+    while len(partial_sums) < STEPS and abs(estimate - previous) > 10 ** -(DIGITS + 1):
+        for _ in _EULER_WEIGHTS:
+            partial_sums.append(partial_sums[-1] + term(len(partial_sums)))
         previous = estimate
-        estimate = math.fsum(map(mul, _EULER, sums[-len(_EULER) :]))
+        estimate = math.fsum(map(mul, _EULER_WEIGHTS, partial_sums[-len(_EULER_WEIGHTS) :]))
     return min(1.0, max(0.0, round(estimate, DIGITS)))

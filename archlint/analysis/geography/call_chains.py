@@ -25,12 +25,13 @@ class CallChains:
     """
 
     def __init__(self, geography: Geography) -> None:
+        """Compute the cross-region time of each service in each region, callees before their callers."""
         self._geography = geography
         services = (service for system in geography.systems.values() for service in system.services.values())
         order = postorder(
             sorted(services, key=lambda service: (service.system.name, service.name)), _services_called_per_request
         )
-        self._rank: dict[Component, int] = {service: rank for rank, service in enumerate(order)}
+        self._callees_first_rank: dict[Component, int] = {service: rank for rank, service in enumerate(order)}
         self._certain_trips: dict[tuple[Component, str], list[Trip]] = {}
         self._seconds: dict[tuple[Component, str], float] = {}
         for service in order:
@@ -54,14 +55,19 @@ class CallChains:
     def _least_times(self) -> dict[object, float]:
         """Return the minimum cross-region seconds, by the system, path and quantile of each latency SLO."""
         times: dict[object, float] = {}
-        for service in self._rank:
+        for service in self._callees_first_rank:
             if not self._geography.spans_regions(service.system):
                 continue
             assert isinstance(service, Service)
             direct_trips, _ = trips_of(service, self._geography)
-            for trips in filter(None, (direct_trips, *self.trips_of(service))):
+            chained_trips_by_region = self.trips_of(service)
+            for trips in (direct_trips, *chained_trips_by_region):
+                if not trips:
+                    continue
                 for request in requests_of(service, trips, self._geography):
-                    key = request.by.system, request.by.path, request.name
+                    slo_owner = request.by
+                    key = slo_owner.system, slo_owner.path, request.name
+                    # Each time is a lower bound, so the highest is the most informative.
                     times[key] = max(request.seconds, times.get(key, 0.0))
         return times
 
@@ -70,10 +76,11 @@ class CallChains:
         last: Trip | None = trip
         while last is not None:
             yield last
-            _, _, target, region = min(self._answering_places(last.call, last.origin), key=lambda end: end[0])
-            next_trips = (
-                self._certain_trips.get((target, region), ()) if self._closes_no_cycle(last.call, target) else ()
-            )
+            fastest_place = min(self._answering_places(last.call, last.origin), key=lambda place: place[0])
+            _total_time, _rtt, target, region = fastest_place
+            if not self._closes_no_cycle(last.call, target):
+                return
+            next_trips = self._certain_trips.get((target, region), ())
             last = max(next_trips, key=lambda next_trip: next_trip.time, default=None)
 
     def _trips(self, calls: Iterable[Call], origin: str) -> list[Trip]:
@@ -92,7 +99,10 @@ class CallChains:
         return trips
 
     def _answering_places(self, call: Call, origin: str) -> Iterator[tuple[float, float, Component, str]]:
-        """Yield each place that can answer the call: total time, round trip, target and region."""
+        """Yield each place that can answer the call: total time, round trip, target and region.
+
+        The total includes the target's own cross-region calls. A target in no known region counts as local.
+        """
         for target in call.targets:
             for region in sorted(self._geography.answering(call, target)) or (origin,):
                 rtt = self._geography.rtt(origin, region) or 0.0
@@ -100,8 +110,8 @@ class CallChains:
                 yield rtt + time_behind, rtt, target, region
 
     def _closes_no_cycle(self, call: Call, target: Component) -> bool:
-        """Return whether the target is a service that comes below the caller, so that its trips count."""
-        return self._rank.get(target, math.inf) < self._rank[call.caller]
+        """Return whether the target is a service that is ranked before its caller. A call back into a cycle isn't."""
+        return self._callees_first_rank.get(target, math.inf) < self._callees_first_rank[call.caller]
 
 
 def _services_called_per_request(service: Service) -> Iterator[Service]:

@@ -125,8 +125,8 @@ class Geography:
     def _regions_below(self) -> Closures[Component]:
         """Return a search that gives the regions of some components and all their dependencies, as bits."""
         return Closures(
-            lambda component: [(1.0, target) for edge in component.outgoing for target in edge.targets],
-            lambda component: self._region_bits.of(*self._regions_known_to(component)),
+            edges=lambda component: [(1.0, target) for edge in component.outgoing for target in edge.targets],
+            marks=lambda component: self._region_bits.of(*self._regions_known_to(component)),
         )
 
     def _regions_known_to(self, component: Component) -> list[str]:
@@ -141,9 +141,11 @@ class Geography:
 
     def prices_zones_of(self, system: System) -> bool:
         """Return whether a link inside a region that the system involves has a price."""
-        return self.prices_zones and not self._regions_with_zone_prices.isdisjoint(
-            (None, *self._regions_around(system))
-        )
+        if not self.prices_zones:
+            return False
+        # None stands for links in no known region, which count for every system.
+        regions = (None, *self._regions_around(system))
+        return not self._regions_with_zone_prices.isdisjoint(regions)
 
     @cached_property
     def _regions_with_zone_prices(self) -> set[str | None]:
@@ -185,18 +187,25 @@ class Geography:
 
     @once
     def zones(self, component: Component) -> Shares:
-        """Return the share of the component's instances in each of its declared zones."""
-        names = stated(component.spec, "zones")
-        host = served_at(component.host) if names is None else component
-        names = stated(host.spec, "zones")
+        """Return the share of the component's instances in each of its declared zones.
+
+        Without `zones`, a topic uses its broker's and a logical store its server's. `zones` is either a count per zone,
+        or a list over which the instances spread evenly.
+        """
+        has_own_zones = stated(component.spec, "zones") is not None
+        host = component if has_own_zones else served_at(component.host)
+        declared_zones = stated(host.spec, "zones")
         members = stated(host.spec, "replication.members")
-        if names is None and isinstance(members, list):
+        if declared_zones is None and isinstance(members, list):
             return _member_shares(members, "zone")
-        if isinstance(names, dict):
-            return _counts_as_shares(names)
+        if isinstance(declared_zones, dict):
+            return _counts_as_shares(declared_zones)
         size = scale(host)
-        count = size.value.least if isinstance(size, Known) else 0
-        return _counts_as_shares(placement(host, count) if count else dict.fromkeys(_zone_list(names), 1))
+        min_instances = size.value.least if isinstance(size, Known) else 0
+        if min_instances:
+            return _counts_as_shares(placement(host, min_instances))
+        one_per_zone = dict.fromkeys(_zone_list(declared_zones), 1)
+        return _counts_as_shares(one_per_zone)
 
     @once
     def regions(self, component: Component) -> Shares:

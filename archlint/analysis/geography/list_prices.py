@@ -54,6 +54,7 @@ def _cross_zone_price_of_provider(system: System, zones: frozenset[str], knowled
 
 @once
 def _cross_zone_list_price(technology_name: str | None, knowledge: Catalogue) -> ListPrice | None:
+    """Return the technology's unconditional list price per GB between zones, doubled if both ends pay, or None."""
     technology = None if technology_name is None else knowledge.technology(technology_name)
     if technology is None:
         return None
@@ -63,5 +64,5 @@ def _cross_zone_list_price(technology_name: str | None, knowledge: Catalogue) ->
     )
     if price is None:
         return None
-    times = 2 if _BILLED_BOTH_WAYS in price.scope else 1
-    return ListPrice(price.amount * times, f"list price of {technology.name}, {price.source.year}")
+    billed_directions = 2 if _BILLED_BOTH_WAYS in price.scope else 1
+    return ListPrice(price.amount * billed_directions, f"list price of {technology.name}, {price.source.year}")

@@ -74,6 +74,7 @@ def _slowest_trip(call: Call, geography: Geography) -> Trip | Unknown | None:
         return Unknown("zones")
     worst: Trip | None = None
     for origin, share in origins.items():
+        # A region with at most 1% of the callers can't move the p99.
         rtt = 0.0 if share <= RARE else geography.nearest(origin, target_regions)
         if rtt is None:
             return _NO_LINK
@@ -128,9 +129,12 @@ def _latency_limits(service: Service, geography: Geography) -> Iterator[tuple[La
         flow_calls = graph.calls_of(service, flow, entered=True)
         yield from ((limit, flow_calls) for limit in limits_of(flow, SloScope.objective(flow)))
     strictest = geography.objectives.get(service)
-    if strictest is not None and strictest.by is not service and strictest.by not in service.entered_by:
-        limit = LatencyLimit(strictest.by, "slo.latency_p99", 0.99, strictest.seconds, 1.0)
-        yield limit, [call for call in calls if not restriction_of(call)]
+    if strictest is None:
+        return
+    is_already_yielded = strictest.by is service or strictest.by in service.entered_by
+    if not is_already_yielded:
+        calls_of_every_request = [call for call in calls if not restriction_of(call)]
+        yield LatencyLimit(strictest.by, "slo.latency_p99", 0.99, strictest.seconds, 1.0), calls_of_every_request
 
 
 def total_time(trips: Iterable[Trip]) -> float:

@@ -224,15 +224,19 @@ class Transfers:
         if crossings:
             label = _replication_label(store)
             sizes = {"payload": call.spec.payload}
-            ends = _billed_for_replication(store) if scope == "zone" else ()
-            yield from self._priced_transfers(call, "payload", label, crossings, self.mean_of_call(call), sizes, ends)
+            # These components supply a list price, which only exists for traffic between zones.
+            billed_components = _billed_for_replication(store) if scope == "zone" else ()
+            yield from self._priced_transfers(
+                call, "payload", label, crossings, self.mean_of_call(call), sizes, billed_components
+            )
 
     def _crossings_to_copies(self, store: Datastore, scope: Scope) -> list[Crossing]:
         """Return a crossing from the store's leader to each other region or zone that has a copy."""
         places = self._shares_in_scope(store, scope)
         primary = stated(store.spec, "primary")
         leader = self.geography.region(primary) if scope == "region" else primary
-        leader = leader if leader in places else next(iter(places), None)
+        if leader not in places:
+            leader = next(iter(places), None)  # without a known primary, assume that the first place leads
         if leader is None:
             return []
         is_replicated = store.spec.replication is not None and stated(store.spec, "replication.mode") != "none"
@@ -266,6 +270,7 @@ class Transfers:
         copies = min(len(zones), topic.spec.replication_factor or replication_factor(topic.broker) or 1)
         if scope != "zone" or copies < 2 or not _billed_for_replication(topic.broker):
             return
+        # The leader has one copy, and sends the rest evenly to the other zones.
         share_per_zone = (copies - 1) / (len(zones) - 1)
         pairs = ((origin, end) for origin in zones for end in zones if origin != end)
         crossings = [
@@ -284,25 +289,30 @@ class Transfers:
 
         Each group reads every message once. In a broadcast, each instance does.
         """
-        if consume.topic is None or (scope == "zone" and self._stays_in_zone(consume.owner, consume.topic.broker)):
+        topic = consume.topic
+        if topic is None:
             return
-        crossings = list(self._crossings(self._places(consume.topic), self._places(consume.owner), scope, pulled=True))
+        if scope == "zone" and self._stays_in_zone(consume.owner, topic.broker):
+            return
+        crossings = list(self._crossings(self._places(topic), self._places(consume.owner), scope, pulled=True))
+        if not crossings:
+            return
         if consume.spec.broadcast:
             crossings = [(origin, end, share * copies_read(consume)) for origin, end, share in crossings]
-        if crossings:
-            label = f"{consume.topic.label} -> {consume.owner.label}"
-            ends = (consume.topic, consume.owner)
-            topic_rate = stated(consume.topic.spec, "load.mean")
-            if topic_rate is not None and (size := consume.topic.spec.message_size) is not None:
-                yield from self._priced_transfers(
-                    consume, "from", label, crossings, Known(topic_rate), {"message_size": size}, ends
-                )
-                return
-            for publish in consume.topic.publishers:
-                mean = self.mean_of_publish(publish)
-                yield from self._priced_transfers(
-                    consume, "from", label, crossings, mean, {"publishes.size": _message_size(publish)}, ends
-                )
+
+        label = f"{topic.label} -> {consume.owner.label}"
+        ends = (topic, consume.owner)
+        # A rate and size on the topic cover all its messages. Otherwise each publisher's count separately.
+        topic_rate = stated(topic.spec, "load.mean")
+        sizes: dict[str, float | None]
+        if topic_rate is not None and topic.spec.message_size is not None:
+            sizes = {"message_size": topic.spec.message_size}
+            yield from self._priced_transfers(consume, "from", label, crossings, Known(topic_rate), sizes, ends)
+            return
+        for publish in topic.publishers:
+            mean = self.mean_of_publish(publish)
+            sizes = {"publishes.size": _message_size(publish)}
+            yield from self._priced_transfers(consume, "from", label, crossings, mean, sizes, ends)
 
     def _priced_transfers(
         self,
@@ -314,7 +324,11 @@ class Transfers:
         sizes: Mapping[str, float | None],
         ends: Sequence[Component],
     ) -> Iterator[Transfer | Unknown]:
-        """Yield a priced transfer for each crossing, and Unknown for a missing size, rate or price."""
+        """Yield a priced transfer for each crossing, and Unknown for a missing size, rate or price.
+
+        `mean` is the transfers per second, and `sizes` has the bytes of one by field. Between zones without a declared
+        price, the list price of the components in `ends` applies.
+        """
         missing = [name for name, size in sizes.items() if size is None]
         if missing:
             yield Unknown(*missing)
@@ -325,9 +339,10 @@ class Transfers:
         for origin, end, share in crossings:
             price = self.geography.price(origin, end)
             source = ""
-            list_price = self._list_price(ends) if price is None and self._is_in_scope(origin, end, "zone") else None
-            if list_price is not None:
-                price, source = list_price
+            if price is None and self._is_in_scope(origin, end, "zone"):
+                list_price = self._list_price(ends)
+                if list_price is not None:
+                    price, source = list_price
             if price is None:
                 yield Unknown("topology.links")
             else:
@@ -337,8 +352,12 @@ class Transfers:
         """Return the first list price for cross-zone traffic that one of the ends has, or None."""
         if any(does(end, "spreads-over-zones") and between_zones(end, self.knowledge) is None for end in ends):
             return None  # a regional service, such as S3, has no zone that a request could cross to
-        prices = (look_up(end, self.knowledge) for look_up in (between_zones, of_provider) for end in ends)
-        return next(filter(None, prices), None)
+        # A managed technology's own price takes precedence over its provider's price for plain machines.
+        for look_up_price in (between_zones, of_provider):
+            for end in ends:
+                if price := look_up_price(end, self.knowledge):
+                    return price
+        return None
 
     def _places(self, component: Component) -> Shares:
         """Return the share of the component's instances by zone, or by region if it has no zones."""
@@ -346,14 +365,15 @@ class Transfers:
 
     def _call_crossings(self, call: Call, target: Component, scope: Scope) -> Iterator[Crossing]:
         """Yield (origin, destination, share of calls) for the call's traffic between zones or between regions."""
-        home = self.geography.home(call, target)
-        if scope == "zone" and (
-            isinstance(target, External) or (home is None and self._stays_in_zone(call.caller, target))
-        ):
-            return
-        yield from self._crossings(
-            self._places(call.caller), {home: 1.0} if home is not None else self._places(target), scope
-        )
+        primary_zone = self.geography.home(call, target)  # None unless only the primary can serve the call
+        if scope == "zone":
+            if isinstance(target, External):
+                return
+            if primary_zone is None and self._stays_in_zone(call.caller, target):
+                return
+        origins = self._places(call.caller)
+        destinations = self._places(target) if primary_zone is None else {primary_zone: 1.0}
+        yield from self._crossings(origins, destinations, scope)
 
     def _stays_in_zone(self, caller: Component, target: Component) -> bool:
         """Return whether the caller or the target routes by zone, and the target is in every zone of the caller."""
@@ -393,7 +413,11 @@ class Transfers:
         return same_region if scope == "zone" else not same_region
 
     def mean_of_call(self, call: Call) -> Known[float] | Unknown:
-        """Return the mean calls per second over 30 days."""
+        """Return the mean calls per second over 30 days.
+
+        The rate comes from the call's timer, else from the flows that it is restricted to, else from its caller's load.
+        A call for one operation falls back to the last of these if its flows declare no mean.
+        """
         periodic = periodic_rate(call)
         if periodic is not None:
             return periodic
@@ -403,21 +427,29 @@ class Transfers:
                 return flow_rate
             if not call.operation:
                 return Unknown("flows.*.mean")
-        factor = self._traffic.factor(call)
-        return Unknown("share") if factor is None else _scaled_rate(self.mean_of(call.caller), factor)
+        calls_per_request = self._traffic.factor(call)
+        if calls_per_request is None:
+            return Unknown("share")
+        return _scaled_rate(self.mean_of(call.caller), calls_per_request)
 
     def mean_of(self, caller: Component) -> Known[float] | Unknown:
         """Return the component's mean requests per second over 30 days."""
         return self.load.mean_of(caller)
 
     def mean_of_publish(self, publish: Publish) -> Known[float] | Unknown:
-        """Return the mean messages per second over 30 days."""
+        """Return the mean messages per second over 30 days.
+
+        The rate is the declared `mean`, else that of the timer or flows behind the publish, else it follows from the
+        publisher's load.
+        """
         if publish.spec.mean is not None:
             return Known(float(publish.spec.mean))
         if publish.spec.rate is None and (flow_rate := self._mean_traffic.constant_rate(publish)) is not None:
             return flow_rate if isinstance(flow_rate, Known) else Unknown("publishes.mean")
-        factor = self._traffic.factor(publish)
-        return Unknown("publishes.mean") if factor is None else _scaled_rate(self.mean_of(publish.owner), factor)
+        messages_per_request = self._traffic.factor(publish)
+        if messages_per_request is None:
+            return Unknown("publishes.mean")
+        return _scaled_rate(self.mean_of(publish.owner), messages_per_request)
 
 
 def _scaled_rate(mean: Known[float] | Unknown, factor: float) -> Known[float] | Unknown:

@@ -25,12 +25,13 @@ class TypicalGeography(Geography):
     def __init__(self, declared: Geography, placed: Mapping[Component, Sequence[str]]) -> None:
         super().__init__(declared.systems)
         self._declared = declared
-        self._placed = placed
+        self._inferred_regions = placed
 
     @cached_property
     def _region_by_place(self) -> dict[str, str]:
+        """Return the region of each zone or region: as declared, or else inferred from its name."""
         regions = dict(self._declared._region_by_place)
-        for component, names in self._placed.items():
+        for component, names in self._inferred_regions.items():
             for place in (*names, *self.zones(component)):
                 if region_of(place) in names:
                     regions.setdefault(place, region_of(place))
@@ -38,15 +39,17 @@ class TypicalGeography(Geography):
 
     @cached_property
     def adds_places(self) -> bool:
-        """Return whether it knows where something runs, and the declared topology doesn't say."""
-        return any(names and not self._declared.regions(component) for component, names in self._placed.items())
+        """Return whether a region was inferred for any component that the declared topology doesn't place."""
+        return any(
+            names and not self._declared.regions(component) for component, names in self._inferred_regions.items()
+        )
 
     def regions(self, component: Component) -> Shares:
-        names = self._placed.get(component, ())
+        names = self._inferred_regions.get(component, ())
         return super().regions(component) or {name: 1 / len(names) for name in names}
 
     def _regions_known_to(self, component: Component) -> list[str]:
-        return [*super()._regions_known_to(component), *self._placed.get(component, ())]
+        return [*super()._regions_known_to(component), *self._inferred_regions.get(component, ())]
 
     def rtt(self, one: str, other: str) -> float | None:
         declared = super().rtt(one, other)

@@ -43,10 +43,14 @@ class Curve:
         return cls(Polyline.sum((curve.line, factor) for curve, factor in counted), known_above)
 
     def capped(self, most: float) -> Curve:
-        """Return the load that passes a limit of `most`. It is known once the known terms alone fill the limit."""
+        """Return the load that gets through a limit of `most`.
+
+        Once the known part of a load fills the limit, its unknown part no longer matters.
+        """
         if most == math.inf:
             return self
-        return Curve(self.line.capped(most), min(self.known_above, self.line.passes(most)))
+        reaches_limit_at = self.line.passes(most)
+        return Curve(self.line.capped(most), known_above=min(self.known_above, reaches_limit_at))
 
     def at(self, multiple: float) -> RunningSum:
         """Return the load at this multiple, and whether that load is complete."""
@@ -95,7 +99,8 @@ class Curves:
         total, reads, writes = (
             Curve.through([(multiple, getattr(amount, name)) for multiple, amount in samples]) for name in PARTS
         )
-        return cls(total, reads, writes, samples[-1][1].sources)
+        _, last_amount = samples[-1]
+        return cls(total, reads, writes, last_amount.sources)
 
     def part(self, name: str) -> Curve:
         """Return the curve for "total", "reads" or "writes", or UNKNOWN if no source of load is known."""

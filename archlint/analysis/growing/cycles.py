@@ -42,7 +42,9 @@ def sampled(solve: Callable[[float], Sample], bends: Iterable[float], top: float
     while pending:
         left = samples[-1]
         right = pending[-1]
-        if right.multiple < left.multiple * (1 + 2 * WIDTH) or left.state == right.state:
+        is_too_narrow_to_split = right.multiple < left.multiple * (1 + 2 * WIDTH)
+        # In equal states the same limits are exceeded, so no bend lies between the samples.
+        if is_too_narrow_to_split or left.state == right.state:
             samples.append(pending.pop())
         else:
             pending += reversed(_samples_between(solve, left, right))
@@ -53,14 +55,24 @@ def _samples_between(solve: Callable[[float], Sample], left: Sample, right: Samp
     """Return new samples between two: around the next limit that the slope predicts, or else in the middle."""
     low = left.multiple
     high = right.multiple
-    if all((before > 0) == (after > 0) for before, after in zip(left.excess, right.excess, strict=True)):
+    crosses_a_limit = any((before > 0) != (after > 0) for before, after in zip(left.excess, right.excess, strict=True))
+    if not crosses_a_limit:
         return [solve(math.sqrt(low * high))]
-    # Measure the slope next to the left sample, and extrapolate to where the first limit is reached.
-    near = solve(low + max((high - low) / 1000, low * WIDTH))
-    pairs = zip(left.excess, near.excess, strict=True)
-    distances = (before / (before - after) for before, after in pairs if before < after <= 0)
-    bend = low + (near.multiple - low) * min(distances, default=math.inf)
-    sides = [bend * (1 - WIDTH / 2), bend * (1 + WIDTH / 2)]
-    if not near.multiple < sides[0] < sides[1] < high:
-        sides = [math.sqrt(near.multiple * high)]
-    return [near, *map(solve, sides)] if near.state == left.state else [near]
+
+    probe = solve(low + max((high - low) / 1000, low * WIDTH))  # close to `left`, to measure the slope there
+    if probe.state != left.state:
+        return [probe]  # the bend is already before the probe
+    bend = _extrapolate_to_first_limit(left, probe)
+    before_bend = bend * (1 - WIDTH / 2)
+    after_bend = bend * (1 + WIDTH / 2)
+    if probe.multiple < before_bend < after_bend < high:
+        return [probe, solve(before_bend), solve(after_bend)]
+    return [probe, solve(math.sqrt(probe.multiple * high))]
+
+
+def _extrapolate_to_first_limit(first: Sample, second: Sample) -> float:
+    """Return the multiple at which a load first reaches its limit, if all keep their slope; infinity if none does."""
+    # An excess is load minus limit, so it rises towards 0. A step is the distance between the two samples.
+    excesses = zip(first.excess, second.excess, strict=True)
+    steps_to_limit = [before / (before - after) for before, after in excesses if before < after <= 0]
+    return first.multiple + (second.multiple - first.multiple) * min(steps_to_limit, default=math.inf)

@@ -19,7 +19,11 @@ Driver = Callable[[Analyses], float]
 
 
 def drivers_of(element: Element) -> Iterator[Driver]:
-    """Yield functions that each measure a load which may drive the element's use, the most probable first."""
+    """Yield functions that each measure a load which may drive the element's use, the most probable first.
+
+    These are a system's cost or a call's rate, then the component's utilisation, writes and reads, and last its
+    handled, arriving and mean requests. An unknown value counts as 0.
+    """
     component = element.component
     if isinstance(element, System):
         yield lambda analyses: analyses.costs.of(element).least
@@ -39,7 +43,10 @@ def drivers_of(element: Element) -> Iterator[Driver]:
 
 
 def replica_steps(component: Component | None, growing: GrowingAnalyses) -> list[float]:
-    """Return the multiples at which autoscaling starts another replica, or at which their number becomes known."""
+    """Return the load multiples at which autoscaling adds a replica, up to the highest multiple analysed.
+
+    The multiple above which the request rate is fully known is a step too, because the replica count then is.
+    """
     if component is None:
         return []
     size = scale(component)

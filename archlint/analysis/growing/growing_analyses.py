@@ -30,7 +30,7 @@ class GrowingAnalyses:
         self.today = today
         self._multiplier = dial
         self.top = top
-        self._steady = {name: getattr(today, name) for name in STEADY}
+        self._load_independent_analyses = {name: getattr(today, name) for name in STEADY}
         # Several checks ask for the same multiple.
         self._demanded_load_at = lru_cache(maxsize=32)(self._solve_demanded_load)
 
@@ -51,19 +51,26 @@ class GrowingAnalyses:
 
     @contextmanager
     def demanded_at(self, multiple: float) -> Iterator[Analyses | None]:
-        """Give the analyses at this multiple without the protections that fall short there; None if all hold."""
+        """Give the analyses at this multiple, ignoring rate limits and declared loads that understate the demand.
+
+        Give None if there are none to ignore.
+        """
         with self._multiplier.at(multiple):
             demanded = self._demanded_load_at(multiple)
             yield None if demanded is None else self._under(demanded)
 
     def _under(self, load: Load) -> Analyses:
+        """Return the analyses for another load, reusing today's cached ones that don't depend on load."""
         analyses = _GrownAnalyses(self.today, load)
-        vars(analyses).update(self._steady)
+        vars(analyses).update(self._load_independent_analyses)
         return analyses
 
     @cached_property
     def behind_hidden(self) -> set[Component]:
-        """Return the partitioned components whose load a protection hides, today or at the highest multiple."""
+        """Return the partitioned components behind a rate limit or declared `load` that understates the demand.
+
+        Both today's load and the highest multiple are checked.
+        """
         components: set[Component] = set()
         for multiple in (1.0, self.top):
             with self._multiplier.at(multiple):
@@ -78,6 +85,7 @@ class GrowingAnalyses:
 
     @cached_property
     def _protections(self) -> LoadProtections:
+        """Return the analysis that finds rate limits and declared loads below the real demand."""
         # The defaults of publishes and forwards are the same at each multiple.
         systems = self.today.systems
         return LoadProtections(assumed_load(Load(systems)), CoincidingPeaks(systems))
@@ -131,6 +139,7 @@ class _GrownLoad(Load):
 
     @cached_property
     def _solved(self) -> Solution:
+        """Return each component's peak load at this multiple."""
         return _solution_at(self._growing.at_peak, handled, self._multiple)
 
     @cached_property
@@ -143,6 +152,7 @@ class _KnownGrownLoad(_GrownLoad, LowerBoundLoad):
 
     @cached_property
     def _solved(self) -> Solution:
+        """Return each component's peak load at this multiple, treating a partly known load as complete."""
         return as_whole_solution(_solution_at(self._growing.at_peak, handled, self._multiple))
 
 

@@ -30,13 +30,14 @@ class LoadCurves:
     """The load `arriving` at each component, up to the multiple `top`. The systems must follow the multiplier."""
 
     def __init__(self, traffic: TrafficMap, handled: Handled, cut: Cut, dial: LoadMultiplier, top: float) -> None:
-        self._rule = handled
+        self._handled_load = handled
         self._multiplier = dial
         self._top = top
+        # Declared rates are linear in the load multiple, so reading them at 1x and 2x defines them.
         with dial.at(1.0):
             self._traffic = traffic.collect()
         with dial.at(2.0):
-            self._doubled = traffic.collect()
+            self._traffic_at_double_load = traffic.collect()
         self.arriving: dict[Component, Curves] = {}
         self._handled: dict[Component, Curves] = {}
         for members, is_cycle in sources_first(self._traffic, cut):
@@ -56,22 +57,27 @@ class LoadCurves:
 
     def _compute_handled(self, component: Component, arriving: Curves) -> Curves:
         """Return the load that the component handles, from its declared load and the load that arrives."""
-        # With no arriving load, the rule only has a source if the component declares its own load.
-        if not self._rule(component, NOTHING).sources:
+        declares_load = bool(self._handled_load(component, NOTHING).sources)
+        if not declares_load:
             return replace(arriving, total=arriving.total.capped(admitted(component)))
         # A declared load grows linearly, so two samples define it.
         stated_load = Curves.through([(multiple, self._stated_load_at(component, multiple)) for multiple in (1.0, 2.0)])
-        if stated_load.total.known_above < math.inf:
+        declares_total = stated_load.total.known_above < math.inf
+        if declares_total:
             return stated_load
-        reads, writes = (
-            stated_load.part(name) if stated_load.part(name).known_above < math.inf else arriving.part(name)
-            for name in ("reads", "writes")
-        )
-        return Curves(Curve.sum([(reads, 1.0), (writes, 1.0)]), reads, writes, 1)
+
+        def declared_or_arriving(part: str) -> Curve:
+            is_declared = stated_load.part(part).known_above < math.inf
+            return stated_load.part(part) if is_declared else arriving.part(part)
+
+        reads = declared_or_arriving("reads")
+        writes = declared_or_arriving("writes")
+        return Curves(Curve.sum([(reads, 1.0), (writes, 1.0)]), reads, writes, sources=1)
 
     def _stated_load_at(self, component: Component, multiple: float) -> Amount:
+        """Return the load that the component declares at this multiple: what it handles if nothing arrives."""
         with self._multiplier.at(multiple):
-            return self._rule(component, NOTHING)
+            return self._handled_load(component, NOTHING)
 
     def _solve_component(self, component: Component) -> None:
         """Store the load that arrives at a component outside any cycle."""
@@ -80,16 +86,19 @@ class LoadCurves:
 
     def _direct_terms(self, component: Component) -> Iterator[Term]:
         """Yield the component's loads that depend on no other component, as lines through the multiples 1 and 2."""
-        pairs = zip(self._traffic[component].constant, self._doubled[component].constant, strict=True)
-        for (once, access), (twice, _) in pairs:
-            unknown = once is None or twice is None
-            yield Term(UNKNOWN if unknown else Curve(Polyline.through([(1, once or 0), (2, twice or 0)])), access)
+        pairs = zip(self._traffic[component].constant, self._traffic_at_double_load[component].constant, strict=True)
+        for (rate_at_1x, access), (rate_at_2x, _) in pairs:
+            if rate_at_1x is None or rate_at_2x is None:
+                yield Term(UNKNOWN, access)
+            else:
+                yield Term(Curve(Polyline.through([(1, rate_at_1x or 0), (2, rate_at_2x or 0)])), access)
 
     def _inflow_term(self, inflow: Inflow) -> Term:
         """Return the load that the inflow brings from its source."""
         if inflow.factor is None:
             return Term(UNKNOWN, inflow.access)
-        return Term(self.handled(inflow.source).part(inflow.part).capped(inflow.most), inflow.access, inflow.factor)
+        source_load = self.handled(inflow.source).part(inflow.part)
+        return Term(source_load.capped(inflow.most), inflow.access, inflow.factor)
 
     def _solve_cycle(self, members: Sequence[Component]) -> None:
         """Store the load that arrives at each member of a cycle, from samples at many multiples."""
@@ -97,34 +106,35 @@ class LoadCurves:
         entering = (
             inflow for member in members for inflow in self._traffic[member].inflows if inflow.source not in inside
         )
-        bends = {multiple for inflow in entering for multiple in self._inflow_term(inflow).curve.line.bends}
-        constants = {member: list(self._direct_terms(member)) for member in members}
-        samples = sampled(partial(self._sample_cycle, constants), bends, self._top)
+        bends_of_entering_load = {
+            multiple for inflow in entering for multiple in self._inflow_term(inflow).curve.line.bends
+        }
+        direct_load_by_member = {member: list(self._direct_terms(member)) for member in members}
+        samples = sampled(partial(self._sample_cycle, direct_load_by_member), bends_of_entering_load, self._top)
         for member in members:
             self.arriving[member] = Curves.through([(sample.multiple, sample.arriving[member]) for sample in samples])
 
-    def _sample_cycle(self, constants: dict[Component, list[Term]], multiple: float) -> Sample:
-        """Solve the cycle's load at one multiple. The keys of `constants` are the members."""
+    def _sample_cycle(self, direct_load_by_member: dict[Component, list[Term]], multiple: float) -> Sample:
+        """Solve a cycle's load at one multiple, and record how far it is above or below each limit."""
 
         def handled(component: Component, arriving: Amount) -> Amount:
-            return self._rule(component, arriving) if component in constants else self.handled(component).at(multiple)
+            if component in direct_load_by_member:
+                return self._handled_load(component, arriving)
+            return self.handled(component).at(multiple)  # a source outside the cycle
 
         traffic = {
             member: Traffic([(_rate_at(term, multiple), term.access) for term in terms], self._traffic[member].inflows)
-            for member, terms in constants.items()
+            for member, terms in direct_load_by_member.items()
         }
         with self._multiplier.at(multiple):
             solved = solve_cycle(traffic, handled)
+        # The load bends where it reaches a member's rate limit, or the cap on an edge inside the cycle.
         loads_and_limits = [(solved.arriving[member].total.value, admitted(member)) for member in traffic]
-        internal_inflows = (
-            inflow
-            for member_traffic in traffic.values()
-            for inflow in member_traffic.inflows
-            if inflow.source in traffic
-        )
-        loads_and_limits += [
-            (solved.handled[inflow.source].part(inflow.part).value, inflow.most) for inflow in internal_inflows
-        ]
+        for member_traffic in traffic.values():
+            for inflow in member_traffic.inflows:
+                if inflow.source in traffic:
+                    sent = solved.handled[inflow.source].part(inflow.part).value
+                    loads_and_limits.append((sent, inflow.most))
         excess = tuple(load - limit for load, limit in loads_and_limits if limit < math.inf)
         return Sample(multiple, solved.arriving, excess)
 

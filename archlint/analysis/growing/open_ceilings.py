@@ -11,6 +11,7 @@ from typing import Literal
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.growing.open_writes import open_writes
+from archlint.analysis.limits.figures import Figure
 from archlint.analysis.limits.growth import WITH_LOAD
 from archlint.analysis.limits.key_ceilings import KeyCeiling, key_ceilings
 from archlint.analysis.limits.measures.units import KIB
@@ -106,8 +107,8 @@ class OpenCeilings:
         if isinstance(component, Datastore | Cache) and (writes := open_writes(component, self._measures)):
             yield OpenCeiling(
                 component,
-                writes.at,
-                writes.field,
+                at=writes.at,
+                field=writes.field,
                 missing="writes",
                 threshold=writes.most,
                 load=writes.rate,
@@ -144,8 +145,8 @@ class OpenCeilings:
         if not 0 < size <= threshold:
             yield OpenCeiling(
                 store,
-                store,
-                "partition_key.largest",
+                at=store,
+                field="partition_key.largest",
                 missing="largest",
                 threshold=threshold,
                 load=size,
@@ -156,29 +157,31 @@ class OpenCeilings:
 
     def _publish_share_ceiling(self, topic: Topic) -> Iterator[OpenCeiling]:
         """Yield the share of requests that may publish before the topic is full, if that share isn't set."""
-        rate = self._load.at_least(topic)
+        rate_with_defaults = self._load.at_least(topic)
         stated_rate = self._stated.load.at_least(topic)
-        if rate <= stated_rate:
+        if rate_with_defaults <= stated_rate:
             return
-        max_rate = min(self._message_rate_limits(topic, rate), default=math.inf)
-        publishes = self._load.assumed_for([topic])
-        if publishes and stated_rate < max_rate < math.inf:
+        max_rate = min(self._message_rate_limits(topic, rate_with_defaults), default=math.inf)
+        publishes_without_share = self._load.assumed_for([topic])
+        if publishes_without_share and stated_rate < max_rate < math.inf:
             # Scale the assumed share until the assumed messages use up the remaining capacity.
-            share = self._load.shares[publishes[0]] * (max_rate - stated_rate) / (rate - stated_rate)
+            assumed_share = self._load.shares[publishes_without_share[0]]
+            share = assumed_share * (max_rate - stated_rate) / (rate_with_defaults - stated_rate)
             is_of_consumers = max_rate in self._consumer_rates(topic)
             yield OpenCeiling(
                 topic,
-                publishes[0],
-                "share",
+                at=publishes_without_share[0],
+                field="share",
                 missing="share",
                 threshold=share,
-                load=rate,
+                load=rate_with_defaults,
                 limit=max_rate,
                 what="messages",
                 is_of_consumers=is_of_consumers,
             )
 
     def _consumer_rates(self, topic: Topic) -> list[float]:
+        """Return the messages per second that each consumer group can handle, after a zone loss if requested."""
         loss = LARGEST_ZONE if self._zone_loss else None
         groups = (usage_while_up(consume, self._load, loss) for consume in topic.consumers)
         return [group.limit for group in groups if group is not None]
@@ -196,8 +199,12 @@ class OpenCeilings:
                 continue
             for compared in (*comparison.compared, *comparison.mildest):
                 limit = compared.bound.limit
-                if limit.measure in WITH_LOAD and limit.kind != "tested" and compared.exposure:
-                    yield total_rate / compared.exposure - (total_rate - rate)
+                grows_with_load = limit.measure in WITH_LOAD
+                is_only_benchmark = limit.kind == "tested"
+                if grows_with_load and not is_only_benchmark and compared.exposure:
+                    rate_at_limit = total_rate / compared.exposure
+                    rate_of_other_topics = total_rate - rate
+                    yield rate_at_limit - rate_of_other_topics
 
     def _consumer_ceiling(self, consume: Consume, topic: Topic) -> OpenCeiling | None:
         """Return the time per message, or the rate per instance, that the consumer needs to keep up.
@@ -207,31 +214,31 @@ class OpenCeilings:
         """
         count = active_consumers(consume)
         max_parallelism = parallelism(consume)
-        active = count.value if isinstance(count, Known) else max_parallelism and max_parallelism.consumers
-        if not active or isinstance(least_rate_in_group(consume), Known):
+        active_count = count.value if isinstance(count, Known) else max_parallelism and max_parallelism.consumers
+        if not active_count or isinstance(least_rate_in_group(consume), Known):
             return None
         # Consumers that catch up after the peak do not have to handle all of it.
         rate = must_handle(consume, self._load) or self._load.at_least(topic)
         concurrency = consumer_concurrency(consume)
-        busiest = rate * busiest_share(consume, active)
+        rate_of_busiest_consumer = rate * busiest_share(consume, active_count)
         if not concurrency or may_batch(consume):
             return OpenCeiling(
                 topic,
-                consume,
-                "per_instance",
+                at=consume,
+                field="per_instance",
                 missing="rate",
-                threshold=busiest,
+                threshold=rate_of_busiest_consumer,
                 load=rate,
-                limit=active,
+                limit=active_count,
                 what="messages",
             )
-        at_once = active * concurrency
+        at_once = active_count * concurrency
         return OpenCeiling(
             topic,
-            consume,
-            "per_instance",
+            at=consume,
+            field="per_instance",
             missing="time",
-            threshold=concurrency / busiest,
+            threshold=concurrency / rate_of_busiest_consumer,
             load=rate,
             limit=at_once,
             what="messages",
@@ -253,8 +260,8 @@ class OpenCeilings:
         if limits:
             yield OpenCeiling(
                 topic,
-                topic,
-                "message_size",
+                at=topic,
+                field="message_size",
                 missing="size",
                 threshold=min(limits) / rate,
                 load=rate,
@@ -267,42 +274,48 @@ class OpenCeilings:
         comparison = self._measures.compare(store)
         if comparison is None:
             return
-        ceilings = []
-        # Items of an unset size were counted as one unit each.
+        ceilings: list[OpenCeiling] = []
         for compared in comparison.compared:
-            if compared.bound.limit.measure not in _UNIT_MEASURES:
-                continue
-            access, field, bytes_per_unit = _UNIT_MEASURES[compared.bound.limit.measure]
-            calls = [call for call in calls_to(store) if call.access == access]
-            is_size_missing = f"services.*.calls.{field}" in compared.measured.missing
-            sizes = [stated(call.spec, field) for call in calls]
-            # A small request may still change a large item, and is charged for all of it.
-            is_item_open = all(sizes) and record_size(store) is None and access == "write"
-            if not calls or not (is_item_open or (is_size_missing and not any(sizes))):
-                continue
-            rate = self._load.access_at_least(store, f"{access}s")
-            limit = compared.bound.usable
-            # If the key declares no share, all items are assumed to be on one key.
-            assumes_one_key = "partition_key.hottest" in compared.measured.missing
-            units = rate if assumes_one_key else compared.measured.value
-            if is_item_open and not assumes_one_key:
-                units /= math.ceil(min(sizes) / bytes_per_unit)
-            if 0 < units <= limit < math.inf:
-                label = f"{access}s, all on one key" if assumes_one_key else f"{access}s"
-                at, unset_field = (store, "entry_size") if is_item_open else (calls[0], field)
-                ceilings.append(
-                    OpenCeiling(
-                        store,
-                        at,
-                        unset_field,
-                        missing="size",
-                        threshold=limit // units * bytes_per_unit,
-                        load=rate,
-                        limit=limit,
-                        what=label,
-                    )
-                )
-        yield from sorted(ceilings, key=lambda ceiling: ceiling.threshold)[:1]
+            measure = compared.bound.limit.measure
+            if measure is not None and measure in _UNIT_MEASURES:
+                ceilings += self._item_size_at_limit(store, measure, compared.measured, compared.bound.usable)
+        if ceilings:
+            yield min(ceilings, key=lambda ceiling: ceiling.threshold)
+
+    def _item_size_at_limit(self, store: Datastore, measure: str, used: Figure, limit: float) -> Iterator[OpenCeiling]:
+        """Yield the item size at which the `used` capacity units reach the limit, if that size isn't set."""
+        access, size_field, bytes_per_unit = _UNIT_MEASURES[measure]
+        calls = [call for call in calls_to(store) if call.access == access]
+        if not calls:
+            return
+        sizes = [stated(call.spec, size_field) for call in calls]
+        lacks_call_sizes = f"services.*.calls.{size_field}" in used.missing and not any(sizes)
+        # A small request may still change a large item, and is charged for all of it.
+        lacks_entry_size = all(sizes) and record_size(store) is None and access == "write"
+        if not lacks_call_sizes and not lacks_entry_size:
+            return
+
+        rate = self._load.access_at_least(store, f"{access}s")
+        assumes_one_key = "partition_key.hottest" in used.missing
+        if assumes_one_key:
+            requests = rate
+        elif lacks_entry_size:
+            units_per_request = math.ceil(min(sizes) / bytes_per_unit)
+            requests = used.value / units_per_request
+        else:
+            requests = used.value  # a request of unknown size was counted as one unit
+
+        if 0 < requests <= limit < math.inf:
+            yield OpenCeiling(
+                store,
+                at=store if lacks_entry_size else calls[0],
+                field="entry_size" if lacks_entry_size else size_field,
+                missing="size",
+                threshold=limit // requests * bytes_per_unit,
+                load=rate,
+                limit=limit,
+                what=f"{access}s, all on one key" if assumes_one_key else f"{access}s",
+            )
 
     def _service_time_ceiling(self, service: Service) -> Iterator[OpenCeiling]:
         """Yield the time per request that would fill all workers of the service, if no time or rate is known."""
@@ -315,8 +328,8 @@ class OpenCeilings:
             rate = self._load.at_least(service)
             yield OpenCeiling(
                 service,
-                service,
-                "capacity.service_time",
+                at=service,
+                field="capacity.service_time",
                 missing="time",
                 threshold=concurrency / rate,
                 load=rate,
@@ -332,8 +345,8 @@ def _ceilings_of_key(component: Component, key: str, ceilings: list[KeyCeiling])
         field = f"{key}.hottest"
         return OpenCeiling(
             component,
-            component,
-            field,
+            at=component,
+            field=field,
             missing=missing,
             threshold=threshold,
             load=ceiling.load,
@@ -344,18 +357,24 @@ def _ceilings_of_key(component: Component, key: str, ceilings: list[KeyCeiling])
         )
 
     stated_key = key_of(component, key)
-    # If an even share of the data is too much already, that is a finding and no threshold.
     even_share = 1 / stated_key.count if stated_key.count else 0.0
-    loaded = [ceiling for ceiling in ceilings if ceiling.load and (ceiling.unit != "B" or ceiling.share > even_share)]
-    idle = [ceiling for ceiling in ceilings if not ceiling.load]
-    if loaded:
-        tightest = min(loaded, key=lambda ceiling: ceiling.share)
-        if tightest.share > 0:  # otherwise even a uniform spread overloads it, which a check reports
-            share_of_writes = 1.0 if stated_key.share_of_writes is None else stated_key.share_of_writes
-            yield as_open(
-                tightest,
-                "key",
-                tightest.share * stated_key.split.value / share_of_writes if share_of_writes else math.inf,
-            )
-    elif idle:
-        yield as_open(idle[0], "key alone", idle[0].limit)
+    loaded = []
+    idle = []
+    # A ceiling's share is the part of the load that one key value needs to reach it. A size limit that even an
+    # average value reaches is left out, because a check reports it.
+    for ceiling in ceilings:
+        if not ceiling.load:
+            idle.append(ceiling)
+        elif ceiling.unit != "B" or ceiling.share > even_share:
+            loaded.append(ceiling)
+    if not loaded:
+        if idle:
+            yield as_open(idle[0], missing="key alone", threshold=idle[0].limit)
+        return
+
+    tightest = min(loaded, key=lambda ceiling: ceiling.share)
+    if tightest.share > 0:  # otherwise even a uniform spread overloads it, which a check reports
+        # A value may be hotter if it is split into parts, or if its index gets only some of the writes.
+        share_of_writes = 1.0 if stated_key.share_of_writes is None else stated_key.share_of_writes
+        max_share = tightest.share * stated_key.split.value / share_of_writes if share_of_writes else math.inf
+        yield as_open(tightest, missing="key", threshold=max_share)

@@ -56,26 +56,41 @@ def usage_curves(
         return next(matches, None) or replace(today, peak=0.0, sustained=None)
 
     healthy = usages_at(1.0, None)
-    cases: list[tuple[Usage, Scenario]] = []
-    cases += ((usage, LARGEST_ZONE) for usage in healthy if zone_loss and _is_reduced_by_zone_loss(usage, growing))
-    cases += ((usage, None) for usage in healthy if _has_steps(usage))
-    steps = replica_steps(component, growing) if cases else []
-    for today, loss in cases:
-        at = partial(usage_at, today)
-        # Use the faster formula if demand is proportional to requests at both ends of the range.
-        if today.growth and all(_is_proportional_to_requests(today, at(end, None)) for end in (LEAST, growing.top)):
-            use = _utilisation_by_requests(today, today.growth, growing, loss)
-        else:
-            use = partial(_utilisation_at, at, loss)
-        yield UsageCurve(at(1.0, loss), loss, at, use, () if today.consumes else steps)
+    usages_and_losses: list[tuple[Usage, Scenario]] = []
+    usages_and_losses += (
+        (usage, LARGEST_ZONE) for usage in healthy if zone_loss and _is_reduced_by_zone_loss(usage, growing)
+    )
+    usages_and_losses += ((usage, None) for usage in healthy if _has_steps(usage))
+    steps = replica_steps(component, growing) if usages_and_losses else []
+    for today, loss in usages_and_losses:
+        yield _usage_curve(today, loss, partial(usage_at, today), growing, steps)
+
+
+def _usage_curve(
+    today: Usage,
+    loss: Scenario,
+    usage_at: Callable[[float, Scenario], Usage],
+    growing: GrowingAnalyses,
+    steps: Sequence[float],
+) -> UsageCurve:
+    """Return one resource's curve after the loss. `steps` are the load multiples at which replicas start."""
+    healthy_at_both_ends = (usage_at(multiple, None) for multiple in (LEAST, growing.top))
+    if today.growth and all(_is_proportional_to_requests(today, usage) for usage in healthy_at_both_ends):
+        use = _utilisation_by_requests(today, today.growth, growing, loss)  # the same result, but faster
+    else:
+        use = partial(_utilisation_at, usage_at, loss)
+    return UsageCurve(today=usage_at(1.0, loss), loss=loss, at=usage_at, use=use, steps=() if today.consumes else steps)
 
 
 def _is_reduced_by_zone_loss(usage: Usage, growing: GrowingAnalyses) -> bool:
-    """Return whether, at full scale, the loss of a zone takes some of the resource's instances but not all."""
+    """Return whether, at full scale, losing a zone takes some of the resource's instances or capacity, but not all."""
     # A huge multiple takes autoscaling to its maximum.
     at_full_scale = at_multiple(usage, 1e9)
     after = after_loss(at_full_scale, growing.today.load, LARGEST_ZONE)
-    return 0 < after.serving < at_full_scale.serving or (after.limit > 0 and exceeds(at_full_scale.limit, after.limit))
+    loses_some_instances = 0 < after.serving < at_full_scale.serving
+    if loses_some_instances:
+        return True
+    return after.limit > 0 and exceeds(at_full_scale.limit, after.limit)
 
 
 def _has_steps(usage: Usage) -> bool:
@@ -84,6 +99,7 @@ def _has_steps(usage: Usage) -> bool:
 
 
 def _utilisation_at(usage_at: Callable[[float, Scenario], Usage], loss: Scenario, multiple: float) -> float:
+    """Return the utilisation at this load multiple after the loss, or 0 if the loss leaves no instance."""
     usage = usage_at(multiple, loss)
     return usage.used if usage.serving or not loss else 0.0
 
@@ -99,12 +115,13 @@ def _utilisation_by_requests(today: Usage, growth: Growth, growing: GrowingAnaly
 
     It equals `_utilisation_at` and is thirty times as fast, which matters because it is called at each step.
     """
-    line = growing.at_peak.handled(growth.service).total.line
-    busy_per_request = quotient(today.demand / growth.requests, today.each)
+    requests_by_multiple = growing.at_peak.handled(growth.service).total.line
+    instances_per_request = quotient(today.demand / growth.requests, today.each)
 
     def use(multiple: float) -> float:
-        requests = line.at(multiple)
-        count = survivors(growth.service, growth.size.at(requests, growth.rate) or growth.size.most, loss)
-        return busy_per_request * requests / count if count else 0.0
+        requests = requests_by_multiple.at(multiple)
+        replicas = growth.size.at(requests, growth.rate) or growth.size.most
+        surviving_replicas = survivors(growth.service, replicas, loss)
+        return instances_per_request * requests / surviving_replicas if surviving_replicas else 0.0
 
     return use

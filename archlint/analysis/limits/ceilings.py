@@ -36,12 +36,16 @@ def use_of(component: Component, ceiling: Any, analyses: HasLoad) -> Use | Unkno
     """Return the use of a ceiling today and at the component's largest scale.
 
     If the use grows with something that the manifest does not bound, it counts as it is today.
+
+    The ceiling declares a `use` that was measured `at` some scale, such as 500 threads at 10 instances, and a `max`.
+    The use is extrapolated from that scale to the largest one.
     """
     if ceiling.use is None:
         return Unknown("ceilings.use")
     today = float(ceiling.use)
     grows_with = (ceiling.grows_with or "").lower()
     largest = _largest_scale(component, grows_with, analyses)
+    # A ceiling that is already exceeded needs no extrapolation either.
     if largest is None or exceeds(today, float(ceiling.max)):
         return Use(today)
     if grows_with in DATA and not ceiling.at:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cached_property, lru_cache
-from itertools import chain, compress
+from itertools import chain
 from typing import TYPE_CHECKING, Protocol
 
 from archlint.analysis.formulas.thresholds import NEAR, exceeds
@@ -116,7 +116,8 @@ class Breach(NamedTuple):
     def is_enforced_rate(self) -> bool:
         """Return whether the limit is a quota or hard limit on a rate."""
         measure = self.bound.limit.bounds
-        return measure is not None and measure.dimension in _RATES and self.level != "beyond"
+        is_only_advice = self.level == "beyond"
+        return measure is not None and measure.dimension in _RATES and not is_only_advice
 
     @property
     def throttles(self) -> bool:
@@ -128,16 +129,18 @@ class Breach(NamedTuple):
         """Return this limit in the smallest larger plan that would clear the finding, or None."""
         technology = self.subject.technology
         limit = self.bound.limit
-        if self.bound.said:
+        is_set_in_manifest = bool(self.bound.said)
+        if is_set_in_manifest:
             return None
-        names = technology.plans.names
-        if limit.condition.tier in names:
-            names = names[names.index(limit.condition.tier) + 1 :]
-        needed = self.measured.value / self.aim + self.measured.reserved
+        candidate_plans = technology.plans.names
+        if limit.condition.tier in candidate_plans:
+            candidate_plans = candidate_plans[candidate_plans.index(limit.condition.tier) + 1 :]
+        target_utilisation = self.aim
+        needed = self.measured.value / target_utilisation + self.measured.reserved
         entries = technology.limits_named(limit.id)
         published = {other.condition: other for other in entries if not other.is_set_by_account}
-        for name in names:
-            larger = published.get(limit.condition._replace(tier=name))
+        for plan in candidate_plans:
+            larger = published.get(limit.condition._replace(tier=plan))
             if larger is not None and larger.amount_with(self.subject.stated_shards) >= needed:
                 return larger
         return None
@@ -149,10 +152,14 @@ class Breach(NamedTuple):
         limit = self.bound.limit
         names = technology.plans.names
         entries = technology.limits_named(limit.id)
-        if limit.condition.tier not in names or self.bound.said or not all(entry.condition.tier for entry in entries):
+        is_set_in_manifest = bool(self.bound.said)
+        if limit.condition.tier not in names or is_set_in_manifest:
             return None
-        limited = {entry.condition.tier for entry in entries}
-        return next((name for name in names[names.index(limit.condition.tier) + 1 :] if name not in limited), None)
+        limited_plans = {entry.condition.tier for entry in entries}
+        if not all(limited_plans):
+            return None  # an entry without a plan applies to all of them
+        larger_plans = names[names.index(limit.condition.tier) + 1 :]
+        return next((plan for plan in larger_plans if plan not in limited_plans), None)
 
 
 class Comparison:
@@ -255,12 +262,15 @@ class Measures:
 
         This is for a store that names no technology. All other limits apply to the server itself.
         """
-        server = server_of(table) if technology_of(table) is None and stated(table.spec, "partition_key") else None
+        if technology_of(table) is not None or not stated(table.spec, "partition_key"):
+            return False
+        server = server_of(table)
         limits = None if server is None else self._limits_of(server)
-        if limits is not None:
-            subject = self._subject_for(table, limits)
-            _compare_all(subject, [rules for rules in limits.rules_for(subject) if _limits_one_key(rules)], comparison)
-        return limits is not None
+        if limits is None:
+            return False
+        subject = self._subject_for(table, limits)
+        _compare_all(subject, [rules for rules in limits.rules_for(subject) if _limits_one_key(rules)], comparison)
+        return True
 
     def of(self, component: Component, measure: str) -> list[Figure | Unknown]:
         """Return the values of one measure of a component, or empty if the measure does not apply to it."""
@@ -280,6 +290,7 @@ class Measures:
         mode isn't set and each has a limit, the mildest counts.
         """
         for subject, limits in self._subjects(component):
+            # Only the limits are wanted, so a dummy value carries the owners.
             placeholder = Figure(0.0, component, None, "", owners=owners)
             rules = next((rules for rules in limits.rules_for(subject) if rules.measure == measure), None)
             if rules is None:
@@ -291,7 +302,8 @@ class Measures:
             for group in rules.undecided:
                 alternatives = [bound(subject, placeholder, rule.limit, certain=False) for rule in group.rules]
                 known_bounds = [alternative for alternative in alternatives if not isinstance(alternative, Unknown)]
-                if group.one_binds and len(known_bounds) == len(alternatives):
+                one_always_applies = group.one_binds
+                if one_always_applies and len(known_bounds) == len(alternatives):
                     yield min(known_bounds, key=lambda alternative: alternative.exposure(1.0))
 
     def limits_of_parts(self, component: Component) -> tuple[Limit, ...]:
@@ -386,16 +398,18 @@ class Measures:
         technology = self._technology_of(platform or component)
         if running_as is None or technology is None:
             return None
+        # Settings and the tier may be on the component, on its broker, or on a platform of the same technology.
         owners = [component, component.host]
         owners += [host for host in platforms_of(component) if self._technology_of(host) is technology]
         set_keys = {key for owner in owners for key in self._settings.of(owner, technology)}
         # Some limits only apply once their configuration key is set.
-        keys = []
+        enabling_keys = []
         if set_keys:
             conditional = [limit for limit in technology.limits if limit.if_set]
-            keys = [limit.key for limit in conditional if not set_keys.isdisjoint((limit.key, *limit.also))]
-        tier = next(filter(None, (known_tier_in(owner, technology) for owner in dict.fromkeys(owners))), None)
-        return _limits_in_setup(self.inputs.knowledge, running_as, tier, frozenset(filter(None, keys)))
+            enabling_keys = [limit.key for limit in conditional if not set_keys.isdisjoint((limit.key, *limit.also))]
+        declared_tiers = (known_tier_in(owner, technology) for owner in dict.fromkeys(owners))
+        tier = next(filter(None, declared_tiers), None)
+        return _limits_in_setup(self.inputs.knowledge, running_as, tier, frozenset(filter(None, enabling_keys)))
 
 
 @lru_cache(maxsize=256)  # reruns at another load and trials on copies of a system ask for the same limits
@@ -431,16 +445,17 @@ def _compare_all(subject: Subject, all_rules: Iterable[Rules], comparison: Compa
         for measured in rules.function(subject):
             comparison.levels |= rules.levels
             if isinstance(measured, Unknown):
-                for rule in (*rules.decided, *chain.from_iterable(group.rules for group in rules.undecided)):
+                undecided_rules = chain.from_iterable(group.rules for group in rules.undecided)
+                for rule in (*rules.decided, *undecided_rules):
                     comparison.needs(rule, measured.fields)
-                comparison.missing_of_growing.update(measured.fields if rules.measure in GROWING else ())
+                if rules.measure in GROWING:
+                    comparison.missing_of_growing.update(measured.fields)
             else:
                 _compare(subject, measured, rules, comparison)
         # A proven breach replaces the breaches of the same measure that rest on an assumption.
-        if any(map(_is_proven, comparison.breaches[first_new:])):
-            comparison.breaches[first_new:] = [
-                breach for breach in comparison.breaches[first_new:] if not breach.measured.assumes
-            ]
+        new_breaches = comparison.breaches[first_new:]
+        if any(map(_is_proven, new_breaches)):
+            comparison.breaches[first_new:] = [breach for breach in new_breaches if not breach.measured.assumes]
 
 
 def _compare_configured(subject: Subject, cap: Cap, comparison: Comparison) -> None:
@@ -460,7 +475,8 @@ def _is_recorded(breach: Breach, comparison: Comparison) -> bool:
     """Return whether a configured value's breach is already recorded, as a measure or under another setting name."""
     measured = breach.measured
     for other in comparison.breaches:
-        if other.level != "hard" or other.bound.limit.measure not in FIXED:
+        is_hard_limit_on_configured_value = other.level == "hard" and other.bound.limit.measure in FIXED
+        if not is_hard_limit_on_configured_value:
             continue
         if other.measured.value == measured.value and other.exposure == breach.exposure:
             return True
@@ -487,29 +503,36 @@ def _compare(subject: Subject, measurement: Figure, rules: Rules, comparison: Co
     """Record one value's most severe breach in `comparison`, and the fields needed to check other limits."""
     breaches: list[Breach] = []
     for rule in rules.decided:
-        # A measured capacity overrides the technology's recommendation.
-        if rule.levels[0] == "beyond" and is_measured(subject.component, rules.measure):
-            continue
-        bounds = (
-            bound(subject, measurement, rule.limit, certain=True)
-            if rule.movable or measurement.reserved
-            else rule.plain
+        level_if_exceeded = rule.levels[0]
+        is_only_advice = level_if_exceeded == "beyond"
+        if is_only_advice and is_measured(subject.component, rules.measure):
+            continue  # a measured capacity overrides the technology's recommendation
+
+        may_differ_from_catalogue = rule.movable or measurement.reserved
+        effective_limit = (
+            bound(subject, measurement, rule.limit, certain=True) if may_differ_from_catalogue else rule.plain
         )
-        if isinstance(bounds, Unknown):
-            comparison.needs(rule, bounds.fields)
+        if isinstance(effective_limit, Unknown):
+            comparison.needs(rule, effective_limit.fields)
             continue
-        exposure = bounds.exposure(measurement.value)
-        level = _breach_level(rule, exposure, measurement)
+
+        utilisation = effective_limit.exposure(measurement.value)
+        level = _breach_level(rule, utilisation, measurement)
         measured = measurement
-        if measurement.sure and exceeds(exposure * measurement.sure, 1):  # over the limit even without the assumption
+        share_without_assumption = measurement.sure
+        if share_without_assumption and exceeds(utilisation * share_without_assumption, 1):
+            # The limit is exceeded even without the assumption, so the finding doesn't depend on it.
             measured = measurement._replace(certain=True, assumes="")
-        breach = Breach(level or rule.levels[0], bounds, measured, subject, warns_near=_warns_near(rule, measurement))
+        breach = Breach(
+            level or level_if_exceeded, effective_limit, measured, subject, warns_near=_warns_near(rule, measurement)
+        )
         comparison.compared.append(breach)
         if level is not None:
             breaches.append(breach)
+
         # Missing fields can only raise the value, so they don't matter once a maximum is exceeded.
-        if measurement.missing and (rule.limit.direction == "min" or not exceeds(exposure, 1)):
-            comparison.needs(rule, () if _is_far_below_limit(measurement, bounds) else measurement.missing)
+        if measurement.missing and (rule.limit.direction == "min" or not exceeds(utilisation, 1)):
+            comparison.needs(rule, () if _is_far_below_limit(measurement, effective_limit) else measurement.missing)
     for group in rules.undecided:
         breaches += _compare_alternatives(subject, measurement, group, comparison)
     if breaches:
@@ -535,6 +558,28 @@ def _compare_alternatives(
     There is no breach if it's possible that none applies, such as a plan-specific limit when the plan is unknown.
     Missing fields are recorded in `comparison`.
     """
+    bounds = _known_alternatives(subject, measured, group, comparison)
+    if not bounds:
+        return
+    rule, mildest = min(bounds, key=lambda rule_and_bound: rule_and_bound[1].exposure(measured.value))
+    one_always_applies = group.one_binds
+    depends_on_plan = subject.technology.plans.field in rule.missing
+    if one_always_applies:
+        level = _breach_level(rule, mildest.exposure(measured.value), measured)
+        comparison.mildest.append(Breach(rule.levels[0], mildest, measured, subject))
+        if level is not None:
+            yield Breach(level, mildest, measured, subject, warns_near=_warns_near(rule, measured))
+    elif depends_on_plan:
+        comparison.in_some_tier.append(Breach(rule.levels[0], mildest, measured, subject))
+
+    if not all(_is_far_below_limit(measured, candidate) for _, candidate in bounds):
+        _ask_which_applies(subject, measured, bounds, rule, comparison, one_always_applies=one_always_applies)
+
+
+def _known_alternatives(
+    subject: Subject, measured: Figure, group: Alternatives, comparison: Comparison
+) -> list[tuple[Rule, Bound]]:
+    """Return the group's rules whose limit is known, each with that limit. Record what the others are missing."""
     bounds: list[tuple[Rule, Bound]] = []
     for rule in group.rules:
         candidate = bound(subject, measured, rule.limit, certain=False)
@@ -545,31 +590,33 @@ def _compare_alternatives(
         elif rule is group.rules[0]:  # the smallest plan's limit isn't published, so any value may exceed it
             comparison.needs(rule, rule.missing)
             comparison.beyond_some_plan.append(Breach(rule.levels[0], rule.plain, measured, subject))
-    if not bounds:
-        return
-    exceeded = [exceeds(candidate.exposure(measured.value), 1) for _, candidate in bounds]
-    rule, mildest = min(bounds, key=lambda pair: pair[1].exposure(measured.value))
-    level = _breach_level(rule, mildest.exposure(measured.value), measured) if group.one_binds else None
-    by_tier = subject.technology.plans.field in rule.missing
-    if group.one_binds:
-        comparison.mildest.append(Breach(rule.levels[0], mildest, measured, subject))
-    elif by_tier:
-        comparison.in_some_tier.append(Breach(rule.levels[0], mildest, measured, subject))
-    if level is not None:
-        yield Breach(level, mildest, measured, subject, warns_near=_warns_near(rule, measured))
-    if all(_is_far_below_limit(measured, candidate) for _, candidate in bounds):
-        return
-    # If every alternative is exceeded, there is no need to ask which one applies.
-    if all(exceeded) and group.one_binds and not (measured.missing and rule.limit.direction == "min"):
-        return
+    return bounds
+
+
+def _ask_which_applies(
+    subject: Subject,
+    measured: Figure,
+    bounds: list[tuple[Rule, Bound]],
+    mildest: Rule,
+    comparison: Comparison,
+    *,
+    one_always_applies: bool,
+) -> None:
+    """Record the fields that would decide between alternative limits, and the largest plan that is too small."""
+    exceeded = [(rule, limit) for rule, limit in bounds if exceeds(limit.exposure(measured.value), 1)]
+    may_still_reach_minimum = measured.missing and mildest.limit.direction == "min"
+    if len(exceeded) == len(bounds) and one_always_applies and not may_still_reach_minimum:
+        return  # it is a breach whichever applies
+
+    depends_on_plan = subject.technology.plans.field in mildest.missing
     # A configured value (`FIXED`) shows that the plan in use allows it.
-    if by_tier and any(exceeded) and rule.limit.measure not in FIXED:
-        largest_rule, largest = min(compress(bounds, exceeded), key=lambda pair: pair[1].exposure(measured.value))
+    if exceeded and depends_on_plan and mildest.limit.measure not in FIXED:
+        largest_rule, largest = min(exceeded, key=lambda rule_and_bound: rule_and_bound[1].exposure(measured.value))
         comparison.beyond_some_plan.append(Breach(largest_rule.levels[0], largest, measured, subject))
-    deciding = (name for rule, _ in bounds for name in rule.missing) if any(exceeded) else ()
-    missing = (*deciding, *measured.missing)
+
+    deciding_fields = [name for rule, _ in bounds for name in rule.missing] if exceeded else []
     for rule, _ in bounds:
-        comparison.needs(rule, missing)
+        comparison.needs(rule, (*deciding_fields, *measured.missing))
 
 
 def _is_far_below_limit(measured: Figure, limit: Bound) -> bool:
@@ -588,6 +635,7 @@ def _breach_level(rule: Rule, exposure: float, measured: Figure) -> Level | None
 
 
 def _warns_near(rule: Rule, measured: Figure) -> bool:
+    """Return whether nearing the limit is worth a warning. It isn't for a chosen value, which doesn't grow."""
     return "near" in rule.levels and not measured.is_chosen
 
 
@@ -597,11 +645,16 @@ def _is_tighter(breach: Breach, worst: Breach) -> bool:
 
 
 def _most_severe(breaches: list[Breach]) -> Breach:
-    """Return the most severe breach, with `advised`, `tighter` and `sole` set from the others."""
+    """Return the most severe of one value's breaches, annotated with what a fix must know of the others.
+
+    That is the lowest recommendation that a raised quota would still exceed (`advised`), the breaches of lower limits
+    (`tighter`), and whether no other limit is breached as severely (`sole`).
+    """
     worst = min(breaches, key=lambda breach: (LEVELS.index(breach.level), -breach.exposure))
-    advised = [breach.bound for breach in breaches if breach.level == "beyond"] if worst.level == "quota" else []
+    exceeded_advice = [breach.bound for breach in breaches if breach.level == "beyond"]
+    advised = exceeded_advice if worst.level == "quota" else []
     # Just below a hard limit, an exceeded recommendation is reported instead of a near-limit warning.
-    hides_near = worst.level == "hard" and any(breach.level == "beyond" for breach in breaches)
+    hides_near = worst.level == "hard" and bool(exceeded_advice)
     return worst._replace(
         warns_near=worst.warns_near and not hides_near,
         advised=min(advised, key=lambda bound: bound.amount, default=None),

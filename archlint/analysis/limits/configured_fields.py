@@ -150,6 +150,7 @@ def _apply_setting(owner: Component, key: Key, value: Value) -> None:
         return
     for component in (owner, *(owner.topics.values() if isinstance(owner, Broker) else ())):
         _fill_if_missing(component, key.field, value)
+    # A switch that implies a node count, such as one for a standby, also overrides a declared single node.
     if key.field == "nodes" and key.when is not None and stated(owner.spec, "nodes") == 1:
         owner.spec = copy.copy(owner.spec)
         vars(owner.spec)["nodes"] = value  # `nodes: 1` usually omits the provider's standby
@@ -175,7 +176,8 @@ def numeric_settings(owner: Component) -> Iterator[tuple[Setting, str, float]]:
     if technology is None:
         return
     for key in technology.settings:
-        if not key.field or key.when is not None:
+        is_switch = key.when is not None  # it selects a fixed value, and holds no number itself
+        if not key.field or is_switch:
             continue
         configured = settings.find(owner, technology, key.key)
         if configured is None:
@@ -183,9 +185,12 @@ def numeric_settings(owner: Component) -> Iterator[tuple[Setting, str, float]]:
         value = _field_value(key, configured.value)
         if value is None:
             continue
+        # A proxy's timeout belongs to its calls, and a heartbeat timeout ends no request.
         if key.field == "timeout" and (is_proxy(owner) or _timeout_is_only_heartbeat(owner, technology, settings)):
             continue
-        number = stated(_spec_with(owner, key.field, _for_whole_component(owner, key, value)), key.field)
+        # The manifest's reader converts a text such as `30s` to a number.
+        parsed_spec = _spec_with(owner, key.field, _for_whole_component(owner, key, value))
+        number = stated(parsed_spec, key.field)
         if isinstance(number, int | float):
             yield configured, key.field, number
 
@@ -243,9 +248,12 @@ def _field_value(key: Key, configured: Value) -> Value | None:
         return str(configured).count("@")  # a list of id@address
     if key.field in _TEXT_FIELDS:
         # A dual-stack setting lists an IPv4 and an IPv6 range. Skip the IPv6 one.
-        return next(
-            (as_boolean.strip() for as_boolean in str(configured).lower().split(",") if ":" not in as_boolean), None
-        )
+        return next((entry.strip() for entry in str(configured).lower().split(",") if ":" not in entry), None)
+    return _as_quantity(key, configured)
+
+
+def _as_quantity(key: Key, configured: Value) -> Value | None:
+    """Return a setting as a percentage, or as a positive count, duration or size. Return None if it is neither."""
     if key.unit == "%":
         return f"{str(configured).removesuffix('%')}%"
     unit = UNITS[key.unit] if key.unit else None

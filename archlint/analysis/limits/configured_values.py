@@ -68,6 +68,7 @@ def configured_values(subject: Subject, measure: str | None, capped: Sequence[Li
 
 
 def _timeout(component: Component, measure: str | None) -> Iterator[Figure]:
+    """Yield the component's `timeout`. For a limit on request time, only if the component gets requests."""
     if measure != "request_time":
         yield from _field_value(component, "timeout")
     elif isinstance(component, Network) or component.entered_by or component.incoming_calls:
@@ -101,7 +102,8 @@ def _setting_values(subject: Subject, limit: Limit) -> Iterator[Figure]:
                 yield Figure(amount, owner, setting.field, CONFIGURED_OPTION, of=(str(limit.key),))
                 continue
             in_written_unit = limit._replace(key_unit=setting.unit or limit.key_unit)
-            relation = Relation(factor=1 / setting_that_allows(in_written_unit, 1.0))
+            written_per_canonical_unit = setting_that_allows(in_written_unit, amount=1.0)
+            relation = Relation(factor=1 / written_per_canonical_unit)
             yield Figure(amount, owner, setting.field, CONFIGURED, of=(setting.key,), relation=relation)
 
 

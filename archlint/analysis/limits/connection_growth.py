@@ -46,11 +46,13 @@ class Caller:
 
     def replicas(self, multiple: float) -> int:
         """Return the number of replicas at this multiple of today's load."""
-        if not self.each:
+        scale_up_rate = self.each
+        if not scale_up_rate:
             return self.least
-        autoscaled, needed = (
-            math.ceil(self.load * multiple / rate - 1e-9) for rate in (self.each, self.full or self.each)
-        )
+        saturation_rate = self.full or scale_up_rate
+        autoscaled = math.ceil(self.load * multiple / scale_up_rate - 1e-9)
+        # Beyond the autoscaler's maximum, people add replicas once the existing ones are saturated.
+        needed = math.ceil(self.load * multiple / saturation_rate - 1e-9)
         return max(self.least, min(autoscaled, self.most), needed)
 
 
@@ -80,9 +82,11 @@ class Crowded:
     @property
     def size_that_fits(self) -> int:
         """Return the caller's `pool.size` with which today's replicas fit; 0 if none does."""
-        count = self.caller.replicas(1.0)
-        room = self.most - (self.opened - count * self.caller.size)
-        return max(0, room // max(1, count * of_processes(self.caller.call.caller)))
+        replicas = self.caller.replicas(multiple=1.0)
+        used_by_others = self.opened - replicas * self.caller.size
+        available = self.most - used_by_others
+        pool_count = replicas * of_processes(self.caller.call.caller)
+        return max(0, available // max(1, pool_count))
 
 
 def crowded(store: Component, load: Load, to: float, measures: Measures | None = None) -> Crowded | None:
@@ -98,21 +102,32 @@ def crowded(store: Component, load: Load, to: float, measures: Measures | None =
     usable = limit.usable
     if _open_connections(callers, to) <= usable:
         return None
-    opened_today = _open_connections(callers, 1.0)
-    if _open_connections(callers, 0.0) > usable:
-        largest = max(callers, key=lambda caller: caller.size * caller.least)
-        other_connections = opened_today - largest.size * largest.replicas(1.0)
-        fitting = max(0, usable - other_connections) // largest.size
-        return Crowded(
-            at=usable / opened_today,
-            most=usable,
-            caller=largest,
-            replicas=fitting,
-            others=other_connections,
-            opened=opened_today,
-            by_load=False,
-            callers=callers,
-        )
+    if _open_connections(callers, multiple=0.0) > usable:
+        return _crowded_when_idle(callers, usable)
+    return _crowded_by_scaling(callers, usable)
+
+
+def _crowded_when_idle(callers: tuple[Caller, ...], usable: int) -> Crowded:
+    """Return how many replicas of the largest caller fit, if even the minimum replicas open too many connections."""
+    opened_today = _open_connections(callers, multiple=1.0)
+    largest = max(callers, key=lambda caller: caller.size * caller.least)
+    other_connections = opened_today - largest.size * largest.replicas(1.0)
+    fitting = max(0, usable - other_connections) // largest.size
+    return Crowded(
+        at=usable / opened_today,
+        most=usable,
+        caller=largest,
+        replicas=fitting,
+        others=other_connections,
+        opened=opened_today,
+        by_load=False,
+        callers=callers,
+    )
+
+
+def _crowded_by_scaling(callers: tuple[Caller, ...], usable: int) -> Crowded:
+    """Return the load multiple at which one more replica exceeds the usable connections, and whose replica it is."""
+    opened_today = _open_connections(callers, multiple=1.0)
     full_at = nearest_start(lambda multiple: _open_connections(callers, multiple) > usable, step=2.0)
     # Attribute the limit to the largest caller among those that add a replica at exactly this load.
     before = full_at * (1 - 1e-6)
@@ -168,7 +183,7 @@ def _callers_with_pools(store: Component, load: Load) -> Iterator[Caller]:
         if isinstance(pool.holder, Service):
             yield from _scaling_caller(pool.call, pool.holder, pool.size * processes, load)
         else:
-            yield Caller(pool.call, pool.size * processes, pool.processes // processes)
+            yield Caller(pool.call, pool.size * processes, least=pool.processes // processes)
 
 
 def _scaling_caller(call: Call, service: Service, size: int, load: Load) -> Iterator[Caller]:
@@ -178,7 +193,15 @@ def _scaling_caller(call: Call, service: Service, size: int, load: Load) -> Iter
     if not isinstance(count, Known):
         return
     if not isinstance(rate, Known) or load.only_consumes(service):
-        yield Caller(call, size, count.value.least)
+        yield Caller(call, size, least=count.value.least)
     else:
         scale_up_rate = rate.value * (count.value.target or 1.0)
-        yield Caller(call, size, count.value.least, load.at_least(service), scale_up_rate, count.value.most, rate.value)
+        yield Caller(
+            call,
+            size,
+            least=count.value.least,
+            load=load.at_least(service),
+            each=scale_up_rate,
+            most=count.value.most,
+            full=rate.value,
+        )

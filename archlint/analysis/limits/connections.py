@@ -179,13 +179,14 @@ def _primaries(store: Component) -> Nodes:
 def _replicas(store: Component, primaries: Nodes) -> Nodes | None:
     """Return the replica nodes with the reads that are routed to them, or None if there are no such reads."""
     nodes = stated(store.spec, "nodes")
-    sources = [edge.targets[0] for edge in store.outgoing if edge.kind == "replica_of"]
-    if sources and store in sources[0].read_replicas:
+    replicated_stores = [edge.targets[0] for edge in store.outgoing if edge.kind == "replica_of"]
+    if replicated_stores and store in replicated_stores[0].read_replicas:
         # The connections spread over the nodes of all read replicas.
-        source = sources[0]
+        source = replicated_stores[0]
         count = sum(stated(replica.spec, "nodes") or 1 for replica in source.read_replicas)
         reads = [call for call in calls_to(source) if call.skips_primary(source)]
         return Nodes(reads, count, are_replicas=True) if reads else None
+    # Without separate read replicas, the store's other nodes serve these reads: at least one per primary.
     stores = (target for target in (store, *logical_stores(store)) if not target.read_replicas)
     reads = [call for target in stores for call in calls_to(target) if call.skips_primary(target)]
     if not reads:
@@ -280,10 +281,13 @@ def pool_of_caller(call: Call) -> Pool:
         no_count = ("clients.*.concurrent",) if clients is None else ()
         return Pool(call, caller, size or 1, int(clients or 0), missing=no_count)
     if call.spec.pool == NONE and (concurrency := _concurrency(caller)):
+        # Without a pool, each concurrent request opens its own connection.
         size = int(min(concurrency, limit_in_flight(call)))
         processes = 1  # the concurrency already covers all processes
     elif size and stated(call.spec, "pool.opens") == "on-demand":
+        # A lazy pool only grows to the number of calls in flight.
         size = min(size, _in_flight_in_process(call) or size)
+
     count = Known(caller.spec.replicas or 1) if isinstance(caller, Job) else greatest(caller)
     missing = []
     if size is None:

@@ -62,20 +62,25 @@ def crash_loss(component: Component, analyses: HasMeasures) -> CrashLoss | Unkno
     A managed service may write nothing to disk, whatever the settings are.
     """
     if does(component, "shares-its-storage"):
-        return CrashLoss(0.0, 0.0, IN_COMMON)
+        return CrashLoss(least=0.0, most=0.0, key=IN_COMMON)
     if does(component, "keeps-in-memory"):
-        return CrashLoss(math.inf, math.inf, IN_MEMORY)
+        return CrashLoss(least=math.inf, most=math.inf, key=IN_MEMORY)
     append_only = analyses.measures.setting(component, "appendonly")
     is_log_on = None if append_only is None else flag(append_only.value)
     if append_only is not None and is_log_on is None:
         return Unknown(append_only.field)
     mode = analyses.measures.setting(component, "persistence_mode")  # of Memorystore
     if mode is not None and flag(mode.value) is False:
-        return CrashLoss(math.inf, math.inf, IN_MEMORY)
-    if not is_log_on and (mode is None or str(mode.value).upper() != "AOF"):
-        return _loss_with_provider_snapshots(component, analyses) or _loss_with_save_snapshots(
-            component, analyses, off=append_only is not None
-        )
+        return CrashLoss(least=math.inf, most=math.inf, key=IN_MEMORY)
+    has_log = is_log_on or (mode is not None and str(mode.value).upper() == "AOF")
+    if has_log:
+        return _loss_with_append_only_log(component, analyses)
+    by_provider = _loss_with_provider_snapshots(component, analyses)
+    return by_provider or _loss_with_save_snapshots(component, analyses, off=append_only is not None)
+
+
+def _loss_with_append_only_log(component: Component, analyses: HasMeasures) -> CrashLoss | Unknown:
+    """Return the crash loss from how often the log is synced to disk, which is each second by default."""
     sync = analyses.measures.setting(component, "appendfsync")
     if sync is None:
         fsync_policy = "everysec"
@@ -85,7 +90,13 @@ def crash_loss(component: Component, analyses: HasMeasures) -> CrashLoss | Unkno
         fsync_policy = str(sync.value).lower()
     if fsync_policy not in SYNCED:
         return Unknown("settings.appendfsync")
-    return CrashLoss(SYNCED[fsync_policy], SYNCED[fsync_policy], "appendfsync", fsync_policy, said=sync is not None)
+    return CrashLoss(
+        least=SYNCED[fsync_policy],
+        most=SYNCED[fsync_policy],
+        key="appendfsync",
+        how=fsync_policy,
+        said=sync is not None,
+    )
 
 
 def _loss_with_provider_snapshots(component: Component, analyses: HasMeasures) -> CrashLoss | Unknown | None:
@@ -103,11 +114,15 @@ def _loss_with_provider_snapshots(component: Component, analyses: HasMeasures) -
     # Without an explicit switch, snapshots are only enabled if a period is set.
     is_off = period is None if switch is None else flag(switch.value) is False
     if is_off:
-        return CrashLoss(math.inf, math.inf, "appendonly", said=switch is not None, managed=True)
+        return CrashLoss(least=math.inf, most=math.inf, key="appendonly", said=switch is not None, managed=True)
     if period is None:
-        return CrashLoss(15 * 60.0, 24 * 3600.0, "appendonly", managed=True)  # the range that providers offer
-    seconds = time(_SNAPSHOT_PERIODS.get(str(period.value).upper(), period.value), 60.0)
-    return Unknown(period.field) if seconds is None else CrashLoss(seconds, seconds, "appendonly", managed=True)
+        # Assume the range of periods that providers offer.
+        return CrashLoss(least=15 * 60.0, most=24 * 3600.0, key="appendonly", managed=True)
+    duration = _SNAPSHOT_PERIODS.get(str(period.value).upper(), period.value)
+    seconds = time(duration, 60.0)  # a bare number is in minutes
+    if seconds is None:
+        return Unknown(period.field)
+    return CrashLoss(least=seconds, most=seconds, key="appendonly", managed=True)
 
 
 def _loss_with_save_snapshots(component: Component, analyses: HasMeasures, *, off: bool) -> CrashLoss | Unknown:
@@ -115,13 +130,13 @@ def _loss_with_save_snapshots(component: Component, analyses: HasMeasures, *, of
     save = analyses.measures.setting(component, "save")
     text = SAVE if save is None else str(save.value).strip().strip("\"'")
     if save is not None and (text == "" or flag(save.value) is False or text.lower() == NONE):
-        return CrashLoss(math.inf, math.inf, "appendonly")
+        return CrashLoss(least=math.inf, most=math.inf, key="appendonly")
     # `save` lists pairs of seconds and change counts.
     numbers = text.split()
     if not numbers or len(numbers) % 2 or not all(number.isdigit() for number in numbers):
         return Unknown("settings.save")
     seconds = [float(number) for number in numbers[::2]]
-    return CrashLoss(min(seconds), max(seconds), "appendonly", said=off or save is not None)
+    return CrashLoss(least=min(seconds), most=max(seconds), key="appendonly", said=off or save is not None)
 
 
 def scopes_without_copy(component: Component) -> tuple[str, ...] | Unknown:

@@ -49,12 +49,16 @@ class Bound(NamedTuple):
     @property
     def is_verified(self) -> bool:
         """Return whether the amount is confirmed: by the limit's source, or because the manifest sets it directly."""
-        return self.limit.is_verified or (bool(self.said) and self.limit.per_key is None)
+        is_set_in_manifest = bool(self.said)
+        uses_catalogue_multiplier = self.limit.per_key is not None
+        return self.limit.is_verified or (is_set_in_manifest and not uses_catalogue_multiplier)
 
     @property
     def is_firm(self) -> bool:
         """Return whether the limit definitely applies: a verified hard limit, or a quota or default that is set."""
-        return self.limit.can_err and self.certain and (self.limit.kind == "hard" or bool(self.said))
+        is_verified_and_enforced = self.limit.can_err
+        is_set_in_manifest = bool(self.said)
+        return is_verified_and_enforced and self.certain and (self.limit.kind == "hard" or is_set_in_manifest)
 
     def exposure(self, measured: float) -> float:
         """Return the demand divided by the limit: 1 is at the limit, and more breaks it, for a minimum too."""
@@ -197,7 +201,9 @@ class Figure(NamedTuple):
     def assuming(self, assumes: str, sure: float) -> Figure:
         """Return a copy with an added assumption. `sure` is the share of the value that holds without it."""
         if self.assumes:
-            return self._replace(certain=False, assumes=f"{self.assumes}; {assumes}", sure=self.sure * sure)
+            share_without_either = self.sure * sure
+            return self._replace(certain=False, assumes=f"{self.assumes}; {assumes}", sure=share_without_either)
+        # No part of a value is guaranteed if it was only an upper bound to begin with.
         return self._replace(certain=False, assumes=assumes, sure=sure if self.certain else 0.0)
 
     def scaled(self, factor: float) -> Figure:

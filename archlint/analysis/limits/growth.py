@@ -88,7 +88,7 @@ def growth_of(component: Component, measure: str) -> Growth | Unknown | None:
     """Return how a measure of the component grows; None if it follows neither data nor load."""
     if measure in WITH_LOAD:
         rate = component.system.spec.growth
-        return Unknown("system.growth") if rate is None else Growth(float(rate), True, "system.growth")
+        return Unknown("system.growth") if rate is None else Growth(float(rate), compound=True, field="system.growth")
     if measure not in WITH_DATA or not isinstance(component, Datastore):
         return None
     if measure in OF_ONE_VALUE and key_of(component).grows == "each-period":
@@ -97,7 +97,7 @@ def growth_of(component: Component, measure: str) -> Growth | Unknown | None:
     size = component.spec.size
     if added is None or not size:
         return Unknown("growth" if added is None else "size")
-    return Growth(float(added) * MONTH / float(size), False, "growth")
+    return Growth(float(added) * MONTH / float(size), compound=False, field="growth")
 
 
 def figures_date(component: Component, today: datetime.date) -> datetime.date:

@@ -55,14 +55,20 @@ def kept_by(subject: Subject) -> Kept | Unknown | None:
         missing = inflow.lacks_bytes if retention is not None else ("topics.*.retention",)
         return Unknown(*missing) if missing and topic.publishers else None
     mean = subject.load.mean_of_topic(topic)
-    rate = inflow.bytes / inflow.messages * mean.value if isinstance(mean, Known) else inflow.bytes
+    rate = inflow.bytes  # at peak, which overestimates what is kept
+    if isinstance(mean, Known):
+        bytes_per_message = inflow.bytes / inflow.messages
+        rate = bytes_per_message * mean.value
     bytes_in_retention = math.inf if retention is None else rate * retention.value
-    replication_factor = copy_count.value if copy_count is not None else least_default_copies(topic.broker)
-    missing = (
-        *_missing_for_byte_rate(inflow, mean),
-        *(() if copy_count is not None else ("topics.*.replication_factor",)),
-    )
     bytes_per_copy = min(bytes_in_retention, max_bytes)
+
+    missing = _missing_for_byte_rate(inflow, mean)
+    if copy_count is None:
+        replication_factor = least_default_copies(topic.broker)
+        missing = (*missing, "topics.*.replication_factor")
+    else:
+        replication_factor = copy_count.value
+
     is_size_exact = inflow.certain and not _is_compressed(topic, subject.others)
     by_default = copy_count is None and replication_factor > 1
     return Kept(

@@ -27,9 +27,9 @@ from archlint.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Datastore, Topic, stated
 
 OF_A_NODE = ("read_rate_per_node", "write_rate_per_node")
-_OF_STATED_SHARDS = ("write_rate_per_shard", "read_rate_per_shard")
+_PER_SHARD_MEASURES = ("write_rate_per_shard", "read_rate_per_shard")
 """Measures that no key changes in a store without shards. A bucket has a prefix for each value of its key."""
-_OF_A_ROW = ("hottest_key_rate", "hottest_key_read_rate", "hottest_key_write_rate")
+_PER_ROW_MEASURES = ("hottest_key_rate", "hottest_key_read_rate", "hottest_key_write_rate")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -70,19 +70,23 @@ def key_ceilings(component: Component, measures: Measures, rise: Rise) -> Iterat
     """Yield each limit on one key of the component, with the load of all keys at peak and in a surge."""
     count = partitions_of(component) or None
     for lane in lanes_of_keys(component, measures):
-        parts = None if count is None or lane.is_of_key else 1 / share_of_other_keys(lane, count)
-        # With a single partition or consumer, all keys share it, so no key is special.
-        if parts != 1:
-            is_of_record = _limits_one_record(component, lane)
-            # Every write reaches an index, but its reads are unknown. Per-record limits don't apply to it.
-            of_indexes = lane.is_of_writes and not is_of_record
-            part: Literal["partition", "record"] = "record" if is_of_record else "partition"
-            at_peak = KeyCeiling(lane.what, lane.unit, lane.load, lane.limit, parts, of_indexes, part)
-            yield at_peak
-            in_surge = replace(at_peak, what=f"{lane.what} in a {rise.name}", load=lane.load * rise.factor)
-            # If the surge overloads evenly distributed keys too, there is no hot-key threshold.
-            if lane.load and lane.rises_by(rise.factor) and in_surge.share > 0:
-                yield in_surge
+        sharing_partitions = None  # a hot key has the limit to itself
+        if count is not None and not lane.is_of_key:
+            sharing_partitions = 1 / share_of_other_keys(lane, count)
+        if sharing_partitions == 1:
+            continue  # all keys share a single partition or consumer, so no key is special
+
+        is_of_record = _limits_one_record(component, lane)
+        # Every write reaches an index, but its reads are unknown. Per-record limits don't apply to it.
+        limits_indexes = lane.is_of_writes and not is_of_record
+        part: Literal["partition", "record"] = "record" if is_of_record else "partition"
+        at_peak = KeyCeiling(lane.what, lane.unit, lane.load, lane.limit, sharing_partitions, limits_indexes, part)
+        yield at_peak
+
+        in_surge = replace(at_peak, what=f"{lane.what} in a {rise.name}", load=lane.load * rise.factor)
+        # If the surge overloads evenly distributed keys too, there is no hot-key threshold.
+        if lane.load and lane.rises_by(rise.factor) and in_surge.share > 0:
+            yield in_surge
     if isinstance(component, Datastore) and (size := data_shared_by_load(component, measures.load)):
         yield from (KeyCeiling("data", "B", size, limit.size, limit.shards) for limit in size_limits(component))
 
@@ -101,23 +105,29 @@ def lanes_of_keys(component: Component, measures: Measures) -> Iterator[Lane]:
     if row_limit and not may_have_many_rows(component):
         yield row_limit
     for documented in documented_lanes(component, measures):
-        lacks_shards = not partitions and documented.measure in _OF_STATED_SHARDS
+        lacks_shards = not partitions and documented.measure in _PER_SHARD_MEASURES
         if documented.is_of_key or not (is_single_partition or lacks_shards):
             yield documented
 
 
 def unit_uses(component: Component, measures: Measures, surge: float) -> list[float]:
-    """Return the busiest unit's utilisation of each limit, with and without other keys, at peak and in a surge."""
+    """Return how much of each limit the hottest key uses, at peak and in a surge.
+
+    Each limit gives values for the key's whole partition, for the key alone, and for its consumer if it has one.
+    """
     count = partitions_of(component)
     uses = []
     lanes = [*lanes_of_keys(component, measures), *_lanes_without_count(component, measures)]
     for lane in lanes:
+        # Consumers read what was written, so a topic's reads have the same skew as its writes.
         key = hot_key(component, of_writes=lane.access != "reads" or isinstance(component, Topic))
         if key is None or not lane.limit:
             continue
         shares = [lane.busiest(key, count).share, key.share]
         if count and lane.consume and not lane.is_of_key:
-            shares.append(with_other_keys(key.share, 1 / share_of_other_keys(lane, count)))
+            # The hot key's consumer may read other partitions too.
+            effective_consumers = 1 / share_of_other_keys(lane, count)
+            shares.append(with_other_keys(key.share, effective_consumers))
         factors = (1.0, surge) if lane.rises_by(surge) else (1.0,)
         uses += [share * factor * lane.load / lane.limit for share in shares for factor in factors]
     return uses + _uses_of_advice(component, measures)
@@ -134,13 +144,14 @@ def _uses_of_advice(component: Component, measures: Measures) -> list[float]:
     comparison = measures.compare(component)
     compared = () if comparison is None else (*comparison.compared, *comparison.mildest)
     of_units = [breach for breach in compared if breach.measured.busiest or breach.measured.field == "hottest_key"]
+    # "beyond" is the level of limits that are recommended or benchmarked, but not enforced.
     return [breach.exposure for breach in of_units if breach.level == "beyond"]
 
 
 def _limits_one_record(component: Component, lane: Lane) -> bool:
     """Return whether the limit applies to a single row or item, as opposed to a whole partition."""
     if isinstance(lane, DocumentedLane):
-        return lane.measure in _OF_A_ROW and lane.bound.limit.scope != "partition"
+        return lane.measure in _PER_ROW_MEASURES and lane.bound.limit.scope != "partition"
     return lane.is_of_key and not isinstance(component, Topic)
 
 
@@ -172,8 +183,10 @@ def documented_lanes(component: Component, measures: Measures) -> Iterator[Docum
 
 def _has_unit_for_each_key(component: Component, measure: str) -> bool:
     """Return whether the limit on this measure applies to each key separately, instead of to a shared partition."""
-    if measure in _OF_STATED_SHARDS:
+    if measure in _PER_SHARD_MEASURES:
+        # In an object store without declared shards, each key value is a prefix with its own limit.
         return keeps_objects(component) and (partitions_of(component) or 1) == 1
+    # In on-demand mode, partitions split until a hot key has its own.
     return "key" in measure or mode_of(component) == "on-demand"
 
 
@@ -188,8 +201,10 @@ def _limits_one_key(measure: str, component: Component) -> bool:
     """Return whether a limit on this measure limits a single key of the component."""
     if measure in OF_A_NODE:  # one node serves the range of a key; with one node, the limit is that of the store
         return splits_by_range(component) and stated(component.spec, "nodes") != 1
-    if measure in _OF_A_ROW:
+    if measure in _PER_ROW_MEASURES:
+        # A prefix covers many objects, so a limit on one object doesn't cap it.
         return not is_keyed_by_prefix(component)
+    # Without ordering, a key isn't pinned to one server.
     return measure != "key_write_throughput" or stated(component.spec, "ordering") != NONE
 
 

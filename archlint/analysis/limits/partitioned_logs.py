@@ -110,13 +110,15 @@ def default(component: Component, key: str, analyses: HasKnowledge) -> Known[Any
         if entry.condition.holds(declared_setup):
             return Known(entry.value, "default", (key,))
     # The mode or version doesn't matter if every possible setup has the same default.
-    setups = technology.ways(declared_setup) if technology.usual_modes else ()
-    values = {next((entry.value for entry in entries if entry.condition.holds(setup)), None) for setup in setups}
-    if len(values) == 1 and None not in values:
-        return Known(values.pop(), "default", (key,))
-    missing = {name for entry in entries for name in entry.condition.undecided(declared_setup)}
-    fields = {"version": "technology", "mode": "mode", "tier": technology.plans.field}
-    return Unknown(*(fields[name] for name in missing)) if missing else Unknown(key)
+    possible_setups = technology.ways(declared_setup) if technology.usual_modes else ()
+    possible_defaults = {
+        next((entry.value for entry in entries if entry.condition.holds(setup)), None) for setup in possible_setups
+    }
+    if len(possible_defaults) == 1 and None not in possible_defaults:
+        return Known(possible_defaults.pop(), "default", (key,))
+    deciding_facts = {name for entry in entries for name in entry.condition.undecided(declared_setup)}
+    field_by_fact = {"version": "technology", "mode": "mode", "tier": technology.plans.field}
+    return Unknown(*(field_by_fact[name] for name in deciding_facts)) if deciding_facts else Unknown(key)
 
 
 def copies(topic: Topic, settings: HasSettings | None = None) -> SettingValue | None:
@@ -180,6 +182,17 @@ def acks(publish: Publish, analyses: HasMeasures) -> SettingValue | None:
         configured = setting(publish.topic, "acks", settings=analyses.measures)
     if configured is not None and str(configured.value).lower() in _ACKS:
         return configured._replace(value=_ACKS[str(configured.value).lower()])
+    implied = _implied_acks_all(publish, analyses)
+    if implied is not None:
+        return implied
+    technology_default = default(publish.topic, "acks", analyses) if publish.topic is not None else None
+    if isinstance(technology_default, Known):
+        return SettingValue(technology_default.value, publish, "acks", by_default=True)
+    return None
+
+
+def _implied_acks_all(publish: Publish, analyses: HasMeasures) -> SettingValue | None:
+    """Return `all` with its source if the producer is idempotent or transactional, which requires it, or None."""
     if publish.spec.idempotent:
         return SettingValue("all", publish, "idempotent")
     if publish.spec.via == "transaction":
@@ -191,12 +204,7 @@ def acks(publish: Publish, analyses: HasMeasures) -> SettingValue | None:
     streams = setting(publish.publisher, "processing.guarantee", settings=analyses.measures, of=publish.topic)
     if streams is not None and str(streams.value).lower().startswith("exactly_once"):  # it writes in transactions
         return streams._replace(value="all")
-    technology_default = default(publish.topic, "acks", analyses) if publish.topic is not None else None
-    return (
-        SettingValue(technology_default.value, publish, "acks", by_default=True)
-        if isinstance(technology_default, Known)
-        else None
-    )
+    return None
 
 
 def unclean(component: Broker | Topic, settings: HasSettings | None = None) -> SettingValue | None:

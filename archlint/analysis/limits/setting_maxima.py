@@ -38,12 +38,18 @@ def bounds_on_same_measure(subject: Subject, limit: Limit, *owners: Element) -> 
 
 
 def _maxima(subject: Subject, limit: Limit) -> Iterator[Maximum]:
+    """Yield each cap on how far a fix may raise the limit's setting.
+
+    Caps come from documented limits on the same measure, from fixed hard limits on the same key, and from the
+    instance's memory or else the catalogue's safe maximum.
+    """
     for bound in bounds_on_same_measure(subject, limit):
         if bound.limit.kind in ("hard", "recommended") and bound.limit.provenance == "source":
             yield Maximum(bound.amount, is_hard=bound.limit.kind == "hard")
     for other in subject.technology.limits:
         caps_key = other.kind == "hard" and other.key is not None and other.key == limit.key
-        if caps_key and not other.movable and not any(other.condition):
+        is_unconditional = not any(other.condition)
+        if caps_key and is_unconditional and not other.movable:
             yield Maximum(other.amount, is_hard=True)
     by_memory = limit_from_instance_memory(subject, limit)
     if math.isfinite(by_memory):  # the provider's default is what the instance's memory supports

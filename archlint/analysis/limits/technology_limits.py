@@ -100,21 +100,26 @@ class TechnologyLimits:
     __slots__ = ("_by_kind", "_rules", "caps", "defaults", "fields", "of_parts", "technology")
 
     def __init__(self, technology: Technology, setting: Setting, switches: frozenset[str] = frozenset()) -> None:
+        """Index the limits that may apply in the mode, version and tier of `setting`."""
         self.technology = technology
         self.fields = {key.key: key.field for key in technology.settings if key.field}
         self.fields |= {default.key: default.field for default in technology.defaults if default.field}
         self.defaults = {default.field: default.value for default in technology.defaults_in(setting) if default.field}
         self._by_kind: dict[tuple[type[Component], bool, bool], tuple[Rules, ...]] = {}
+
+        # A decided limit certainly applies. An undecided one comes with the missing facts that would decide.
         applicable = technology.applicable(setting)
         self.of_parts = tuple(limit for limit in applicable.decided if _is_uncompared_rate(limit))
-        rules: dict[str, list[Rule]] = {}
+        rules_by_measure: dict[str, list[Rule]] = {}
         candidates = (*((limit, ()) for limit in applicable.decided), *applicable.undecided)
         for limit, missing in candidates:
             if limit.measure is not None and limit.kind in _LEVEL_OF_KIND:
-                rules.setdefault(limit.measure, []).append(Rule.of(limit, missing, technology.plans.field))
-        setups = technology.ways(setting) if applicable.undecided else ()
-        self._rules = tuple(Rules.of(measure, measure_rules, setups) for measure, measure_rules in rules.items())
-        self.caps = sorted(_caps(candidates, setups, switches), key=lambda cap: cap.rule.limit.amount)
+                rules_by_measure.setdefault(limit.measure, []).append(Rule.of(limit, missing, technology.plans.field))
+        possible_setups = technology.ways(setting) if applicable.undecided else ()
+        self._rules = tuple(
+            Rules.of(measure, measure_rules, possible_setups) for measure, measure_rules in rules_by_measure.items()
+        )
+        self.caps = sorted(_caps(candidates, possible_setups, switches), key=lambda cap: cap.rule.limit.amount)
 
     def rules_for(self, subject: Subject) -> tuple[Rules, ...]:
         """Return the rules for the measures that the subject has."""
@@ -131,13 +136,16 @@ def _caps(
     by_id: dict[str, list[Rule]] = {}
     for limit, missing in candidates:
         is_maximum = limit.kind == "hard" and limit.direction == "max"
-        if is_maximum and (limit.measure or limit.key) and not limit.not_compared and limit.key not in switches:
+        is_comparable = (limit.measure or limit.key) and not limit.not_compared
+        key_only_enables_it = limit.key in switches
+        if is_maximum and is_comparable and not key_only_enables_it:
             by_id.setdefault(limit.id, []).append(Rule.of(limit, missing))
     with_keys = [limit for limit, _ in candidates if limit.key]
     for rules in by_id.values():
         highest = max(rules, key=lambda rule: rule.limit.amount)
         capped = capped_by(highest.limit, with_keys)
-        if (capped or highest.limit.measure in ENDED_BY_TIMEOUT) and _one_applies_in_every_setup(rules, setups):
+        caps_setting_or_timeout = capped or highest.limit.measure in ENDED_BY_TIMEOUT
+        if caps_setting_or_timeout and _one_applies_in_every_setup(rules, setups):
             yield Cap(highest, capped)
 
 

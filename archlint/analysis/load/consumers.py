@@ -64,12 +64,12 @@ def rate_in_group(consume: Consume) -> Derived[float]:
     if len(members) == 1:
         return _exact_rate(consume, pace_as_member(consume))
     groups = (combine(Group, consumers(member), _exact_rate(member, pace_as_member(member))) for member in members)
-    return combine(
-        lambda *member_groups: (
-            sum(group.rate for group in member_groups) / max(1, sum(group.active for group in member_groups))
-        ),
-        *groups,
-    )
+
+    def mean_rate(*member_groups: Group) -> float:
+        consumer_count = sum(group.active for group in member_groups)
+        return sum(group.rate for group in member_groups) / max(1, consumer_count)
+
+    return combine(mean_rate, *groups)
 
 
 def consumers(consume: Consume) -> Derived[int]:
@@ -88,6 +88,7 @@ def consumers(consume: Consume) -> Derived[int]:
     if isinstance(replicas, Unknown):
         return Unknown("instances")
     processes = stated(consume.consumer.spec, "processes")
+    # Each single-threaded process joins the group as a consumer of its own.
     if processes and consume.spec.per_instance is None and _takes_one_at_a_time(consume):
         return Known(replicas.value * processes, "derived")
     return replicas
@@ -192,6 +193,7 @@ class Pace:
 
     @property
     def fastest(self) -> Pace:
+        """Return the throughput if a batch's messages are processed in parallel, or this one without batches."""
         return self.parallel or self
 
     @property
@@ -267,12 +269,14 @@ def pace_as_member(consume: Consume) -> Pace | None:
 
 def _throttled(pace: Pace | None, service: Component, count: int) -> Pace | None:
     """Return each consumer's throughput when `count` of them share their service's rate limit."""
-    believed = believe(ConsumerGroup(service.label, math.inf if pace is None else pace.rate * count, admitted(service)))
-    if believed.shortfall is not None:
+    group_rate = math.inf if pace is None else pace.rate * count
+    admitted_rate = believe(ConsumerGroup(service.label, group_rate, admitted(service)))
+    if admitted_rate.shortfall is not None:
         is_exact = pace is not None and pace.proves_room
-        return Pace(believed.value / count, is_exact=is_exact, shortfall=believed.shortfall)
+        return Pace(admitted_rate.value / count, is_exact=is_exact, shortfall=admitted_rate.shortfall)
     if pace is None or pace.parallel is None:
         return pace
+    # The sequential rate is within the limit, but the rate with parallel batches may not be.
     return replace(pace, parallel=_throttled(pace.parallel, service, count))
 
 
@@ -285,8 +289,8 @@ def pace_of(consume: Consume) -> Pace | None:
     work = work_at_once(consume)
     if work is None:
         return pace
-    believed = believe(ConsumerRate(pace.rate, work.concurrency, work.time, work.in_calls))
-    return replace(pace, rate=believed.value, shortfall=believed.shortfall)
+    capped_rate = believe(ConsumerRate(pace.rate, work.concurrency, work.time, work.in_calls))
+    return replace(pace, rate=capped_rate.value, shortfall=capped_rate.shortfall)
 
 
 class WorkAtOnce(NamedTuple):
@@ -326,21 +330,27 @@ def _time_of_message(consume: Consume) -> float | None:
 
 
 def pace_of_key(consume: Consume) -> Pace | None:
-    """Return the throughput for one key, if ordering holds it below the consumer's throughput, or None."""
+    """Return the messages per second for a single key, whose messages must be processed one after another.
+
+    Return None if the topic isn't ordered, the time per message is unknown, or the consumer is no faster overall.
+    """
     if not _handles_in_order(consume):
         return None
     time = _time_of_message(consume)
     if not time and _is_worker(consume.consumer):
         time = _time_of_calls(consume)
     in_batches = may_batch(consume)
-    if not time or (in_batches and consume.spec.per_instance is not None):
+    if not time:
+        return None
+    if in_batches and consume.spec.per_instance is not None:
         return None  # a measured rate shows that a batch is faster than its messages in sequence
     pace = pace_of(consume)
-    believed = believe(ParallelWork(math.inf if pace is None else pace.fastest.rate, time, in_batches))
-    if believed.shortfall is None:
+    all_keys_rate = math.inf if pace is None else pace.fastest.rate
+    one_key_rate = believe(ParallelWork(all_keys_rate, time, in_batches))
+    if one_key_rate.shortfall is None:
         return None
     assumes = _serial_batch_assumption(consume) if in_batches else ""
-    return Pace(believed.value, is_exact=not in_batches, assumes=assumes, shortfall=believed.shortfall)
+    return Pace(one_key_rate.value, is_exact=not in_batches, assumes=assumes, shortfall=one_key_rate.shortfall)
 
 
 def lacks_time_of_key(consume: Consume) -> bool:
@@ -363,7 +373,8 @@ def _stated_pace(consume: Consume) -> Pace | None:
         pace = _pace_from_time(consume, mean)
         has_measured_rate = stated(service.spec, "capacity.per_replica") is not None
         # A measured rate per replica is more reliable than an assumption about how batches are processed.
-        if pace is None or (pace.parallel is not None and has_measured_rate):
+        assumes_serial_batches = pace is not None and pace.parallel is not None
+        if pace is None or (assumes_serial_batches and has_measured_rate):
             pace = _pace_from_capacity(consume) or pace or _pace_from_time(consume, median)
         if pace is not None:
             return pace
@@ -371,7 +382,12 @@ def _stated_pace(consume: Consume) -> Pace | None:
             return _pace_from_service_time(consume)
     if pace := _pace_from_time(consume, mean or median):
         return pace
-    # The service has other work too, so its overall capacity only gives an estimate for these messages.
+    return _pace_of_shared_service(consume)
+
+
+def _pace_of_shared_service(consume: Consume) -> Pace | None:
+    """Estimate a consumer's throughput from the overall capacity of a service that has other work too, or None."""
+    service = consume.consumer
     pace = _pace_from_capacity(consume) or _pace_from_service_time(consume)
     if pace is None:
         return None
@@ -502,10 +518,15 @@ def _pace_from_service_time(consume: Consume) -> Pace | None:
     if not is_function(service):
         return _pace_from_time(consume, stated(service.spec, "capacity.service_time") or _time_of_calls(consume))
     pace = _pace_from_time(consume, usual_time(service) or _time_of_calls(consume))
-    if pace is None or pace.fastest.rate == math.inf:
+    if pace is None:
+        return None
+    # A function's time is that of one invocation, which handles a whole batch.
+    whole_batch_at_once = pace.fastest
+    is_batch_size_unknown = whole_batch_at_once.rate == math.inf
+    if is_batch_size_unknown:
         return None
     if consume.spec.batch:
-        return pace.fastest  # the time of a run is that of its whole batch
+        return whole_batch_at_once
     return Pace(pace.rate, is_exact=False, assumes=f"each invocation of '{service.label}' handles one message")
 
 
@@ -558,6 +579,7 @@ class CatchUp:
 
     def later_than(self, limit: float) -> float:
         """Return the length in seconds of the period whose messages wait longer than `limit` seconds."""
+        # A message that arrives s seconds after the outage starts waits outage - s x (1 - arriving / rate).
         return max(0.0, self.outage - limit) / (1 - self.arriving / self.rate)
 
     def rate_for(self, time: float) -> float:

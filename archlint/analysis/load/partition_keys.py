@@ -139,10 +139,15 @@ class Key:
         return HotKey(of_part, self.field, stated_by, self.split.value, shortfalls, stated_share=of_part)
 
     def _with_sparse_index(self, hot: HotKey) -> HotKey:
-        """Return the hot key, marked as an assumption if a sparse index would explain its low declared share."""
+        """Return the hot key, noting an assumption if the index may be sparse.
+
+        An impossibly low `hottest` has been raised by now. It could still be right if only some writes reach the index.
+        """
         if not self.may_be_sparse or self.hottest is None:
             return hot
-        return hot.resting_on("every write updates the index. If the index is sparse, set its `share`", 0.0)
+        return hot.resting_on(
+            "every write updates the index. If the index is sparse, set its `share`", stated_share=0.0
+        )
 
     @property
     def may_be_sparse(self) -> bool:

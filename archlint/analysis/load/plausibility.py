@@ -227,10 +227,11 @@ def _possible_share(key: HottestShare) -> EffectiveValue:
     """Return the hottest value's share, raised if it is implausibly low for the key's cardinality or Zipf exponent."""
     written = format_quantity(key.share, "fraction")
     # An even distribution has share x values = 1, and the hottest value can't have less.
-    if key.by_zipf is not None and key.share < ZIPF_FIT * key.by_zipf and key.share * (key.values or 0) >= ROUNDING:
+    is_at_least_even = key.share * (key.values or 0) >= ROUNDING
+    if is_at_least_even and key.by_zipf is not None and key.share < ZIPF_FIT * key.by_zipf:
         least = format_quantity(key.by_zipf, "fraction")
         return EffectiveValue(key.by_zipf, gaps.BELOW_ZIPF.shortfall(stated=written, least=least))
-    if key.values is None or key.values < 1 or key.share * key.values >= ROUNDING:
+    if key.values is None or key.values < 1 or is_at_least_even:
         return EffectiveValue(key.share)
     if key.share == 0 and key.by_zipf is None:  # `0%` declares even traffic
         return EffectiveValue(1 / key.values)
@@ -307,6 +308,7 @@ def _rate_for_backlog(queue: Backlog) -> EffectiveValue:
 
 
 def _reachable_rate(consumer: ConsumerRate) -> EffectiveValue:
+    """Return the consumer's declared rate, or the lower rate that its concurrency allows, with the reason."""
     most = consumer.concurrency / consumer.time  # Little's law
     if most >= ROUNDING * consumer.rate:
         return EffectiveValue(consumer.rate)

@@ -46,9 +46,13 @@ def is_per_instance(component: Component) -> bool:
 def limiters(component: Component) -> int | None:
     """Return how many limiters each admit the declared rate. Return None for a per-client limit or unknown count."""
     per = counted_by(component)
-    if per in _PER_WHOLE or (isinstance(component, External) and per in OF_US):
+    if per in _PER_WHOLE:
         return 1
-    return serving_nodes(component) if per in _PER_INSTANCE and isinstance(greatest(component), Known) else None
+    if isinstance(component, External) and per in OF_US:
+        return 1  # to a provider, the whole system is one account or API key
+    if per in _PER_INSTANCE and isinstance(greatest(component), Known):
+        return serving_nodes(component)
+    return None
 
 
 def rate_limit(component: Component) -> float | None:

@@ -27,18 +27,21 @@ class CutSets(Generic[N]):
         self._nodes = Numbered(self._alternatives)
         self._needed: list[list[int]] = []
         self._choices: list[list[tuple[int, list[int]]]] = []
-        self._below: list[int] = []
-        self._alone: list[int] = []
-        self._spare: list[int] = []
-        self._beside: dict[int, dict[int, int]] = {}
+        self._losses_below: list[int] = []
+        self._fatal_losses: list[int] = []
+        self._losses_behind_spares: list[int] = []
+        self._fatal_losses_by_first_loss: dict[int, dict[int, int]] = {}
 
     def alone(self, node: N) -> int:
         """Return the bit mask of the losses that each stop the node."""
-        return self._alone[self._number(node)]
+        return self._fatal_losses[self._number(node)]
 
     def spare(self, node: N) -> int:
-        """Return the bit mask of the losses below a group with a spare alternative. Only these matter in pairs."""
-        return self._spare[self._number(node)]
+        """Return the bit mask of the losses that hit a redundant dependency of the node.
+
+        Only these can be harmless alone, and yet stop the node together with a second loss.
+        """
+        return self._losses_behind_spares[self._number(node)]
 
     def beside(self, node: N, first: int) -> int:
         """Return the bit mask of the losses that stop the node together with the loss whose bit is `first`.
@@ -46,26 +49,28 @@ class CutSets(Generic[N]):
         All bits are set if `first` alone stops the node.
         """
         start = self._number(node)
-        masks = self._beside.setdefault(first, {})
-        alone = self._alone
-        below = self._below
+        fatal_with_first = self._fatal_losses_by_first_loss.setdefault(first, {})
+        fatal_alone = self._fatal_losses
+        losses_below = self._losses_below
 
         def mask_of(number: int) -> int:
-            return masks.get(number) or (_ALL_BITS if alone[number] & first else alone[number])
+            is_stopped_by_first = fatal_alone[number] & first
+            return fatal_with_first.get(number) or (_ALL_BITS if is_stopped_by_first else fatal_alone[number])
 
         def needs_update(number: int) -> bool:
-            return bool(below[number] & first) and number not in masks and not alone[number] & first
+            depends_on_first = bool(losses_below[number] & first)
+            is_stopped_by_first = fatal_alone[number] & first
+            return depends_on_first and not is_stopped_by_first and number not in fatal_with_first
 
         def update(number: int) -> bool:
             """Recompute the node's mask, and return whether it changed."""
             before = mask_of(number)
-            masks[number] = before | self._losses_stopping_groups(number, mask_of)
-            return masks[number] != before
+            fatal_with_first[number] = before | self._losses_stopping_groups(number, mask_of)
+            return fatal_with_first[number] != before
 
         if needs_update(start):
-            self._nodes.settle(
-                postorder([start], lambda number: filter(needs_update, self._nodes.following[number])), update
-            )
+            affected = postorder([start], lambda number: filter(needs_update, self._nodes.following[number]))
+            self._nodes.settle(affected, update)
         return mask_of(start)
 
     def _losses_stopping_groups(self, number: int, mask_of: Callable[[int], int]) -> int:
@@ -90,33 +95,41 @@ class CutSets(Generic[N]):
 
     def _add(self, start: N) -> None:
         """Number the new nodes that `start` leads to, and compute their masks."""
-        new_nodes, order = self._nodes.add(start)
-        number = self._nodes.numbers.__getitem__
-        for groups in map(self._groups.pop, new_nodes):
-            self._needed.append(
-                [number(alternative) for group in groups if not group.spare for alternative in group.alternatives]
-            )
-            self._choices.append(
-                [(group.spare, list(map(number, group.alternatives))) for group in groups if group.spare]
-            )
-        bits = [self._bit(node) for node in new_nodes]
-        self._below += bits
-        self._nodes.gather(order, self._below)
-        self._spare += [self._losses_below_choices(node_number) for node_number in order]
-        self._nodes.gather(order, self._spare)
-        self._alone += bits
-        self._nodes.settle(order, self._update)
+        new_nodes, new_numbers = self._nodes.add(start)
+        number_of = self._nodes.numbers.__getitem__
+        for node in new_nodes:
+            needed: list[int] = []
+            choices: list[tuple[int, list[int]]] = []
+            for group in self._groups.pop(node):
+                alternatives = list(map(number_of, group.alternatives))
+                if group.spare:
+                    choices.append((group.spare, alternatives))
+                else:
+                    needed += alternatives
+            self._needed.append(needed)
+            self._choices.append(choices)
+
+        # Each list has one bit mask per node. It starts with the node's own part, and takes in its dependencies'.
+        own_losses = [self._bit(node) for node in new_nodes]
+        self._losses_below += own_losses
+        self._nodes.gather(new_numbers, self._losses_below)
+
+        self._losses_behind_spares += [self._losses_below_choices(number) for number in new_numbers]
+        self._nodes.gather(new_numbers, self._losses_behind_spares)
+
+        self._fatal_losses += own_losses
+        self._nodes.settle(new_numbers, self._update)
 
     def _losses_below_choices(self, number: int) -> int:
         """Return the bit mask of all losses below the node's groups that have a spare alternative."""
         mask = 0
         for _, alternatives in self._choices[number]:
             for alternative in alternatives:
-                mask |= self._below[alternative]
+                mask |= self._losses_below[alternative]
         return mask
 
     def _update(self, number: int) -> bool:
         """Recompute the single losses that stop the node, and return whether they changed."""
-        before = self._alone[number]
-        self._alone[number] |= self._losses_stopping_groups(number, self._alone.__getitem__)
-        return self._alone[number] != before
+        before = self._fatal_losses[number]
+        self._fatal_losses[number] |= self._losses_stopping_groups(number, self._fatal_losses.__getitem__)
+        return self._fatal_losses[number] != before

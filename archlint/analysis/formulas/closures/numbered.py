@@ -30,21 +30,23 @@ class Numbered(Generic[N]):
             return [other for other in successors[node] if other not in numbers]
 
         new_nodes = postorder([start], unnumbered_successors)
-        first = len(numbers)
-        numbers.update(zip(new_nodes, count(first)))
+        first_new_number = len(numbers)
+        numbers.update(zip(new_nodes, count(first_new_number)))
         self.following += [[numbers[successor] for successor in successors[node]] for node in new_nodes]
         # In postorder, an edge to a higher number closes a cycle.
-        added = enumerate(self.following[first:], first)
+        new_edges_by_number = enumerate(self.following[first_new_number:], first_new_number)
         self._has_cycle = self._has_cycle or any(
-            successor > number for number, targets in added for successor in targets
+            successor > number for number, targets in new_edges_by_number for successor in targets
         )
-        return new_nodes, range(first, len(numbers))
+        return new_nodes, range(first_new_number, len(numbers))
 
     def settle(self, order: Sequence[int], update: Callable[[int], bool]) -> None:
         """Call `update` for each node in `order`, and in a graph with cycles repeat until nothing changes."""
-        # Alternating directions needs few sweeps if edges run both ways. Unlike `any`, `sum` updates every node.
-        while sum(map(update, order)) and self._has_cycle:
-            order = order[::-1]
+        while True:
+            changed_count = sum(map(update, order))
+            if not changed_count or not self._has_cycle:
+                return
+            order = order[::-1]  # alternating directions needs few sweeps if edges run both ways
 
     def gather(self, order: Sequence[int], masks: list[int]) -> None:
         """Add to the mask of each node the masks of all nodes that it leads to."""

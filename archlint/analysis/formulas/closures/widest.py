@@ -39,38 +39,40 @@ class Closures(Generic[N]):
         self._along = along
         self._nodes = Numbered(self._free_successors)
         self._forks = Bits[N]()
-        self._weighted: dict[N, Edges[N] | None] = {}
+        self._edges_by_fork: dict[N, Edges[N] | None] = {}
         self._steps: dict[N, list[tuple[float, _FreeReach]]] = {}
         self._marks: list[int] = []
         self._forks_below: list[int] = []
 
     def levels(self, starts: Iterable[N], own: Callable[[N], Edges[N]]) -> Iterator[tuple[float, int]]:
-        """Yield the value of each path, the best first, with the marks that no better path reaches.
+        """Yield each path value, highest first, with the marks of the nodes that no better path reaches.
 
-        `own` returns the edges of the nodes for which `edges` returns None.
+        Marks are a bit mask of labels on nodes, such as their regions. A free edge keeps a path's value, and a fork is
+        a node with other edges, which may lower it. `own` returns the edges of nodes whose edges depend on the start.
         """
-        # A best-first search over bit masks. A fork is a node whose edges may lower the path's value.
-        waiting = {self._free: self._free_reach(starts)}
+        # Dijkstra's algorithm, but all nodes with the same path value share one queue entry.
+        queued_by_value = {self._free: self._free_reach(starts)}
         negated_values = [-self._free]
-        seen_marks = expanded_forks = 0
+        seen_marks = 0
+        expanded_forks = 0
         while negated_values:
             value = -heapq.heappop(negated_values)
-            before = seen_marks
-            while value in waiting:
-                marks, forks = waiting.pop(value)
+            marks_of_better_paths = seen_marks
+            while value in queued_by_value:
+                marks, forks = queued_by_value.pop(value)
                 for fork in self._forks.named(forks & ~expanded_forks):
                     for weight, (next_marks, next_forks) in self._steps.get(fork) or self._steps_from(fork, own):
                         next_value = self._along(value, weight)
-                        if next_value in waiting:
-                            queued_marks, queued_forks = waiting[next_value]
-                            waiting[next_value] = queued_marks | next_marks, queued_forks | next_forks
+                        if next_value in queued_by_value:
+                            queued_marks, queued_forks = queued_by_value[next_value]
+                            queued_by_value[next_value] = queued_marks | next_marks, queued_forks | next_forks
                         else:
-                            waiting[next_value] = next_marks, next_forks
+                            queued_by_value[next_value] = next_marks, next_forks
                             heapq.heappush(negated_values, -next_value)
                 seen_marks = seen_marks | marks
                 expanded_forks = expanded_forks | forks
-            if seen_marks != before:
-                yield value, seen_marks & ~before
+            if seen_marks != marks_of_better_paths:
+                yield value, seen_marks & ~marks_of_better_paths
 
     def of(self, starts: Iterable[N], own: Callable[[N], Edges[N]] = lambda _: ()) -> int:
         """Return the marks of all nodes that the starts lead to, as one bit mask."""
@@ -82,8 +84,12 @@ class Closures(Generic[N]):
         return sum(level_marks for _, level_marks in self.levels(starts, own))
 
     def _steps_from(self, fork: N, edges_for_start: Callable[[N], Edges[N]]) -> list[tuple[float, _FreeReach]]:
-        """Return what the fork's edges that are not free lead to, grouped by weight."""
-        edges = self._weighted[fork]
+        """Return each weight of the fork's edges, with all that their targets reach at no further cost.
+
+        A fork without stored edges has different ones in each search. They come from `edges_for_start`, and the result
+        isn't cached.
+        """
+        edges = self._edges_by_fork[fork]
         targets = dict[float, list[N]]()
         for weight, target in edges_for_start(fork) if edges is None else edges:
             targets.setdefault(weight, []).append(target)
@@ -105,21 +111,28 @@ class Closures(Generic[N]):
         return marks, forks
 
     def _add(self, start: N) -> None:
-        """Number the new nodes that `start` reaches by free edges, and compute their marks and forks."""
+        """Number the new nodes that `start` reaches by free edges, and compute their marks and forks.
+
+        A free edge keeps a path's value, and a fork is a node with other edges. Each node gets two bit masks: the
+        labels (marks) and the forks that it reaches by free edges.
+        """
         new_nodes, order = self._nodes.add(start)
-        self._marks += [self._marks_of(node) for node in reversed(new_nodes)][::-1]  # callers get the lower bits
-        self._forks_below += [self._forks.of(node) if node in self._weighted else 0 for node in new_nodes]
+        # Bits are assigned on first use, so asking in reverse postorder gives callers the lower bits.
+        marks_callers_first = [self._marks_of(node) for node in reversed(new_nodes)]
+        self._marks += reversed(marks_callers_first)
+        self._forks_below += [self._forks.of(node) if node in self._edges_by_fork else 0 for node in new_nodes]
         self._nodes.gather(order, self._marks)
-        if self._weighted:
+        if self._edges_by_fork:
             self._nodes.gather(order, self._forks_below)
 
     def _free_successors(self, node: N) -> list[N]:
-        """Return the targets of the node's free edges, and remember its other edges."""
+        """Return the targets of the edges that keep a path's value, and store the node's other edges for later."""
         edges = self._edges(node)
         if edges is None:
-            self._weighted[node] = None
+            # This node's edges depend on where the search starts, so each search supplies them.
+            self._edges_by_fork[node] = None
             return []
         edges = list(edges)
         if weighted := [(weight, target) for weight, target in edges if weight < self._free]:
-            self._weighted[node] = weighted
+            self._edges_by_fork[node] = weighted
         return [target for weight, target in edges if weight >= self._free]

@@ -161,22 +161,28 @@ def _total_inflow(subject: Subject, *, of_bytes: bool, each_node: bool, with_cop
         if unknown:
             yield Unknown(*unknown)
         return
-    count = nodes.value if nodes is not None else 1
-    if not count:
+    node_count = nodes.value if nodes is not None else 1
+    if not node_count:
         return
     certain = not of_bytes or all(inflow.certain for _, inflow in inflows)
     if not each_node:
-        means = "topic_bytes" if of_bytes else "topic_messages"
+        message_key = "topic_bytes" if of_bytes else "topic_messages"
         yield Figure(
-            total / count, broker, "topics", means, formula="sum over topics", missing=tuple(missing), certain=certain
+            total / node_count,
+            broker,
+            "topics",
+            message_key,
+            formula="sum over topics",
+            missing=tuple(missing),
+            certain=certain,
         )
         return
     unit = "B/s" if of_bytes else "/s"
     in_total = "in total, copies included" if with_copies else "in total"
     times_replicas = " x replicas" if with_copies else ""
     yield Figure(
-        total / count, broker, "nodes", "node_bytes" if with_copies else "node_client_bytes",
-        terms=(Term(in_total, total, unit), Term("nodes", count)),
+        total / node_count, broker, "nodes", "node_bytes" if with_copies else "node_client_bytes",
+        terms=(Term(in_total, total, unit), Term("nodes", node_count)),
         formula=f"sum of rate x size{times_replicas} / nodes",
         missing=tuple(missing), certain=certain, relation=Relation(factor=total, inverse=True),
     )  # fmt: skip

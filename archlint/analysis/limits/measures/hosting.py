@@ -13,7 +13,10 @@ from archlint.system.elements import Call, Caller, Datastore, External, Job, Net
 
 
 def request_time(subject: Subject) -> Found:
-    """Yield the seconds of the slowest answer of the component, or of each service behind it if it is a router."""
+    """Yield the seconds of the slowest answer of the component, or of each service behind it if it is a router.
+
+    A service without a declared latency takes at least as long as its slowest call. Pure consumers are skipped.
+    """
     component = subject.component
     behind = asked_through(component) if isinstance(component, Network) else ()
     # A service that runs on the router's platform is compared by itself.

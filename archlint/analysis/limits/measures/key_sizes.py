@@ -17,7 +17,7 @@ from archlint.system.elements import Component, given, stated
 
 def partition_size(subject: Subject) -> Found:
     """Yield each size estimate in bytes for the largest value of the partition key and of each index key."""
-    yield from _of_largest_value(subject, "size", "B")
+    yield from _of_largest_value(subject, field="size", unit="B")
     store = subject.component
     for data in largest_values_of_indexes(store):
         key = given(data.index_key)
@@ -25,18 +25,18 @@ def partition_size(subject: Subject) -> Found:
 
 
 def records_per_partition(subject: Subject) -> Found:
-    return _of_largest_value(subject, "records", "")
+    return _of_largest_value(subject, field="records", unit="")
 
 
 def shard_key_size(subject: Subject) -> Found:
     """Yield the bytes under one partition key, if the store has several shards."""
     if (stated(subject.component.spec, "shards") or 1) > 1:
-        yield from _of_largest_value(subject, "size", "B")
+        yield from _of_largest_value(subject, field="size", unit="B")
 
 
 def item_collection_size(subject: Subject) -> Found:
     if has_local_index(subject.component):
-        yield from _of_largest_value(subject, "size", "B")
+        yield from _of_largest_value(subject, field="size", unit="B")
 
 
 def _of_largest_value(subject: Subject, field: str, unit: str) -> Found:
@@ -47,6 +47,7 @@ def _of_largest_value(subject: Subject, field: str, unit: str) -> Found:
     for data in largest_values(store, subject.load):
         value = data.size if field == "size" else data.records
         if value is not None:
+            # New data alone isn't the whole size, unless the key starts afresh each period.
             is_known = is_known or data.origin != "inflow" or key_of(store).period is not None
             yield _with_derivation(store, data, value, Term("in total", total or 0.0, unit))
     if not is_known:

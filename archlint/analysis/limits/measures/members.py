@@ -52,40 +52,42 @@ from archlint.system.elements import (
 
 
 def voters(subject: Subject) -> Found:
-    """Yield the number of voting members in one consensus group of a datastore or broker.
-
-    If it isn't declared, a datastore's count comes from its member list, its nodes per shard, etcd's `initial-cluster`
-    or its replication factor, in that order.
-    """
+    """Yield the number of voting members in one consensus group of a datastore or broker."""
     component = subject.component
-    count = stated(component.spec, "replication.voters")
+    declared = stated(component.spec, "replication.voters")
     field = "replication.voters"
-    if not isinstance(count, int):
-        count = getattr(component.spec, "voters", None)
+    if not isinstance(declared, int):
+        declared = getattr(component.spec, "voters", None)
         field = "voters"
-    groups = 1
-    if count is None and isinstance(component, Datastore):
-        members = stated(component.spec, "replication.members")
-        nodes = greatest(component)
-        field = "nodes"
-        if isinstance(members, list):
-            count = sum((replica.count or 1) for replica in members if replica.votes is not False)
-            field = "replication.members"
-        elif isinstance(nodes, Known):
-            groups = stated(component.spec, "shards") or 1  # the nodes of each shard vote among themselves
-            count = max(1, nodes.value // groups)
-        elif (listed := subject.others.setting(component, "initial-cluster")) is not None:
-            count = len({member.partition("=")[0] for member in str(listed.value).split(",")})
-        elif does(component, "lets-each-node-vote"):
-            factor = stated(component.spec, "replication.factor")
-            if isinstance(factor, int):
-                count = factor
-                field = "replication.factor"
-    if count is None:
+    if declared is not None:
+        yield Figure(declared, component, field, "voters", relation=Relation())
+    elif isinstance(component, Datastore):
+        yield _inferred_voters(subject, component)
+    else:
         yield Unknown(field)
-        return
-    yield Figure(count, component, field, "voters",
-                 relation=Relation() if field != "replication.members" and groups == 1 else None)  # fmt: skip
+
+
+def _inferred_voters(subject: Subject, store: Datastore) -> Figure | Unknown:
+    """Count the voters from the member list, the nodes, etcd's `initial-cluster` or the replication factor."""
+    members = stated(store.spec, "replication.members")
+    nodes = greatest(store)
+    equals_field = Relation()
+    if isinstance(members, list):
+        count = sum((replica.count or 1) for replica in members if replica.votes is not False)
+        return Figure(count, store, "replication.members", "voters")
+    if isinstance(nodes, Known):
+        shards = stated(store.spec, "shards") or 1  # the nodes of each shard vote among themselves
+        count = max(1, nodes.value // shards)
+        return Figure(count, store, "nodes", "voters", relation=equals_field if shards == 1 else None)
+    listed = subject.others.setting(store, "initial-cluster")  # name=url,name=url
+    if listed is not None:
+        names = {member.partition("=")[0] for member in str(listed.value).split(",")}
+        return Figure(len(names), store, "nodes", "voters", relation=equals_field)
+    if does(store, "lets-each-node-vote"):
+        factor = stated(store.spec, "replication.factor")
+        if isinstance(factor, int):
+            return Figure(factor, store, "replication.factor", "voters", relation=equals_field)
+    return Unknown("nodes")
 
 
 def members(subject: Subject) -> Found:
@@ -138,22 +140,25 @@ def connections(subject: Subject) -> Found:
     if connection_limit(store) is not None or server_of(store) is not None:
         return  # LAW022 compares them with a declared limit; those of a logical store count for its server
     pools = pools_at(store)
-    total = sum(pool.deploying for pool in pools)
+    pooled = sum(pool.deploying for pool in pools)
     missing = sorted({name for pool in pools for name in pool.missing})
     nodes = parts_of(store) if isinstance(store, Network) else 1  # the measure of a network is that of all nodes
     reserved = reserve_of(store) * nodes
-    if peak := peak_beyond_pools(store):
-        yield Figure(peak * nodes, store, "connections.peak", "connections", missing=tuple(missing), reserved=reserved)
-    elif runs := _runs_of_functions(subject, pools):
+    if measured_peak := peak_beyond_pools(store):
         yield Figure(
-            math.ceil((total + sum(term.value for term in runs)) / shards_sharing(store)), store, None,
-            "function_connections", terms=(*runs, Term("from pools", total)), missing=tuple(missing), certain=False,
+            measured_peak * nodes, store, "connections.peak", "connections", missing=tuple(missing), reserved=reserved
+        )
+    elif invocations := _runs_of_functions(subject, pools):
+        yield Figure(
+            math.ceil((pooled + sum(term.value for term in invocations)) / shards_sharing(store)), store, None,
+            "function_connections", terms=(*invocations, Term("from pools", pooled)),
+            missing=tuple(missing), certain=False,
             formula="sum of requests x mean duration over functions + pooled connections", reserved=reserved,
             assumes="each function invocation holds one connection",
         )  # fmt: skip
-    elif total:
+    elif pooled:
         yield Figure(
-            math.ceil(total / shards_sharing(store)), store, None, "connections",
+            math.ceil(pooled / shards_sharing(store)), store, None, "connections",
             terms=tuple(Term(f"from {pool.holder.label}", pool.deploying) for pool in pools if pool.deploying),
             formula="sum of pool size x processes x (max instances + deploy surge)", missing=tuple(missing),
             certain=isinstance(store, Network) and all(isinstance(pool.holder, Client) for pool in pools),

@@ -31,9 +31,10 @@ def upstream_wait(subject: Subject) -> Found:
         if not answers:
             yield Unknown("services.*.latency.p99")
         for time, field in answers:
+            _, slowest_field = answers[0]
             yield Figure(
                 time, target, field, "upstream_wait", of=(network,),
-                missing=missing_if(not covers_p99(answers[0][1]), "services.*.latency.p99"),
+                missing=missing_if(not covers_p99(slowest_field), "services.*.latency.p99"),
                 relation=Relation(unit="s"), owners=(network,),
             )  # fmt: skip
 

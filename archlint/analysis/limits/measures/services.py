@@ -136,7 +136,8 @@ def execution_time(subject: Subject) -> Found:
     for consume in consumes:
         yield batch_time(consume)
     if latencies := slow_answers(component):
-        missing = missing_if(not covers_p99(latencies[0][1]), "latency.p99")
+        _, slowest_field = latencies[0]
+        missing = missing_if(not covers_p99(slowest_field), "latency.p99")
         for time, field in latencies:
             yield Figure(time, component, field, "latency", missing=missing, relation=Relation(unit="s"))
     elif not consumes:
@@ -182,7 +183,7 @@ def batch_time(consume: Consume) -> Figure | Unknown:
     if mean is not None and mean * batch > time:
         time = mean
     else:
-        batch = 1
+        batch = 1  # only the slowest message counts
     return Figure(
         time * batch, consume, "processing", "batch_processing_time", of=(consume.consumer, consume),
         terms=(Term("time of one message", time, "s"), Term("messages in a batch", batch)) if batch > 1 else (),

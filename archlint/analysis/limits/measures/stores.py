@@ -42,7 +42,7 @@ Access = Literal["reads", "writes"]
 
 
 def total_size(subject: Subject) -> Found:
-    return _size_per_shard(subject, 1)
+    return _size_per_shard(subject, shards=1)
 
 
 def database_size(subject: Subject) -> Found:
@@ -51,7 +51,7 @@ def database_size(subject: Subject) -> Found:
     shard = largest_shard(store, subject.load)
     size = stated(store.spec, "size")
     if size is None or shards_of(subject) == 1 or shard.key is None or not shard.is_by_key:
-        yield from _with_key_share(_size_per_shard(subject, shards_of(subject)), shard)
+        yield from _with_key_share(_size_per_shard(subject, shards=shards_of(subject)), shard)
         return
     terms = (Term("data", size, "B"), Term("share of the largest shard", shard.share, "fraction"))
     yield Figure(
@@ -136,7 +136,7 @@ def _largest_entry(subject: Subject) -> Found:
 
 
 def write_rate(subject: Subject) -> Found:
-    return _rate_per_shard(subject, "writes", 1)
+    return _rate_per_shard(subject, "writes", shards=1)
 
 
 def write_rate_per_shard(subject: Subject) -> Found:
@@ -144,7 +144,7 @@ def write_rate_per_shard(subject: Subject) -> Found:
 
 
 def read_rate(subject: Subject) -> Found:
-    return _rate_per_shard(subject, "reads", 1)
+    return _rate_per_shard(subject, "reads", shards=1)
 
 
 def read_rate_per_shard(subject: Subject) -> Found:
@@ -208,9 +208,10 @@ def hottest_key_rate(subject: Subject) -> Found:
     reads = None
     if not follows(store, NEAR_CACHE | SPLIT):
         reads, _ = at_peak(subject, "reads")
-    of_entry = hottest_entry_reads(store, reads or None)
-    if of_entry is not None and (is_stated or key_of(store).of_accesses() is None):
-        yield Figure(of_entry, store, "hottest_key", "hottest_requests", relation=Relation(unit="/s"))
+    hottest_entry_rate = hottest_entry_reads(store, reads or None)
+    # A declared `hottest_key` comes first, then the partition key's share, and last the estimate from `zipf`.
+    if hottest_entry_rate is not None and (is_stated or key_of(store).of_accesses() is None):
+        yield Figure(hottest_entry_rate, store, "hottest_key", "hottest_requests", relation=Relation(unit="/s"))
         return
     yield from _rates_of_key(store_request_rate(subject), busiest_unit(store, "row"), "requests")
 
@@ -224,9 +225,11 @@ def hottest_key_read_rate(subject: Subject) -> Found:
 
 
 def key_write_rate(subject: Subject) -> Found:
+    """Yield the writes per second on the hottest value of the table's key and of each index key, hottest first."""
     yield from _rates_of_unit(subject, "key", "writes")
     for key in cooler_write_keys(subject.component):
-        yield from _rates_of_key(_rate_per_shard(subject, "writes", 1), BusiestUnit("key", key), "writes")
+        all_writes = _rate_per_shard(subject, "writes", shards=1)
+        yield from _rates_of_key(all_writes, BusiestUnit("key", key), "writes")
 
 
 def key_read_rate(subject: Subject) -> Found:
@@ -241,8 +244,9 @@ def sequential_write_rate(subject: Subject) -> Found:
 
 
 def _rates_of_unit(subject: Subject, unit: Unit, access: Access) -> Found:
+    """Yield the part of the whole store's reads or writes that its busiest row or key gets."""
     busiest = busiest_unit(subject.component, unit, of_writes=access == "writes")
-    return _rates_of_key(_rate_per_shard(subject, access, 1), busiest, access)
+    return _rates_of_key(_rate_per_shard(subject, access, shards=1), busiest, access)
 
 
 def _rates_of_key(rates: Found, busiest: BusiestUnit, noun: str) -> Found:
@@ -269,10 +273,12 @@ def _rate_of_busiest_shard(subject: Subject, access: Access) -> Found:
     shards = shards_of(subject)
     busiest = busiest_unit(store, "prefix" if keeps_objects(store) else "shard", of_writes=access == "writes")
     if busiest.unit == "prefix" and shards == 1:
-        return _rate_of_uncounted_prefix(subject, access, BusiestUnit("prefix", busiest.key))
+        # Without declared shards, the number of prefixes is unknown, so no even share applies.
+        return _rate_of_uncounted_prefix(subject, access, BusiestUnit("prefix", busiest.key, count=None))
     if shards > 1 and busiest.is_by_key:
-        return _rates_of_key(_rate_per_shard(subject, access, 1), busiest, access)
-    return _with_key_share(_rate_per_shard(subject, access, shards), busiest)
+        whole_store_rate = _rate_per_shard(subject, access, shards=1)
+        return _rates_of_key(whole_store_rate, busiest, access)
+    return _with_key_share(_rate_per_shard(subject, access, shards=shards), busiest)
 
 
 def _with_key_share(even_shares: Found, busiest: BusiestUnit) -> Found:
@@ -283,7 +289,7 @@ def _with_key_share(even_shares: Found, busiest: BusiestUnit) -> Found:
 
 def _rate_of_uncounted_prefix(subject: Subject, access: Access, busiest: BusiestUnit) -> Found:
     """Yield the rate of a bucket's busiest prefix. Without a key distribution, assume that there is one prefix."""
-    rates = _rate_per_shard(subject, access, 1)
+    rates = _rate_per_shard(subject, access, shards=1)
     if busiest.key is not None:
         yield from _rates_of_key(rates, busiest, access)
     elif not key_of(subject.component).is_in_order:
@@ -316,6 +322,7 @@ def write_throughput(subject: Subject) -> Found:
 
 
 def write_throughput_per_shard(subject: Subject) -> Found:
+    """Yield the bytes written per second, divided evenly by the store's shards."""
     if shards_of(subject) == 1:
         return write_throughput(subject)
     return ratio(write_throughput, "shards", "shards", "written_per_shard", unit="B/s")(subject)
@@ -328,6 +335,7 @@ def memory_size(subject: Subject) -> Found:
 
 
 def shards_per_node(subject: Subject) -> Found:
+    """Yield shards x copies / nodes, rounded up. An unknown number of copies counts as 1."""
     store = subject.component
     shards = stated(subject.component.spec, "shards")
     if shards is None:
@@ -346,6 +354,7 @@ def shards_per_node(subject: Subject) -> Found:
 
 
 def shard_count(subject: Subject) -> Found:
+    """Yield the declared shards. If they are sold in fixed numbers, being near the limit causes no warning."""
     # Where shards are bought for their capacity, the limit on that capacity says how much room is left.
     is_bought = any(limit.shard_counts for limit in subject.technology.limits)
     for count in of_field("shards", "count")(subject):
@@ -358,6 +367,7 @@ def shards_of(subject: Subject) -> int:
 
 
 def keys_per_node(subject: Subject) -> Found:
+    """Yield the store's records divided by its nodes, rounded up."""
     return ratio(records, "", "nodes", "held_per_node", whole=True)(subject)
 
 

@@ -181,30 +181,42 @@ def _inflow_share(subject: Subject, *, of_bytes: bool, scope: str) -> Found:
     if busiest is None:
         return
     is_even = scope == "partition" and not busiest.is_by_key
-    missing += missing_if(busiest.is_by_key and given(busiest.key).is_least, "partition_key.hottest")
-    missing += missing_if(scope == "partition" and not busiest.count and mode_of(topic) != "on-demand", "partitions")
+    key_share_is_lower_bound = busiest.is_by_key and given(busiest.key).is_least
+    lacks_partitions = scope == "partition" and not busiest.count and mode_of(topic) != "on-demand"
+    missing += missing_if(key_share_is_lower_bound, "partition_key.hottest")
+    missing += missing_if(lacks_partitions, "partitions")
     if (is_even and not busiest.count) or (missing and not rate):
         yield Unknown(*missing)
         return
-    unit, counted, noun = ("B/s", "bytes", "bytes in") if of_bytes else ("/s", "messages", "messages in")
-    prefix = "hottest_" if busiest.is_by_key else ""
-    share_label = "share of the key" if scope == "key" else "share of one partition"
-    spread_field = "partitions" if is_even else "partition_key"
-    at, field = _rate_field(topic) if scope == "topic" else (topic, spread_field)
+
+    unit, counted = ("B/s", "bytes") if of_bytes else ("/s", "messages")
+    share = busiest.least
+    terms: tuple[Term, ...] = ()
+    if scope == "topic":
+        at, field = _rate_field(topic)
+    else:
+        # More partitions relieve an even load, but only another key relieves a hot one.
+        at = topic
+        field = "partitions" if is_even else "partition_key"
+        share_label = "share of the key" if scope == "key" else "share of one partition"
+        terms = (Term("bytes in" if of_bytes else "messages in", rate, unit), Term(share_label, share, "fraction"))
+
+    has_hot_key = busiest.is_by_key
+    prefix = "hottest_" if has_hot_key else ""
     measured = Figure(
-        rate * busiest.least, at, field, f"{prefix}{scope}_{counted}", of=(topic,),
-        terms=() if scope == "topic" else (Term(noun, rate, unit), Term(share_label, busiest.least, "fraction")),
+        rate * share, at, field, f"{prefix}{scope}_{counted}", of=(topic,), terms=terms,
         formula=_formula(of_bytes, scope), missing=missing, certain=inflow.certain or not of_bytes,
         relation=Relation(factor=rate, inverse=True) if is_even else None,
     )  # fmt: skip
-    yield measured.of_unit(busiest) if busiest.is_by_key else measured._replace(key_share=busiest.of_key)
+    yield measured.of_unit(busiest) if has_hot_key else measured._replace(key_share=busiest.of_key)
 
 
 def _unit_of_scope(topic: Topic, scope: str) -> BusiestUnit | None:
     """Return the busiest unit for "topic", "partition" or "key", or None if it depends on an unknown hot key."""
     if scope == "topic":
-        return BusiestUnit("shard", None, 1)
+        return BusiestUnit("shard", key=None, count=1)  # a single unit that gets all the load
     busiest = busiest_unit(topic, "key" if scope == "key" else "shard")
+    # An on-demand stream splits its shards, so only a hot key can overload one.
     if scope == "key" or mode_of(topic) == "on-demand":
         return None if busiest.key is None else busiest
     # A broker's only topic has all of its shards.
@@ -306,6 +318,7 @@ def _consumers_of_each_group(subject: Subject, *, each_partition: bool) -> Found
     topic = as_topic(subject)
     partitions = topic.spec.partitions if each_partition else 1
     for name, members in groups_of(topic).items():
+        # More consumers than partitions are no waste if the idle ones have other work.
         if each_partition and any(has_other_work(consume, subject.others) for consume in members):
             continue
         counts = [consumers_in_group(consume) for consume in members]

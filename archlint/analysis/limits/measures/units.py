@@ -23,7 +23,7 @@ from archlint.analysis.load.partitions.key_data import record_size
 from archlint.analysis.requests.links import is_dead_letter
 from archlint.analysis.values import Known, Unknown
 from archlint.records import NamedTuple
-from archlint.system.elements import Call, Component, Datastore, Topic, stated
+from archlint.system.elements import Call, Component, Datastore, Publish, Topic, stated
 
 KIB = 1024.0
 
@@ -110,27 +110,33 @@ def _access_load(subject: Subject, access: Access, tariff: _Tariff) -> _AccessLo
     sizes = [(subject.load.of_call_at_least(call), getattr(call.spec, _SIZE_OF[access])) for call in calls]
     sized = [(load.value, size) for load, size in sizes if size is not None and isinstance(load, Known)]
     item_size = record_size(subject.component)
-    if sized_rate := sum(load for load, _ in sized):
-        has_all_sizes = all(size is not None for _, size in sizes)
-        unsized_rate = 0.0 if has_all_sizes else max(0.0, rate - sized_rate)
-        total = sum(load * tariff.of_item(size) for load, size in sized) + unsized_rate * min_units
-        units = total / (sized_rate + unsized_rate)
-        # A request is charged for its whole item.
-        if item_size is not None and exceeds(tariff.of_mean(item_size), units):
-            return _AccessLoad(access, rate, tariff.of_mean(item_size), missing, by_calls=units)
-        return _AccessLoad(access, rate, units, missing if has_all_sizes else missing_with_size)
-    if item_size is not None:
+    sized_rate = sum(call_rate for call_rate, _ in sized)
+    if not sized_rate:
+        if item_size is None:
+            return _AccessLoad(access, rate, min_units, missing_with_size)
         return _AccessLoad(access, rate, tariff.of_mean(item_size), missing)
-    return _AccessLoad(access, rate, min_units, missing_with_size)
+
+    # Weight each call's units by its rate. Requests of unknown size cost the minimum.
+    has_all_sizes = all(size is not None for _, size in sizes)
+    unsized_rate = 0.0 if has_all_sizes else max(0.0, rate - sized_rate)
+    total_units = sum(call_rate * tariff.of_item(size) for call_rate, size in sized) + unsized_rate * min_units
+    mean_units = total_units / (sized_rate + unsized_rate)
+
+    # A request is charged for its whole item, even if it only transfers a part.
+    if item_size is not None and exceeds(tariff.of_mean(item_size), mean_units):
+        return _AccessLoad(access, rate, tariff.of_mean(item_size), missing, by_calls=mean_units)
+    return _AccessLoad(access, rate, mean_units, missing if has_all_sizes else missing_with_size)
 
 
 def _with_whole_items(measured: Figure, loads: list[_AccessLoad]) -> Figure:
     """If the mean item size raised the value, return it marked with that assumption, and otherwise unchanged."""
-    total = sum(load.rate * load.units for load in loads)
-    by_calls = sum(load.rate * (load.by_calls or load.units) for load in loads)
-    if not exceeds(total, by_calls):
+    units_for_whole_items = sum(load.rate * load.units for load in loads)
+    units_for_call_sizes = sum(load.rate * (load.by_calls or load.units) for load in loads)
+    if not exceeds(units_for_whole_items, units_for_call_sizes):
         return measured
-    return measured.assuming("each request is charged for a whole item of average size", by_calls / total)
+    return measured.assuming(
+        "each request is charged for a whole item of average size", units_for_call_sizes / units_for_whole_items
+    )
 
 
 def hottest_key_write_units(subject: Subject) -> Found:
@@ -257,7 +263,8 @@ def relative_units(subject: Subject, measure: str, call: Call) -> float:
     tariff = {"read_units": _READ_UNITS, "write_units": _WRITE_UNITS}.get(unit_name) or _cosmos_tariff(access)
     mean = _access_load(subject, access, tariff)
     size = getattr(call.spec, _SIZE_OF[access])
-    by_size = 1.0 if size is None or mean.by_calls else tariff.of_item(size) / mean.units
+    is_charged_for_whole_items = bool(mean.by_calls)
+    by_size = 1.0 if size is None or is_charged_for_whole_items else tariff.of_item(size) / mean.units
     if unit_name != "request_units":
         return by_size
     # Request units cover both reads and writes, so compare with the mean over both.
@@ -283,19 +290,22 @@ def _hottest_key_units(subject: Subject, loads: list[_AccessLoad], means: str) -
             yield Unknown(*sorted(missing))
         return
     of_writes = any(load.what == "writes" and load.rate for load in loads)
+    # An unknown share counts as 0, and "cardinality" marks it as a lower bound.
     key = busiest_unit(store, "key", of_writes=of_writes).key or HotKey(0.0, stated_by="cardinality")
-    most = None
+    upper_bound = None
     if unknown_keys := keys_of_unknown_spread(store, of_writes=of_writes):
-        most = None if missing else total
+        upper_bound = None if missing else total
         missing.update(f"{field}.hottest" for field in unknown_keys)
     for hot in (key, *(cooler_write_keys(store) if of_writes else ())):
-        yield _units_of_key(store, hot, loads, means)._replace(missing=tuple(sorted(missing)), most=most)
+        yield _units_of_key(store, hot, loads, means)._replace(missing=tuple(sorted(missing)), most=upper_bound)
 
 
 def _units_of_key(store: Component, key: HotKey, loads: list[_AccessLoad], means: str) -> Figure:
+    """Return the capacity units per second that go to the hot key."""
     total = sum(load.rate * load.units for load in loads)
     share = key.share
-    if key.stated_by == "name":  # skew inherited from a topic only applies to writes
+    is_inherited_from_topic = key.stated_by == "name"
+    if is_inherited_from_topic:  # that skew only applies to writes
         written = sum(load.rate * load.units for load in loads if load.what == "writes")
         share = max(share * written / total, key.stated_share)
     terms = [term for load in loads for term in load.terms]
@@ -323,17 +333,22 @@ def topic_call_rate(subject: Subject) -> Found:
     if not known:
         yield Unknown("services.*.publishes.rate")
         return
+    yield _calls_of_publishes(topic, known, is_complete=len(known) == len(rates))
+
+
+def _calls_of_publishes(topic: Topic, known: list[tuple[Publish, float]], *, is_complete: bool) -> Figure:
+    """Return the sum of message rate / batch size over the publishes, with the fix pointing at the busiest."""
     calls = [(publish, rate / (publish.spec.batch or 1)) for publish, rate in known]
     largest, _ = max(calls, key=lambda publish_and_rate: publish_and_rate[1])
     total = sum(count for _, count in calls)
     certain = all(publish.spec.batch for publish, _ in known)
     messages = sum(rate for _, rate in known)
     noun = "messages in a call" if certain else "messages in a call (default)"
-    yield Figure(
+    return Figure(
         total, largest, "" if largest.call else "batch", "topic_call_rate", of=(topic,),
         terms=(Term("messages in", messages, "/s"), Term(noun, messages / total if total else 1.0)),
         formula="sum of rate / batch", certain=certain,
-        missing=("services.*.publishes.rate",) if len(known) < len(rates) else (),
+        missing=() if is_complete else ("services.*.publishes.rate",),
         relation=Relation(factor=messages, inverse=True) if len(known) == 1 else None,
     )  # fmt: skip
 

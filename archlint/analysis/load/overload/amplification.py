@@ -202,7 +202,7 @@ class Amplification:
             return cached
         caller_attempts, *lower_attempts = self._attempts_per_layer(call, failures)
         if caller_attempts == math.inf:
-            caller_attempts = ENDLESS
+            caller_attempts = ENDLESS  # a finite stand-in for unlimited retries
         total = caller_attempts * math.prod(lower_attempts) * attempts_through_balancers(call, failures)
         if layers_below(call):
             total = min(total, MOST_TRIES)
@@ -280,8 +280,9 @@ class Amplification:
         return storm
 
     def _compute_storm(self, call: Call) -> Storm:
+        """Multiply the call's attempts by those of its worst caller chain, and list the calls that retry."""
         call_attempts = self.own(call)
-        chain = next(self._chains_above(call, self._worst_chains), None)
+        chain = next(self._chains_above(call, self._worst_caller_chains), None)
         layers = [call] if call_attempts > 1 else []
         attempt_count = min(call_attempts * (1.0 if chain is None else chain.attempts), MOST_TRIES)
         while chain is not None and len(layers) <= MOST_LAYERS:
@@ -293,10 +294,11 @@ class Amplification:
     def _chains_above(self, call: Call, chains_by_component: Mapping[Component, list[_Chain]]) -> Iterator[_Chain]:
         """Yield the chains of callers whose requests make the call and fail with it, the worst first."""
         chains = chains_by_component.get(call.caller, ()) if call.is_hard else ()
+        # A chain leads to the call if they have a flow in common (as bit masks), and it may request its operation.
         return (chain for chain in chains if chain.flows & flows_allowed(call) and may_ask_for(chain.call, call))
 
     @cached_property
-    def _worst_chains(self) -> dict[Component, list[_Chain]]:
+    def _worst_caller_chains(self) -> dict[Component, list[_Chain]]:
         """Return each component's caller chains with the highest amplification, one per flow, worst first.
 
         Calls within a cycle multiply what comes from outside it only once.
@@ -306,7 +308,7 @@ class Amplification:
         for call in calls:
             for target in call.targets:
                 graph.add_edge(target, call.caller)
-        # If no call is restricted by `in`, the worst chain applies to every flow.
+        # If no call is restricted to certain flows or operations, the worst chain applies to every flow.
         chains_to_keep = None if any(map(restriction_of, calls)) else 1
         chains: dict[Component, list[_Chain]] = {}
         for members in strongly_connected_components(graph):
@@ -336,6 +338,11 @@ class Amplification:
                 chains.append(_Chain(min(call_attempts * outer.attempts, MOST_TRIES), arriving, call, outer))
             if call_attempts > 1:
                 chains.append(_Chain(call_attempts, flows_brought(call, component), call, None))
+        return self._worst_for_each_flow(chains, component)
+
+    @staticmethod
+    def _worst_for_each_flow(chains: list[_Chain], component: Component) -> list[_Chain]:
+        """Return the chains, most attempts first, without those whose flows all have a worse chain."""
         worst = list[_Chain]()
         covered_flows = dict[Call | None, int]()
         for chain in sorted(chains, key=lambda chain: -chain.attempts):
@@ -391,6 +398,7 @@ class Amplification:
         return attempt_count
 
     def _compute_attempts_at(self, component: Component) -> Derived[float]:
+        """Return the mean attempts per request over all sources of the component's load, weighted by their rates."""
         storms = [self.storm(call) for call in self._calls_to(component)]
         distinct_attempts = {self._attempts_let_through(storm) for storm in storms}
         retried_flows = sum(
@@ -444,7 +452,10 @@ class Amplification:
 
     @cached_property
     def storms_within(self) -> Mapping[Call, tuple[tuple[Component, Storm], ...]]:
-        """Return the storms with the components they reach, by each layer other than the reported one."""
+        """Return, for each retrying call, the storms that it adds to but that are reported at another call.
+
+        Each storm comes with a component that it reaches.
+        """
         return self._group_storms(_unreported_layers)
 
     def _group_storms(
@@ -459,10 +470,11 @@ class Amplification:
 
     @cached_property
     def _all_storms(self) -> tuple[Storm, ...]:
+        """Return a retry storm for each call that retries, or whose upstream callers do."""
         multiplied = (
             call
             for call in self._runtime_calls()
-            if self.own(call) > 1 or any(self._chains_above(call, self._worst_chains))
+            if self.own(call) > 1 or any(self._chains_above(call, self._worst_caller_chains))
         )
         return tuple(storm for storm in map(self.storm, multiplied) if storm.layers)
 

@@ -48,8 +48,10 @@ def refuses_excess(component: Component) -> bool:
     replica_rate = rate_of_one(component)
     max_replicas = greatest(component)
     rate_per_replica = replica_rate.value if isinstance(replica_rate, Known) else math.inf
-    if limit is not None and (not isinstance(max_replicas, Known) or not limit > rate_per_replica * max_replicas.value):
-        return True
+    if limit is not None:
+        is_above_capacity = isinstance(max_replicas, Known) and limit > rate_per_replica * max_replicas.value
+        if not is_above_capacity:
+            return True
     on_full = stated(component.spec, "queue.on_full")
     depth = stated(component.spec, "queue.depth")
     if depth is None:
@@ -111,15 +113,15 @@ def is_shed(call: Call, gateways: int = 1) -> bool:
     )
 
 
-def _sheds_or_forwards_to_shedder(service: Service, call: Call, gateways: int) -> bool:
+def _sheds_or_forwards_to_shedder(service: Service, call: Call, hops_left: int) -> bool:
     """Return whether the service sheds excess load, or only passes the call on to a service that does."""
     if (sheds_load(service) or rate_limit(service) is not None) and refuses_excess(service):
         return True
-    if not gateways:
+    if not hops_left:
         return False
     caused = (next_call for next_call in service.calls if next_call.follows_request and may_cause(call, next_call))
     next_calls = list(islice(caused, 2))
-    return len(next_calls) == 1 and not is_retried(next_calls[0]) and is_shed(next_calls[0], gateways - 1)
+    return len(next_calls) == 1 and not is_retried(next_calls[0]) and is_shed(next_calls[0], hops_left - 1)
 
 
 def rate_while_slow(call: Call) -> float | None:

@@ -71,6 +71,7 @@ class Surges:
         flow caps its surge. Queues absorb the surge for components that only their workers call.
         """
         if isinstance(component, Broker):
+            # A broker surges at least as much as its calmest publisher.
             senders = [publish.publisher for topic in component.topics.values() for publish in topic.publishers]
             return min(map(self.at, senders), default=self._least_surge_of_system(component.system))
         entering = component.entered_by
@@ -135,7 +136,7 @@ class Surges:
         """Return the highest multiple of its peak load that gets past a caller's rate limit or load shedding."""
         limit = self._admitted(caller)
         peak = self.load.requests(caller)
-        if sheds_load(caller) and (capacity := _capacity_now_and_at_most(caller, 0.0)):
+        if sheds_load(caller) and (capacity := _capacity_now_and_at_most(caller, usual_load=0.0)):
             _, at_full_scale = capacity
             limit = min(limit, at_full_scale)
         return max(1.0, limit / peak.value) if isinstance(peak, Known) and peak.value else math.inf
@@ -151,6 +152,7 @@ class Surges:
         usual, surged = (
             _weighted_load(component, solved.arriving.get(component, NOTHING)) for solved in self._solutions
         )
+        # A declared load may exceed what the flows send. That extra part doesn't surge.
         total = max(usual, _weighted_load(component, self.load.solution.handled.get(component, NOTHING)))
         return round(1.0 + (surged - usual) / total, 12) if total else 1.0
 
@@ -169,7 +171,9 @@ class Surges:
     def _least_surge_of_system(self, system: System) -> float:
         """Return the lowest surge factor of the system's flows; without flows, the system's own."""
         if system not in self._least_by_system:
-            self._least_by_system[system] = min(map(self.of, system.flows.values()), default=self._stated(system, None))
+            self._least_by_system[system] = min(
+                map(self.of, system.flows.values()), default=self._stated(system, flow=None)
+            )
         return self._least_by_system[system]
 
     def _stated(self, system: System, flow: Flow | None) -> float:
@@ -418,10 +422,13 @@ def _capacity_now_and_at_most(component: Component, usual_load: float) -> tuple[
         size = scale(component)
         if isinstance(rate, Unknown) or isinstance(size, Unknown):
             return None
-        running = replace(size.value, target=size.value.target or 1.0).at(usual_load, rate.value) or 0
+        # Without an autoscaling target, assume that replicas run fully utilised.
+        scaling = replace(size.value, target=size.value.target or 1.0)
+        running = scaling.at(usual_load, rate.value) or 0
         return rate.value * running, rate.value * size.value.most
     stores = (component, *logical_stores(component))
     is_only_written = {call.access for store in stores for call in store.incoming_calls} == {"write"}
+    # A cache in front reads the store on a miss.
     access = "writes" if is_only_written and all(edge.kind != "backed_by" for edge in component.incoming) else "reads"
     capacity = None
     if isinstance(component, Datastore | Cache):

@@ -71,9 +71,13 @@ class BusiestUnit:
         return self.key is not None and (not self.count or self.of_key > self.even)
 
     def relief(self, room: float, most_units: float = math.inf) -> Relief:
-        """Return the changes that reduce the unit's load share to `room`, with at most `most_units` if possible."""
+        """Return how to bring the busiest partition down to the share `room` of all load.
+
+        Either the hot key is split into `parts`, or a new key's hottest value has at most `share`. Both need `count`
+        partitions, which stays within `most_units` if possible.
+        """
         if not self.count or room <= 0:
-            return Relief(max(2, parts_needed(self.of_key, room) or 2), room, self.count)
+            return Relief(parts=max(2, parts_needed(self.of_key, room) or 2), share=room, count=self.count)
         count = self.count
         parts = parts_needed(self.of_key, key_share_at(room, count))
         # Splitting the key over the existing units isn't enough, so add units too.
@@ -83,7 +87,7 @@ class BusiestUnit:
             if count > most_units > 1 / room:
                 count = int(most_units)
             parts = parts_needed(self.of_key, key_share_at(room, count))
-        return Relief(max(2, parts or 2), room - 1 / count, count)
+        return Relief(parts=max(2, parts or 2), share=room - 1 / count, count=count)
 
 
 def with_other_keys(share: float, count: float | None) -> float:

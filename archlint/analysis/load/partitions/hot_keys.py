@@ -145,8 +145,8 @@ def _with_skew_of_topics(hot: HotKey | None, key: Key, component: Component) -> 
         return hot
     stated_share = 0.0 if hot is None else hot.stated_share
     for topic in topics_with_key(component, name):
-        of_writes = share_from_topic(component, topic)
-        if not of_writes:
+        share_of_writes = share_from_topic(component, topic)
+        if not share_of_writes:
             continue  # many topics may have a key of this name, and few send their messages here
         in_topic = place_with_most_writes(key_of(topic))
         if in_topic is None or in_topic.is_least:
@@ -157,11 +157,12 @@ def _with_skew_of_topics(hot: HotKey | None, key: Key, component: Component) -> 
             name=name,
             topic=topic.label,
             in_topic=in_topic.share * in_topic.parts,
-            of_writes=of_writes,
+            of_writes=share_of_writes,
         )
-        believed = believe(carried)
-        if believed.shortfall is not None:
-            hot = key.after_split(believed, "name")
+        effective_share = believe(carried)
+        is_hotter_in_topic = effective_share.shortfall is not None
+        if is_hotter_in_topic:
+            hot = key.after_split(effective_share, stated_by="name")
             hot = hot._replace(
                 assumes=f"each message is written with its '{name}' as the key", stated_share=stated_share
             )
@@ -273,7 +274,9 @@ def can_have_hot_key(component: Component) -> bool:
         return False
     if is_partitioned(component):
         return True
-    if partitions_of(component) is not None:  # the threads that read one partition still share its keys
+    has_one_partition = partitions_of(component) is not None
+    if has_one_partition:
+        # A consumer may use many threads, but ordering limits each key to one of them.
         return isinstance(component, Topic) and any(map(pace_of_key, component.consumers))
     # Even without counted partitions, one consumer handles an ordered key, and one node serves a range.
     if isinstance(component, Topic):

@@ -121,7 +121,11 @@ def largest_values(store: Component, load: Load) -> list[KeyData]:
 def largest_values_of_indexes(store: Component) -> list[KeyData]:
     """Return the largest value of each index key that declares it. Such an index is a table of its own."""
     keys = (key for key in keys_of(store).values() if key.is_of_index)
-    return [KeyData("largest", key.largest / key.split.value, None, None, index_key=key) for key in keys if key.largest]
+    return [
+        KeyData("largest", size=key.largest / key.split.value, records=None, share=None, index_key=key)
+        for key in keys
+        if key.largest
+    ]
 
 
 def data_shared_by_load(store: Component, load: Load) -> float | None:
@@ -139,13 +143,20 @@ def data_shared_by_load(store: Component, load: Load) -> float | None:
 def lacks_largest_value(store: Component, load: Load) -> bool:
     """Return whether the largest key value may hold more data than can be derived from the manifest."""
     key = key_of(store)
-    if key.largest is not None or key.grows == "each-write" or key.values == 1 or _most_records_of_value(store) == 1:
+    if key.largest is not None:
         return False
+    if key.values == 1:
+        return False  # the only value holds all the data
+    if key.grows == "each-write" or _most_records_of_value(store) == 1:
+        return False  # each value holds one record
     hot = hot_value_of_writes(store)
     if hot is None or hot.is_least:
-        return True
-    # With `hottest: 0%`, no value repeats.
-    return hot.share > 0 and (key.grows != "each-period" or _accumulated_data(store, key, load) is None)
+        return True  # the skew is unknown, or only a lower bound
+    if hot.share <= 0:
+        return False  # with `hottest: 0%`, no value repeats
+    if key.grows == "each-period":
+        return _accumulated_data(store, key, load) is None  # one period's writes bound the size
+    return True
 
 
 def largest_shard(store: Component, load: Load) -> BusiestUnit:
@@ -155,8 +166,8 @@ def largest_shard(store: Component, load: Load) -> BusiestUnit:
     count = partitions_of(store) or 1
     if largest is None:
         return BusiestUnit("shard", None, count)
-    stated_by = {"largest": "largest", "mean": "cardinality"}.get(largest.origin, "hottest")
-    key = HotKey(largest.share or 0.0, stated_by=stated_by, parts=key_of(store).split.value, assumes=largest.assumes)
+    source_field = {"largest": "largest", "mean": "cardinality"}.get(largest.origin, "hottest")
+    key = HotKey(largest.share or 0.0, stated_by=source_field, parts=key_of(store).split.value, assumes=largest.assumes)
     return BusiestUnit("shard", key, count)
 
 
@@ -180,13 +191,13 @@ def inflow_of_hottest(store: Component, load: Load) -> Inflow | None:
     inflow = _inflow(store, load)
     if hot is None or inflow is None:
         return None
-    return Inflow(inflow.rate, hot.share, inflow.assumes or hot.assumes or _AS_THE_LOAD)
+    return Inflow(inflow.rate, share=hot.share, assumes=inflow.assumes or hot.assumes or _AS_THE_LOAD)
 
 
 def _inflow(store: Component, load: Load) -> Inflow | None:
     """Return the whole datastore's growth rate, from `growth` or otherwise from its writes, or None."""
     if (growth := stated(store.spec, "growth")) is not None:
-        return Inflow(float(growth), 1.0, "")
+        return Inflow(float(growth), share=1.0, assumes="")
     writes = load.access_at_least(store, "writes")
     at_peak = sum(_bytes_added(store, load))
     assumes = "each write adds its `payload` to the stored data"
@@ -197,8 +208,8 @@ def _inflow(store: Component, load: Load) -> Inflow | None:
         return None
     mean = load.mean_part(store, "writes")
     if isinstance(mean, Known):
-        return Inflow(at_peak * mean.value / writes, 1.0, f"{assumes}. If not, set `growth`")
-    return Inflow(at_peak, 1.0, f"{assumes}, and writes stay at the peak rate. If not, set `growth`")
+        return Inflow(at_peak * mean.value / writes, share=1.0, assumes=f"{assumes}. If not, set `growth`")
+    return Inflow(at_peak, share=1.0, assumes=f"{assumes}, and writes stay at the peak rate. If not, set `growth`")
 
 
 def retention_of(store: Component) -> float:
@@ -212,7 +223,7 @@ def _stated_largest(store: Component, key: Key, largest: float) -> KeyData:
     size = (largest if total is None else min(largest, total)) / key.split.value
     share = size / total if total else None
     records = stated(store.spec, "records")
-    return KeyData("largest", size, share * records if share and records else None, share)
+    return KeyData("largest", size=size, records=share * records if share and records else None, share=share)
 
 
 def _largest_after_growth(store: Component, key: Key, largest: float, load: Load) -> KeyData | None:
@@ -220,9 +231,17 @@ def _largest_after_growth(store: Component, key: Key, largest: float, load: Load
     inflow = _inflow(store, load)
     if inflow is None or not key.count or _time_of_growth(store, key) != LONGEST_GROWTH:
         return None
-    even = Inflow(inflow.rate, 1 / key.count, inflow.assumes)
+    even = Inflow(inflow.rate, share=1 / key.count, assumes=inflow.assumes)
     size = largest / key.split.value + even.rate * even.share * LONGEST_GROWTH
-    return KeyData("inflow", size, None, None, _with_period_assumption(key, even.assumes), even, LONGEST_GROWTH)
+    return KeyData(
+        "inflow",
+        size=size,
+        records=None,
+        share=None,
+        assumes=_with_period_assumption(key, even.assumes),
+        inflow=even,
+        seconds=LONGEST_GROWTH,
+    )
 
 
 def _by_share_of_load(store: Component, key: Key, load: Load) -> KeyData | None:
@@ -249,7 +268,9 @@ def _share_of_all(store: Component, origin: Literal["load", "mean"], share: floa
     """Return this share of the datastore's bytes and records. A total that isn't set stays None."""
     size = stated(store.spec, "size")
     records = stated(store.spec, "records")
-    return KeyData(origin, size and size * share, records and records * share, share, assumes)
+    return KeyData(
+        origin, size=size and size * share, records=records and records * share, share=share, assumes=assumes
+    )
 
 
 def _accumulated_data(store: Component, key: Key, load: Load) -> KeyData | None:
@@ -259,7 +280,15 @@ def _accumulated_data(store: Component, key: Key, load: Load) -> KeyData | None:
     if seconds is None or inflow is None:
         return None
     size = inflow.rate * inflow.share * seconds
-    return KeyData("inflow", size, None, None, _with_period_assumption(key, inflow.assumes), inflow, seconds)
+    return KeyData(
+        "inflow",
+        size=size,
+        records=None,
+        share=None,
+        assumes=_with_period_assumption(key, inflow.assumes),
+        inflow=inflow,
+        seconds=seconds,
+    )
 
 
 def _time_of_growth(store: Component, key: Key) -> float | None:

@@ -63,19 +63,20 @@ def _shares_by_component(topic: Topic) -> dict[Component, float]:
     load = load_of(topic.system.workspace)
     steps = units_of(topic.system).walk(starts_of([topic]), _passes_key_on)
     reached = dict.fromkeys([Unit(topic), *(step.end for step, _ in steps)])
-    ends = [_Work(unit, ANY_ORIGIN) for unit in reached if isinstance(unit.component, Datastore | Topic)]
-    terms: Terms[_Work] = {}
-    to_visit = list(ends)
+    destinations = [_Work(unit, ANY_ORIGIN) for unit in reached if isinstance(unit.component, Datastore | Topic)]
+    weighted_sources: Terms[_Work] = {}
+    # Each share is the weighted sum of its sources' shares. Collect these equations upstream, and solve them.
+    to_visit = list(destinations)
     for work in to_visit:
-        if work in terms:
+        if work in weighted_sources:
             continue
         if work.unit.component is topic:
-            terms[work] = [(None, 1.0)]  # a constant term: the topic causes all of its own load
+            weighted_sources[work] = [(None, 1.0)]  # a constant term: the topic causes all of its own load
         else:
-            terms[work] = list(_keyed_sources(work, reached, load))
-        to_visit += (source for source, _ in terms[work] if source is not None)
-    shares = solve_sums(terms)
-    return {end.unit.component: min(1.0, round(shares[end].value, 9)) for end in ends}
+            weighted_sources[work] = list(_keyed_sources(work, reached, load))
+        to_visit += (source for source, _ in weighted_sources[work] if source is not None)
+    shares = solve_sums(weighted_sources)
+    return {end.unit.component: min(1.0, round(shares[end].value, 9)) for end in destinations}
 
 
 def _passes_key_on(step: Step) -> bool:
@@ -86,26 +87,31 @@ def _passes_key_on(step: Step) -> bool:
 
 
 def _keyed_sources(work: _Work, reached: Container[Unit], load: Load) -> Iterator[tuple[_Work, float]]:
-    """Yield each upstream work in `reached` that passes its key to `work`, with its share of the known load."""
+    """Yield each upstream step's work that passes its message key on to `work`, with its share of `work`'s load.
+
+    Only sources in `reached` count. Work is a component's activity for some origins, such as flows, as a bit mask.
+    """
     unit, origins = work
     units = units_of(unit.component.system)
-    steps = [step for step, arriving in units.steps_into(unit).items() if arriving & origins and step.kind == "link"]
-    keyed = [step for step in steps if step.source in reached and _passes_key_on(step)]
+    incoming_steps = [
+        step for step, arriving in units.steps_into(unit).items() if arriving & origins and step.kind == "link"
+    ]
+    keyed_steps = [step for step in incoming_steps if step.source in reached and _passes_key_on(step)]
     entering_flows = []
     if unit.consume is None:
         entering_flows = [flow for flow in unit.component.entered_by if units.origins.of(flow) & origins]
-    has_other_work = bool(entering_flows) or len(keyed) < len(steps)
+    has_unkeyed_work = bool(entering_flows) or len(keyed_steps) < len(incoming_steps)
     rates = {}
-    if has_other_work or len(steps) > 1:
-        rates = {step: _rate(step, load) for step in steps}
+    if has_unkeyed_work or len(incoming_steps) > 1:
+        rates = {step: _rate(step, load) for step in incoming_steps}
     # If all work carries the key, the shares add up to 100% even when no rate is known.
-    if not has_other_work and not any(rates.values()):
-        rates = dict.fromkeys(steps, 1.0)
+    if not has_unkeyed_work and not any(rates.values()):
+        rates = dict.fromkeys(incoming_steps, 1.0)
     total = sum(rates.values()) + sum(flow.spec.peak or 0.0 for flow in entering_flows)
     # The unit's overall load only applies if `origins` covers all of its work.
-    if has_other_work and not units.work_at(unit) & ~origins:
+    if has_unkeyed_work and not units.work_at(unit) & ~origins:
         total = max(total, _load_of(unit, load))
-    for step in keyed:
+    for step in keyed_steps:
         if rates.get(step):
             yield _Work(step.source, origins & step.origins), rates[step] / total
 
@@ -125,11 +131,15 @@ def _rate(step: Step, load: Load) -> float:
     link = given(step.link)
     send = link.item
     if send is None or isinstance(send, Consume):
-        of_source = load.at_least(link.source) if link.part == "total" else load.access_at_least(link.source, link.part)
-        return of_source * (link.share or 0.0) / len(link.targets)
+        source_rate = (
+            load.at_least(link.source) if link.part == "total" else load.access_at_least(link.source, link.part)
+        )
+        return source_rate * (link.share or 0.0) / len(link.targets)
     rate = load.of_call_at_least(send) if isinstance(send, Call) else load.of_publish(send)
     # Several of the sender's units may cause this call or publish, so divide its rate in proportion to their loads.
-    loads = {via: _load_of(Unit(send.owner, via), load) for via in causes_of(send).possible}
-    is_shared = step.source.via != "timer" and any(loads.values())
-    part = loads.get(step.source.consume, 0.0) / sum(loads.values()) if is_shared else 1.0
-    return rate.value * part / len(link.targets) if isinstance(rate, Known) else 0.0
+    load_by_trigger = {trigger: _load_of(Unit(send.owner, trigger), load) for trigger in causes_of(send).possible}
+    is_shared = step.source.via != "timer" and any(load_by_trigger.values())
+    share_of_this_trigger = (
+        load_by_trigger.get(step.source.consume, 0.0) / sum(load_by_trigger.values()) if is_shared else 1.0
+    )
+    return rate.value * share_of_this_trigger / len(link.targets) if isinstance(rate, Known) else 0.0

@@ -86,8 +86,10 @@ class Lane:
         """Return the unit that this limit applies to: the hot key alone, or its partition."""
         if self.is_of_key or not partitions:
             return BusiestUnit("key", key)
-        # Several runs of a function can share one shard.
-        return BusiestUnit("shard", key, max(partitions, self.consumers or 0) if partitions > 1 else 1)
+        if partitions <= 1:
+            return BusiestUnit("shard", key, count=1)
+        # Several invocations of a function can share a shard, so there may be more active consumers than partitions.
+        return BusiestUnit("shard", key, count=max(partitions, self.consumers or 0))
 
     def parts(self, partitions: int) -> EffectiveValue:
         """Return how many partitions, or consumers if there are fewer, share the load of the other keys."""

@@ -45,7 +45,10 @@ def row_lane(store: Component, load: Load) -> Lane | None:
 
 
 def lane_of_any_row(store: Component, load: Load) -> Lane | None:
-    """Return the write rate with the limit for a single row, like `row_lane`, but without requiring a key."""
+    """Return the write rate with the limit for a single row, like `row_lane`, but without requiring a key.
+
+    Return None unless the store locks rows and a key value is one row, or if a row lock declares its own `rate`.
+    """
     if not locks_rows(store) or _chooses_a_shard(store):
         return None
     locks = [lock for lock in store.system.manifest.locks.values() if lock.store == store.name]
@@ -57,7 +60,9 @@ def lane_of_any_row(store: Component, load: Load) -> Lane | None:
     key = f"'{name}'" if name else "key"
     assumes = f"each {key} value is one row, and a write locks it for {format_duration(hold)} ({origin})"
     writes = load.access_at_least(store, "writes")
-    return Lane("writes", writes, 1 / hold, "/s", "", assumes, is_of_key=True, access="writes")
+    return Lane(
+        "writes", load=writes, limit=1 / hold, unit="/s", field="", assumes=assumes, is_of_key=True, access="writes"
+    )
 
 
 def _row_lock_time(store: Component, lock_holds: list[float]) -> tuple[float, str]:

@@ -79,7 +79,10 @@ class CoincidingPeaks:
                 yield (inflow.source, inflow.part), inflow.factor
 
     def _origins(self, node: Node, is_target: bool) -> Iterator[tuple[float, float]]:
-        """Yield the peak and the mean of each load that begins at the node. A mean that isn't set is 0."""
+        """Yield the peak and the mean of each load that begins at the node. A mean that isn't set is 0.
+
+        A declared peak replaces all other loads, except at the target, whose declared peak is what is being checked.
+        """
         component, part = node
         stated_peak = None if is_target else _stated_peak(node)
         if stated_peak is not None:
@@ -89,6 +92,7 @@ class CoincidingPeaks:
             if rate is not None and part in ("total", f"{access}s"):
                 yield rate, 0.0
         if part == "total":
+            # The flows' peaks are among the constant rates above, so only their means remain.
             yield 0.0, sum(flow.spec.mean or 0.0 for flow in component.entered_by)
 
 

@@ -56,7 +56,7 @@ class DemandedLoad(KnownLoad):
         return postorder(hiding, lambda source: self._assumed.downstream.get(source, ()))
 
     def hidden_before(self, components: Iterable[Component]) -> HiddenLoad | None:
-        """Return the nearest hidden load that reaches one of the components, or None."""
+        """Return the nearest rate limit or declared load upstream that understates the real demand, or None."""
         for source in reversed(self._assumed.peak_equations.upstream_of(components)):
             if loads := self._hidden.get(source):
                 return loads[-1]
@@ -81,6 +81,7 @@ class DemandedLoad(KnownLoad):
         return super()._stated(component, field) if rate is None else rate
 
     def _stated_peak(self, component: Component) -> float | None:
+        """Return the declared peak, raised to what callers really send if that is more, or None if none is declared."""
         peak = super()._stated_peak(component)
         if peak is None:
             return None
@@ -95,6 +96,7 @@ class DemandedLoad(KnownLoad):
         return super()._handle(component, arriving) if _lets_messages_wait(component, self) else arriving
 
     def _handled_by_store(self, store: Component, arriving: Amount) -> Amount:
+        """Return the store's load, replacing declared reads or writes with the higher rate that callers really send."""
         usual = super()._handle(store, arriving)
         if all(self._hidden_rate(store, field) is None for field in load_fields(store)):
             return usual
@@ -105,6 +107,7 @@ class DemandedLoad(KnownLoad):
         return amount
 
     def _handle_on_average(self, component: Component, arriving: Amount) -> Amount:
+        """Return the declared mean load, or else what arrives. Only a pure consumer's rate limit applies."""
         if (mean := self._stated(component, "load.mean")) is not None:
             return Amount(RunningSum(mean), MISSING, MISSING, sources=1)
         if _lets_messages_wait(component, self._without_means):
@@ -139,13 +142,15 @@ class LoadProtections:
         """Return the load without implausible limits and declared loads, or None if no partition is behind one."""
         if not any(_counts_less_than_arrives(component, load) for component in self._protected):
             return None
-        unlimited = DemandedLoad(self._assumed, {})
+        unlimited = DemandedLoad(self._assumed, hidden={})
         peaks = self._peaks.reread()
-        hidden = LazyMapping(self._before_partitions, lambda suspect: list(_hidden_loads(suspect, unlimited, peaks)))
+        hidden = LazyMapping(
+            self._limiters_before_partitions, lambda suspect: list(_hidden_loads(suspect, unlimited, peaks))
+        )
         return DemandedLoad(self._assumed, hidden) if any(hidden.values()) else None
 
     @cached_property
-    def _before_partitions(self) -> dict[Component, None]:
+    def _limiters_before_partitions(self) -> dict[Component, None]:
         """Return the components with a `load` or `rate_limit` that are partitioned or upstream of one that is."""
         upstream = self._assumed.peak_equations.upstream_of(filter(has_partitions, self._components))
         return dict.fromkeys(filter(_may_lower_load, upstream))
