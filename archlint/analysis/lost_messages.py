@@ -85,9 +85,12 @@ def early_ends(consume: Consume, analyses: Analyses) -> Iterator[Deadline]:
 
     waiting_deadlines = unhandled(analyses, consume, topic).deadlines if has_age_limit else ()
     deadlines = [deadline for deadline in waiting_deadlines if deadline.limit == "age"]
-    if has_delivery_limit and (given_up := end_of_deliveries(analyses, consume, topic)):
-        deadlines.append(replace(given_up, after=_start_of_last_attempt(consume, given_up)))
-    yield from (end for end in deadlines if end.fate == "dropped" and (end.after or 0.0) < ORDINARY_OUTAGE)
+    if has_delivery_limit and (delivery_limit := end_of_deliveries(analyses, consume, topic)):
+        deadlines.append(replace(delivery_limit, after=_start_of_last_attempt(consume, delivery_limit)))
+    for deadline in deadlines:
+        seconds_until_reached = deadline.after or 0.0
+        if deadline.fate == "dropped" and seconds_until_reached < ORDINARY_OUTAGE:
+            yield deadline
 
 
 def _start_of_last_attempt(consume: Consume, given_up: Deadline) -> float | None:

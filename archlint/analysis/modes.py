@@ -29,12 +29,16 @@ _MODE_BY_SWITCH: Mapping[str, str] = {
 
 
 def mode_in(settings: Mapping[str, object]) -> str | None:
-    """Return the mode that the settings imply, in native, Terraform or CloudFormation spelling, or None."""
+    """Return the mode that the settings imply, in native, Terraform or CloudFormation spelling, or None.
+
+    A mode is the engine or variant that a product runs. Engine names come first, then settings whose value names a
+    mode, then flags that turn one on.
+    """
     if not settings:
         return None
     values = {_normalised_key(name): str(value) for name, value in settings.items()}
     if "engine" in values:
-        engine, _, _ = values["engine"].partition("-")  # without its edition
+        engine, _, _ = values["engine"].partition("-")  # Oracle and SQL Server append an edition: `oracle-ee`
         return engine if engine in ("oracle", "sqlserver") else values["engine"]
     for name in ("enginetype", "databaseversion"):  # `RabbitMQ`, `POSTGRES_15`
         engine = values.get(name, "").lower().partition("_")[0]

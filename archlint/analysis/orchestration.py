@@ -52,6 +52,7 @@ def is_scheduled(component: Component, knowledge: Catalogue | None = None) -> bo
         return bool(scheduling != NONE) and not runs(component, *OTHER_PLATFORMS)
     if any(_is_kubernetes(host) for host in _hosts(component)):
         return True
+    # A Kubernetes `technology` can describe either a workload or the cluster itself.
     return _is_kubernetes(component) and not is_platform(component) and _does_own_work(component)
 
 
@@ -160,7 +161,7 @@ def _blocking_budget(budget: Any, min_instances: Known[int] | Unknown) -> Blocke
     count = min_instances.value if isinstance(min_instances, Known) else None
     if budget.max_unavailable is not None:
         field = "scheduling.disruption_budget.max_unavailable"
-        return Blocked(field, count, count) if budget.max_unavailable == 0 else None
+        return Blocked(field, kept=count, instances=count) if budget.max_unavailable == 0 else None
     field = "scheduling.disruption_budget.min_available"
     min_available = budget.min_available
     if min_available is None:
@@ -168,7 +169,9 @@ def _blocking_budget(budget: Any, min_instances: Known[int] | Unknown) -> Blocke
     if count is None:
         # An int is a number of pods and a float is a share, so only 1.0 means all of them.
         keeps_all = not isinstance(min_available, int) and min_available == 1
-        return Blocked(field, None, None) if keeps_all else Unknown(*min_instances.fields)  # type: ignore[union-attr]
+        if keeps_all:
+            return Blocked(field, kept=None, instances=None)
+        return Unknown(*min_instances.fields)  # type: ignore[union-attr]
     must_stay = _budget_as_count(min_available, count)
     return Blocked(field, must_stay, count) if must_stay >= count else None
 

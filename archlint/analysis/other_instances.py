@@ -21,7 +21,7 @@ from archlint.manifest.units import format_quantity
 from archlint.records import dataclass
 from archlint.system.elements import NONE, Broker, Component, Network, Service, present, stated
 
-MOST_FAILURES = 0.5
+MAX_COMMON_CAUSE_SHARE = 0.5
 """The `common_cause` above which a second instance is usually lost with the first."""
 
 
@@ -51,9 +51,13 @@ def _shortfalls(component: Component, analyses: Analyses) -> Iterator[tuple[Shor
         yield from _uncopied_state(component, analyses)
     if not analyses.single_failures.hits(component):
         return
-    common = stated(component.spec, "common_cause") or 0.0
-    if common > MOST_FAILURES:
-        yield gaps.COMMON_CAUSE.shortfall(share=format_quantity(common, "fraction")), component, "common_cause"
+    common_cause_share = stated(component.spec, "common_cause") or 0.0
+    if common_cause_share > MAX_COMMON_CAUSE_SHARE:
+        yield (
+            gaps.COMMON_CAUSE.shortfall(share=format_quantity(common_cause_share, "fraction")),
+            component,
+            "common_cause",
+        )
     cells = present(stated(component.spec, "cells.count")) or 1
     count = least_instances(component)
     # With fewer than two instances per cell, some cell has no spare.

@@ -30,13 +30,17 @@ class PeakOverloads:
     """The overloads of related systems that affect only background work, or that depend on an assumed load."""
 
     def __init__(self, analyses: Analyses) -> None:
+        """Find the utilisation of each overloaded component: under the declared load, and with default rates added."""
         self._declared = dict(_overloaded(analyses.load))
         assumed = assumed_load(analyses.load, for_each_message=True)
         has_assumptions = assumed.shares or assumed.forwards or assumed.for_each_message
         self._usage = dict(_overloaded(assumed)) if has_assumptions else self._declared
 
     def of(self, flow: Flow, needed: Container[object]) -> Iterator[PeakOverload]:
-        """Yield the flow's overloads, highest utilisation first. `needed` holds its requests' hard dependencies."""
+        """Yield the overloads in the flow's background work, and those of its dependencies that rest on assumed rates.
+
+        The highest utilisation comes first. `needed` holds the hard dependencies of the flow's requests.
+        """
         work = work_started_by([(flow, given(flow.entry))]) if self._usage else {}
         brokers = {part.broker for part in work if isinstance(part, Topic)}
         for component, utilisation in sorted(self._usage.items(), key=lambda pair: -pair[1]):
@@ -46,7 +50,9 @@ class PeakOverloads:
             is_asynchronous = component in brokers or (component in work and (is_topic or work[component].is_later))
             is_in_background = is_asynchronous and not is_needed
             if is_in_background or (is_needed and is_assumed):
-                yield PeakOverload(component.label, utilisation, is_assumed, is_in_background, is_topic)
+                yield PeakOverload(
+                    component.label, utilisation, is_assumed, is_in_background, is_hot_partition=is_topic
+                )
 
 
 def _overloaded(load: Load) -> Iterator[tuple[Component, float]]:

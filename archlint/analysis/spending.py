@@ -24,7 +24,7 @@ from archlint.records import NamedTuple, dataclass, replace
 from archlint.system.elements import Component
 from archlint.time_units import YEAR
 
-SHARED_BY_MANY = 0.1
+MIN_REDUNDANT_SHARE = 0.1
 """The smallest share of a joint outage that is charged to a redundant part, if rounding leaves it none."""
 
 SHORT, LONG = "instance", "zone"
@@ -57,7 +57,7 @@ class Spender:
 
     @property
     def title(self) -> str:
-        """Return the name for a table. JSON keeps the released `name`."""
+        """Return the name to show in tables. It may differ from `name`, which must stay stable for JSON output."""
         return self._title or self.name
 
     @property
@@ -77,6 +77,7 @@ class DowntimeSource:
     __slots__ = ("around", "element", "itself", "kind", "label", "name", "repair", "repair_field", "title", "works")
 
     def __init__(self, analyses: Analyses, fates: SharedFate, part: FalliblePart) -> None:
+        """Collect the display names and recovery time of a part that can fail, and a component's availability."""
         parts = analyses.availability.parts
         subject = getattr(part, "of", part)
         self.name = Contribution(part, 0.0).label
@@ -90,9 +91,9 @@ class DowntimeSource:
         self.element = fates.of(subject) if isinstance(subject, Component | Domain) else None
         self.repair = _repair_seconds(analyses, part)
         self.repair_field = ""
-        self.works: float | None = None
-        self.around: float = 1
-        self.itself: float | None = None
+        self.works: float | None = None  # the component's availability
+        self.around: float = 1  # the availability of its failure domains
+        self.itself: float | None = None  # the share of its downtime that its dependencies don't cause
         if not isinstance(part, Own):
             return
         if parts.repair(part) is None:
@@ -132,16 +133,16 @@ class Spending:
         A domain is charged to its only component, typically a provider, if that one's availability includes the domain.
         """
         payer = self._payers.get(part)
-        if payer is None:
-            sole_member = self._fates.of(part) if isinstance(part, Domain) else None
-            if isinstance(sole_member, Component) and part in self._analyses.availability.parts.whole_domains(
-                sole_member
-            ):
+        if payer is not None:
+            return payer
+        sole_member = self._fates.of(part) if isinstance(part, Domain) else None
+        if isinstance(sole_member, Component):
+            included_domains = self._analyses.availability.parts.whole_domains(sole_member)
+            if part in included_domains:
                 payer = self.payer(Own(sole_member))
-                self._payers[part] = payer
-            else:
-                payer = DowntimeSource(self._analyses, self._fates, part)
-                self._payers[part] = payer
+        if payer is None:
+            payer = DowntimeSource(self._analyses, self._fates, part)
+        self._payers[part] = payer
         return payer
 
     def paid(
@@ -154,25 +155,20 @@ class Spending:
         rest, and their outages are shorter by as much, because the first repair ends them.
         """
         availability = max(TIGHT, solved.at("usual").low or solved.at("usual").high)
-        weights: dict[DowntimeSource, float] = {}
-        gains: dict[DowntimeSource, float] = {}
-        # The limit is large enough to include every contribution.
-        for loss in solved.contributions(10**9):
-            payer = self.payer(loss.part)
-            gain = loss.downtime / YEAR
-            weights[payer] = weights.get(payer, 0.0) + math.log1p(gain / availability)
-            if isinstance(loss.part, Own):
-                gains[payer] = gain
+        weights, gains = self._weights_and_gains(solved, availability)
         failing_shares = {payer: _mean_failing_share(payer, needed, later) for payer in weights}
+
+        # A part is redundant if no request fails with it alone.
         series_weight = math.fsum(weight for payer, weight in weights.items() if failing_shares[payer])
         redundant_weight = math.fsum(weight for payer, weight in weights.items() if not failing_shares[payer])
         redundant_share = 0.0
         if redundant_weight:
             unexplained_weight = -math.log(availability) - series_weight
-            redundant_share = min(1.0, max(SHARED_BY_MANY, unexplained_weight / redundant_weight))
+            redundant_share = min(1.0, max(MIN_REDUNDANT_SHARE, unexplained_weight / redundant_weight))
         seconds_per_weight = (
             (1 - availability) * YEAR / (series_weight + redundant_weight * redundant_share) if weights else 0.0
         )
+
         paid = []
         for payer, weight in weights.items():
             downtime = seconds_per_weight * weight
@@ -185,11 +181,34 @@ class Spending:
             )
         return sorted(paid, key=attrgetter("downtime"), reverse=True)
 
+    def _weights_and_gains(
+        self, solved: FlowAvailability, availability: float
+    ) -> tuple[dict[DowntimeSource, float], dict[DowntimeSource, float]]:
+        """Return each source's weight in the flow's downtime, and each component's gain.
+
+        A gain is how much the flow's availability would rise if the part never failed. A weight is the logarithm of the
+        factor by which it would rise.
+        """
+        weights: dict[DowntimeSource, float] = {}
+        gains: dict[DowntimeSource, float] = {}
+        # The limit is large enough to include every contribution.
+        for loss in solved.contributions(10**9):
+            source = self.payer(loss.part)
+            gain = loss.downtime / YEAR
+            weights[source] = weights.get(source, 0.0) + math.log1p(gain / availability)
+            if isinstance(loss.part, Own):
+                gains[source] = gain
+        return weights, gains
+
 
 def _mean_failing_share(
     payer: DowntimeSource, needed: Mapping[Element, float], later: Mapping[Element, AfterExpiry]
 ) -> float:
-    """Return the share of requests that fail, averaged over the time in which users notice an outage of the part."""
+    """Return the share of requests that fail, averaged over the time in which users notice an outage of the part.
+
+    `needed` has the share that fails at once without each element, and `later` the share once caches have expired. A
+    part without an element, such as a bad change, fails all requests.
+    """
     if payer.element is None:
         return 1.0
     initial_share = needed.get(payer.element, 0.0)
@@ -224,26 +243,31 @@ def chance_to_meet(
     cases = [failings(paid, long=long) for long in (True, False)]
     unavailability = math.fsum(loss.downtime for loss in paid) / YEAR
     min_availability, max_availability = bounded_range(solved)
-    lowest, highest = _chances(analyses, cases, 1 - min_availability - unavailability, window, allowed)
+    unattributed_downtime_share = 1 - min_availability - unavailability
+    lowest, highest = _chances(analyses, cases, unattributed_downtime_share, window, allowed)
     if not solved.overlapping or not unavailability:
         return lowest, highest
+    # If the same requests make all calls, failures overlap, so each costs less of the error budget.
     overlap_factor = min(1.0, (1 - max_availability) / unavailability)
     overlapping_cases = [[Failing(kind.rate, kind.cost * overlap_factor) for kind in case] for case in cases]
-    _, highest_with_overlap = _chances(analyses, overlapping_cases, 0.0, window, allowed)
+    _, highest_with_overlap = _chances(analyses, overlapping_cases, unknown=0.0, window=window, allowed=allowed)
     return lowest, max(highest, highest_with_overlap)
 
 
 def _chances(
     analyses: Analyses, kinds: Sequence[list[Failing]], unknown: float, window: float, allowed: float
 ) -> tuple[float, float]:
-    """Return the lowest and highest chance to meet the target, over long and short outages.
+    """Return the lowest and highest chance of at most `allowed` seconds of downtime in a window.
 
-    `unknown` is the share of time that parts of unknown availability may be down; it adds further cases.
+    `kinds` has two scenarios: the failures with long repairs, and with short ones. `unknown` is the share of time that
+    parts of unknown availability may be down. Unless it is negligible, each scenario is also tried with it.
     """
     cases = [tuple(case) for case in kinds]
     if unknown > TIGHT:
         repairs = map(analyses.availability.figures.usual_repair, (LONG, SHORT))
-        cases += [(*case, Failing(unknown / time, time)) for case, time in zip(kinds, repairs, strict=True)]
+        for case, repair_time in zip(kinds, repairs, strict=True):
+            unknown_failures = Failing(rate=unknown / repair_time, cost=repair_time)
+            cases.append((*case, unknown_failures))
     chances = [chance_kept(case, window, allowed) for case in dict.fromkeys(cases)]
     return min(chances), max(chances)
 
@@ -263,27 +287,28 @@ def spenders(solved: FlowAvailability, paid: Sequence[ChargedDowntime]) -> Itera
     availability = solved.at("usual").low
     objective = None if solved.budget is None or solved.is_cut else solved.budget.availability
     is_missed = objective is not None and exceeds(1 - availability, 1 - objective)
-    for payer, downtime, counted_share, gain in paid:
-        shortest_repair, longest_repair = payer.repair
-        works = payer.works
-        needs = None
+    for source, downtime, counted_share, gain in paid:
+        shortest_repair, longest_repair = source.repair
+        own_availability = source.works
+        domain_availability = source.around
+        needed_availability = None
         if is_missed and objective is not None:
-            needs = _needed_availability(payer, availability, gain, objective)
+            needed_availability = _needed_availability(source, availability, gain, objective)
         spender = Spender(
-            payer.name,
-            payer.kind,
+            source.name,
+            source.kind,
             downtime,
             share=downtime / total if total else 0.0,
             repair=shortest_repair * counted_share if shortest_repair == longest_repair else None,
-            works=None if works is None else works * payer.around,
-            needs=needs,
-            _title=payer.title,
-            _repair_field=payer.repair_field,
+            works=None if own_availability is None else own_availability * domain_availability,
+            needs=needed_availability,
+            _title=source.title,
+            _repair_field=source.repair_field,
         )
-        if payer.itself is None:
+        if source.itself is None:
             yield spender
         else:
-            yield from _split_spender(spender, payer.itself)
+            yield from _split_spender(spender, source.itself)
 
 
 def _needed_availability(
@@ -291,13 +316,17 @@ def _needed_availability(
 ) -> float | None:
     """Return the availability that a part needs for the flow to meet its SLO, or None if none is enough.
 
-    The flow's availability is linear in the part's. Like a declared value, the result includes the part's domains.
+    The flow's availability is linear in the part's, and would rise by `gain` if the part never failed. Like a declared
+    value, the result includes the part's failure domains, such as its zone.
     """
     if payer.works is None or payer.works >= 1 or not gain:
         return None
     if not exceeds(1 - objective, 1 - flow_availability - gain):
         return None  # even a part that never fails would leave no error budget
-    return payer.around * (payer.works + (objective - flow_availability) * (1 - payer.works) / gain)
+    part_availability = payer.works
+    domain_availability = payer.around
+    needed_increase = (objective - flow_availability) * (1 - part_availability) / gain
+    return domain_availability * (part_availability + needed_increase)
 
 
 def _own_share(component: Component) -> float | None:
@@ -334,8 +363,10 @@ def _repair_seconds(analyses: Analyses, part: FalliblePart) -> tuple[float, floa
     """Return a part's shortest and longest mean recovery time in seconds. They are equal if it is declared."""
     estimates = analyses.availability.figures
     if isinstance(part, Change):
-        return (part.restore,) * 2
+        return part.restore, part.restore
     repair = analyses.availability.parts.repair(part) if isinstance(part, Own | Leader | Instance | Domain) else None
     if repair is not None:
         return repair, repair
-    return estimates.usual_repair(SHORT), estimates.usual_repair(LONG if isinstance(part, Own) else SHORT)
+    # Only a component's own failures are assumed to include long outages.
+    longest = LONG if isinstance(part, Own) else SHORT
+    return estimates.usual_repair(SHORT), estimates.usual_repair(longest)

@@ -185,6 +185,7 @@ def is_home_made(component: Component) -> bool:
 def runs_itself(component: Component) -> bool:
     """Return whether the component runs a technology directly, not as a managed variant with other defaults."""
     running_as = running(component)
+    # A managed variant's lineage also lists its engine, such as Amazon RDS and then PostgreSQL.
     return running_as is not None and len(running_as.lineage) == 1
 
 
@@ -194,16 +195,17 @@ def does(component: Component, behaviour: BehaviourName) -> bool | None:
 
     Returns None if a version, mode or tier that isn't set decides.
     """
-    if behaviour in _OF_A_PLATFORM and any(_does_itself(host, behaviour) for host in platforms_of(component)):
+    if behaviour in _INHERITED_FROM_PLATFORM and any(_does_itself(host, behaviour) for host in platforms_of(component)):
         return True
     return _does_itself(component, behaviour)
 
 
-_OF_A_PLATFORM = frozenset({"cuts-off-runs", "runs-requests-apart"})
+_INHERITED_FROM_PLATFORM = frozenset({"cuts-off-runs", "runs-requests-apart"})
 """Behaviours that a service gets from what it runs on."""
 
 
 def _does_itself(component: Component, behaviour: BehaviourName) -> bool | None:
+    """Return whether the component's own technology has the behaviour, ignoring its platform. None is unknown."""
     running_as = running(component)
     if running_as is None:
         return False
@@ -286,18 +288,21 @@ def tier_in(component: Component, technology: Technology) -> str | None:
     """
     host = component.host
     plans = technology.plans
+    # If the catalogue lists no plans, use the tiers that its limits mention.
     if not plans.names:
         tiers = dict.fromkeys(tier for limit in technology.limits if (tier := limit.condition.tier))
         plans = plans._replace(names=tuple(tiers))
     settings: Mapping[str, object] = getattr(host.spec, "settings", None) or {}
-    stated_plans = [plan for key in (plans.key, *plans.also) if settings and (plan := word_in(settings, key))]
+    setting_keys = (plans.key, *plans.also) if settings else ()
+    stated_plans = [plan for key in setting_keys if (plan := word_in(settings, key))]
     if stated_plans:
-        return next(filter(None, map(plans.named, stated_plans)), stated_plans[0])
+        recognised_plans = filter(None, map(plans.named, stated_plans))
+        return next(recognised_plans, stated_plans[0])
     values = [value for key, value in settings.items() if any(word in key.lower() for word in TIER_WORDS)]
     # Only strings count: a number under a key such as `pool_size` isn't a machine size.
     section = component.path[0]
-    words = [word for word in (getattr(host.spec, "mode", None), *values, section) if isinstance(word, str)]
-    return next(filter(None, map(plans.named, words)), None)
+    candidates = [word for word in (getattr(host.spec, "mode", None), *values, section) if isinstance(word, str)]
+    return next(filter(None, map(plans.named, candidates)), None)
 
 
 def limits_in_plan(component: Component, measure: str) -> list[Limit]:
@@ -357,8 +362,8 @@ def slug_of(component: Component) -> str:
 
 
 def behaves(component: Component, behaviour: BehaviourName) -> bool:
-    """Return whether the component's technology is known to have this behaviour, whatever the manifest declares."""
-    may_be_known = technology_of(component) is not None or behaviour in _OF_A_PLATFORM
+    """Return whether the component's technology, or the platform that it runs on, definitely has this behaviour."""
+    may_be_known = technology_of(component) is not None or behaviour in _INHERITED_FROM_PLATFORM
     return may_be_known and does(component.host, behaviour) is True
 
 
@@ -402,7 +407,9 @@ def is_table_queue(topic: Component) -> bool:
     if _names_a_database(topic):
         return True
     hosts = (host for edge in topic.host.outgoing if edge.kind == "runs_on" for host in edge.targets)
-    return any(is_home_made(topic) or runs(host, slug_of(topic)) for host in hosts if _is_database(host))
+    databases = filter(_is_database, hosts)
+    # A broker with a known technology of its own is more than a table in the database that it runs on.
+    return any(is_home_made(topic) or runs(database, slug_of(topic)) for database in databases)
 
 
 def _names_a_database(topic: Component) -> bool:
@@ -438,7 +445,5 @@ def is_notice(call: Call, target: Component) -> bool:
     technology = known_technology(target)
     # In the catalogue, duplicates are harmless at notification providers and at stores of derived data.
     has_harmless_duplicates = technology is not None and technology.duplicates == "harmless"
-    return (has_harmless_duplicates and not behaves(target, "holds-derived-data")) or call.spec.protocol in (
-        "smtp",
-        "smtps",
-    )
+    is_notification_provider = has_harmless_duplicates and not behaves(target, "holds-derived-data")
+    return is_notification_provider or call.spec.protocol in ("smtp", "smtps")

@@ -61,25 +61,31 @@ def best_case_of(service: Service) -> Model:
     """
     rates = {point.replicas: float(point.rate) for point in stated(service.spec, "capacity.measured") or ()}
     if len(rates) == 1 and (per_replica := stated(service.spec, "capacity.per_replica")):
+        # The capacity per replica serves as a second load test, with one replica.
         rates.setdefault(1, float(per_replica))
     serial = stated(service.spec, "capacity.serial_fraction")
     if len(rates) == 1 and serial and stated(service.spec, "capacity.usl") is None:
-        law = Usl(float(serial), 0.0)
-        (size, rate) = rates.popitem()
-        return Model(law, Fit(law, rate / law.capacity(size), size, 0.0))
+        law = Usl(alpha=float(serial), beta=0.0)
+        replicas, rate = rates.popitem()
+        return Model(law, Fit(law, rate_of_one=rate / law.capacity(replicas), largest=replicas, error=0.0))
     if len(rates) != 2 or not all(rates.values()) or stated(service.spec, "capacity.usl") is not None:
         return model_of(service)
-    fewer_replicas, more_replicas = sorted(rates)
-    # By Amdahl's law N / rate(N) is a straight line: (1 + alpha (N - 1)) / rate of one.
-    slope = (more_replicas / rates[more_replicas] - fewer_replicas / rates[fewer_replicas]) / (
-        more_replicas - fewer_replicas
-    )
-    time_of_one = fewer_replicas / rates[fewer_replicas] - slope * (fewer_replicas - 1)
-    # The contention coefficient, slope / time_of_one, must be between 0 and 1.
+    return _amdahl_fit(rates) or model_of(service)
+
+
+def _amdahl_fit(rate_by_replicas: dict[int, float]) -> Model | None:
+    """Fit Amdahl's law to exactly two load tests, or return None if they contradict it."""
+    fewer_replicas, more_replicas = sorted(rate_by_replicas)
+    # By Amdahl's law, the time per request N / rate(N) is a straight line: (1 + alpha (N - 1)) / rate of one.
+    time_with_more = more_replicas / rate_by_replicas[more_replicas]
+    time_with_fewer = fewer_replicas / rate_by_replicas[fewer_replicas]
+    slope = (time_with_more - time_with_fewer) / (more_replicas - fewer_replicas)
+    time_of_one = time_with_fewer - slope * (fewer_replicas - 1)
+    # The contention coefficient, alpha, must be between 0 and 1.
     if not 0 <= slope <= time_of_one:
-        return model_of(service)
-    law = Usl(slope / time_of_one, 0.0)
-    return Model(law, Fit(law, 1 / time_of_one, more_replicas, 0.0))
+        return None
+    law = Usl(alpha=slope / time_of_one, beta=0.0)
+    return Model(law, Fit(law, rate_of_one=1 / time_of_one, largest=more_replicas, error=0.0))
 
 
 def measured_fall(service: Service, instances: int) -> tuple[tuple[int, float], tuple[int, float]] | None:
@@ -99,17 +105,21 @@ def measured_fall(service: Service, instances: int) -> tuple[tuple[int, float], 
 
 
 def best_size(service: Service, model: Model, rate: float, most: int) -> tuple[int, float]:
-    """Return the number of replicas, up to `most`, that gives the highest capacity, and that capacity."""
+    """Return the number of replicas, up to `most`, that gives the highest capacity, and that capacity.
+
+    `rate` is the capacity of one replica. Each cell scales on its own. A fixed replica count can't stop at the model's
+    throughput peak. A load test of a possible size wins if it shows more capacity than the model.
+    """
     is_fixed = isinstance(stated(service.spec, "replicas"), int)
     cells = (given(service.spec.cells).count or 1) if has_cells(service) else 1
-    per_cell = max(1.0, most / cells)
-    size = per_cell if is_fixed else min(per_cell, model.law.peak or per_cell)
-    modelled = rate * model.law.capacity(size) * min(cells, most)
-    points = stated(service.spec, "capacity.measured") or ()
+    max_per_cell = max(1.0, most / cells)
+    best_per_cell = max_per_cell if is_fixed else min(max_per_cell, model.law.peak or max_per_cell)
+    modelled = rate * model.law.capacity(best_per_cell) * min(cells, most)
+    load_tests = stated(service.spec, "capacity.measured") or ()
     measured = [
-        float(point.rate) for point in points if point.replicas == most or (not is_fixed and point.replicas <= most)
+        float(test.rate) for test in load_tests if test.replicas == most or (not is_fixed and test.replicas <= most)
     ]
-    return round(size * cells), max([modelled, *measured])
+    return round(best_per_cell * cells), max([modelled, *measured])
 
 
 def capacity_with_contention(service: Component, most: int) -> float | None:
@@ -152,11 +162,15 @@ def needed_with_a_lost_zone(service: Service, law: Usl, times_one: float) -> int
 
     Without zones, one replica is lost. Each zone gets at least one. Returns None if no number does the work.
     """
-    needed = law.instances_for(times_one * share_of_cell(service))
-    if needed is None:
+    needed_in_largest_cell = law.instances_for(times_one * share_of_cell(service))
+    if needed_in_largest_cell is None:
         return None
-    needed = math.ceil(needed / share_of_cell(service) - 1e-9)
+    needed = math.ceil(needed_in_largest_cell / share_of_cell(service) - 1e-9)
     if len(zones(service)) < 2:
         return needed + 1
-    start = max(needed, len(zones(service)))
-    return fewest(lambda count: count - max(placement(service, count).values(), default=0) >= needed, start)
+
+    def survives_zone_loss(replicas: int) -> bool:
+        in_fullest_zone = max(placement(service, replicas).values(), default=0)
+        return replicas - in_fullest_zone >= needed
+
+    return fewest(survives_zone_loss, start=max(needed, len(zones(service))))

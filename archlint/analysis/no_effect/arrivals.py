@@ -16,7 +16,7 @@ from archlint.system.elements import NONE, Broker, Call, Client, Component, Job,
 from archlint.system.schedules import read_schedule
 from archlint.time_units import DAY
 
-ARRIVES = 0.8
+MIN_ARRIVING_SHARE = 0.8
 """A declared rate counts as arriving where at least this share of it does."""
 
 _RATE_FIELDS = (
@@ -57,13 +57,16 @@ def _does_not_arrive(fact: FactWithoutEffect, field: str) -> bool:
     """Return whether the declared rate doesn't reach a component named in `field`, and could overload it."""
     rate = stated(fact.element.spec, fact.field)
     return any(
-        fact.analyses.load.at_least(component) < ARRIVES * rate and _may_be_too_much(rate, component)
+        fact.analyses.load.at_least(component) < MIN_ARRIVING_SHARE * rate and _may_be_too_much(rate, component)
         for component in fact.named_by(field)
     )
 
 
 def _does_not_pass(fact: FactWithoutEffect) -> bool:
-    """Return whether the components behind a network have a ceiling, and together get less than its peak."""
+    """Return whether clearly less than a network's declared peak reaches the components behind it.
+
+    This only counts if one of them has a capacity limit, and not for a CDN, which answers requests itself.
+    """
     network = fact.element
     assert isinstance(network, Network)
     behind = {flow.entry for flow in network.system.flows.values() if network in flow.through and flow.entry}
@@ -72,7 +75,7 @@ def _does_not_pass(fact: FactWithoutEffect) -> bool:
     if network.spec.kind == "cdn" or not any(map(_has_ceiling, behind)):
         return False
     arriving = sum(map(fact.analyses.load.at_least, behind))
-    return bool(arriving < ARRIVES * (stated(network.spec, "load.peak") or 0.0))
+    return bool(arriving < MIN_ARRIVING_SHARE * (stated(network.spec, "load.peak") or 0.0))
 
 
 def _may_be_too_much(rate: float, component: Component) -> bool:
@@ -115,11 +118,12 @@ def _names_flow_elsewhere(fact: FactWithoutEffect) -> bool:
 
 @once
 def _needs_other_systems(system: System) -> bool:
+    """Return whether the system depends on a component of another system, or on one whose manifest isn't loaded."""
     targets = (target for edge in system.dependencies for target in edge.targets)
     return any(target.system is not system or target.spec is None for target in targets)
 
 
-def _has_several_backends(fact: FactWithoutEffect) -> bool:
+def _has_backend_without_load(fact: FactWithoutEffect) -> bool:
     """Return whether the fact names a network that has a backend with no known load."""
     network = fact.named
     return isinstance(network, Network) and not all(map(fact.analyses.load.at_least, network.backends))
@@ -132,12 +136,16 @@ def _sends_no_messages(fact: FactWithoutEffect) -> bool:
     if not isinstance(call, Call) or not isinstance(broker, Broker):
         return False
     # Without topics, a call may only say that the broker is needed.
-    if not broker.topics and not ((call.writes or call.spec.payload) and _has_ceiling(broker)):
-        return False
+    if not broker.topics:
+        sends_data = call.writes or call.spec.payload
+        if not sends_data or not _has_ceiling(broker):
+            return False
     if call.publishes or call.reads or call.trigger in ("startup", "control"):
         return False
-    items = (*call.caller.publishes, *(() if call.writes else call.caller.consumes))
-    return not any(item.topic is not None and item.topic.broker is broker for item in items)
+    # A call that isn't declared as a write may stand for the caller's consuming.
+    consumes = () if call.writes else call.caller.consumes
+    topic_uses = (*call.caller.publishes, *consumes)
+    return not any(use.topic is not None and use.topic.broker is broker for use in topic_uses)
 
 
 def _leads_to_own_pace(fact: FactWithoutEffect) -> bool:
@@ -154,21 +162,23 @@ def _has_other_pace(fact: FactWithoutEffect) -> bool:
     """Return whether a call's `every` implies a clearly higher rate than its `rate`."""
     call = fact.element
     assert isinstance(call, Call)
-    count = greatest(call.caller)
-    if call.spec.rate is None or not call.spec.every or isinstance(count, Unknown):
+    max_instances = greatest(call.caller)
+    if call.spec.rate is None or not call.spec.every or isinstance(max_instances, Unknown):
         return False
-    return bool(ARRIVES * count.value / call.spec.every > call.spec.rate)
+    timer_rate_with_tolerance = MIN_ARRIVING_SHARE * max_instances.value / call.spec.every
+    return bool(timer_rate_with_tolerance > call.spec.rate)
 
 
 def _has_other_schedule(fact: FactWithoutEffect) -> bool:
-    """Return whether the job's `at` starts it more often than its `every`."""
+    """Return whether the job's schedule (`at`) starts it clearly more often than its interval (`every`)."""
     job = fact.element
     assert isinstance(job, Job)
     schedule = read_schedule(str(job.spec.at))
     # A time of day next to a longer interval says when in that interval it starts.
     if schedule is None or job.spec.every is None or schedule.shortest >= DAY:
         return False
-    return bool(schedule.usual < ARRIVES * job.spec.every)
+    interval_with_tolerance = MIN_ARRIVING_SHARE * job.spec.every
+    return bool(schedule.usual < interval_with_tolerance)
 
 
 CONDITIONS: Mapping[str, Callable[..., bool]] = {
@@ -178,7 +188,7 @@ CONDITIONS: Mapping[str, Callable[..., bool]] = {
     "does-not-arrive-at": _does_not_arrive,
     "does-not-pass": _does_not_pass,
     "flow-elsewhere": _names_flow_elsewhere,
-    "backend-without-load": _has_several_backends,
+    "backend-without-load": _has_backend_without_load,
     "no-messages": _sends_no_messages,
     "own-pace": _leads_to_own_pace,
     "other-pace": _has_other_pace,

@@ -42,6 +42,7 @@ class FactWithoutEffect(NamedTuple):
                 yield component
 
     def _find(self, reference: object) -> Component | None:
+        """Return the loaded component that the reference names, or None. No similar names are searched for."""
         system = self.element.system
         return _if_known(Directory(system.workspace, comparisons=0).find(system, str(reference)))
 

@@ -45,14 +45,14 @@ def misplaced_settings(component: Component) -> Iterator[NoEffect]:
         # The field comes first: `shards` are those of one stream, and not the quota of the account.
         field = _field_named(component, key, str(value))
         if field is not None and stated(component.spec, field) is None:
-            write = f"Move the value from `settings` to `{field}`."
+            fix = f"Move the value from `settings` to `{field}`."
         elif field is None and (limit := _limit_named(component, key)):
-            write = f"Use `limits: {{{limit.id}: {value}}}` instead."
+            fix = f"Use `limits: {{{limit.id}: {value}}}` instead."
         elif field is None and _is_own_limit(component, key):
-            write = "Use `rate_limit` or `capacity` for a rate. Put any other limit under `ceilings`, and set `use`."
+            fix = "Use `rate_limit` or `capacity` for a rate. Put any other limit under `ceilings`, and set `use`."
         else:
             continue
-        yield NoEffect(component, key_route("settings", key), _BECAUSE, write, shown=f"{key}: {value}")
+        yield NoEffect(component, key_route("settings", key), _BECAUSE, fix, shown=f"{key}: {value}")
 
 
 def _limit_named(component: Component, key: str) -> Limit | None:
@@ -78,8 +78,8 @@ def _limit_named(component: Component, key: str) -> Limit | None:
 
 def _is_own_limit(component: Component, key: str) -> bool:
     """Return whether the key names a limit of a provider, or of a network or broker without a known technology."""
-    has_no_keys = isinstance(component, Network | Broker) and is_home_made(component)
-    return (has_no_keys or isinstance(component, External)) and not _LIMIT_WORDS.isdisjoint(words_of(key))
+    has_unknown_technology = isinstance(component, Network | Broker) and is_home_made(component)
+    return (has_unknown_technology or isinstance(component, External)) and not _LIMIT_WORDS.isdisjoint(words_of(key))
 
 
 def _field_named(component: Component, key: str, value: str) -> str | None:
@@ -88,11 +88,13 @@ def _field_named(component: Component, key: str, value: str) -> str | None:
 
     if key.isidentifier() and key.islower() and not key.startswith("_") and hasattr(component.spec, key):
         return key
-    kinds = {str(component.path[-2]), "component"}
+    section = str(component.path[-2])
+    kinds = {section, "component"}
     if isinstance(component, Datastore | Cache | Broker):
         kinds.add("store")
-    for row in synonyms().get(plain(key), ()):
-        fits = row.when is None or re.fullmatch(row.when, value)
-        if fits and row.route and not row.start and not kinds.isdisjoint(row.kinds):
-            return ".".join(row.route)
+    for synonym in synonyms().get(plain(key), ()):
+        matches_value = synonym.when is None or re.fullmatch(synonym.when, value)
+        names_field_of_component = synonym.route and not synonym.start
+        if matches_value and names_field_of_component and not kinds.isdisjoint(synonym.kinds):
+            return ".".join(synonym.route)
     return None

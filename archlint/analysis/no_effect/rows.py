@@ -52,27 +52,34 @@ class Row(NamedTuple):
 
     @property
     def mentions(self) -> tuple[str, ...]:
-        """Return keywords, at least one of which a manifest must mention for this row to apply."""
-        first = self.conditions[0] if self.conditions else Condition("", (), True)
+        """Return keywords, at least one of which a manifest must mention for this row to apply.
+
+        If the first condition tests the kind of a component, there is one keyword per matching kind, such as
+        "call.cache" for a call to a cache. Otherwise the keyword is the end of the field's path, such as "load.peak".
+        """
+        condition = self.conditions[0] if self.conditions else Condition(name="", arguments=(), expected=True)
         link = "call" if (self.holder, self.field) == ("calls", "to") else self.field
-        if first.name == "runs-only-as":
-            return tuple(f"{self.holder}.{kind}" for kind in first.arguments)
-        if first.name == "names" and link in _LINKS:
-            return tuple(f"{link}.{kind}" for kind in first.arguments)
-        if first.name == "names-none-of" and link in _LINKS:
-            return tuple(f"{link}.{kind}" for kind in KINDS if kind not in first.arguments)
+        if condition.name == "runs-only-as":
+            return tuple(f"{self.holder}.{kind}" for kind in condition.arguments)
+        if condition.name == "names" and link in _LINKS:
+            return tuple(f"{link}.{kind}" for kind in condition.arguments)
+        if condition.name == "names-none-of" and link in _LINKS:
+            return tuple(f"{link}.{kind}" for kind in KINDS if kind not in condition.arguments)
         return (".".join(f"{self.holder}.{self.field}".split(".")[-2:]),)
 
 
 @cache
 def all_rows() -> tuple[Row, ...]:
     """Return a row for each holder and field that a line of the table names."""
-    return tuple(
-        Row(holder, field, _parse_conditions(conditions), rests != "-", because, write)
-        for holders, fields, conditions, rests, because, write in rows_of("no_effect.tsv")
-        for holder in holders.split()
-        for field in fields.split()
-    )
+    rows: list[Row] = []
+    for holders, fields, conditions, at_stake, reason, fix in rows_of("no_effect.tsv"):
+        # "-" means that no load, limit, guarantee or risk depends on the field.
+        matters = at_stake != "-"
+        for holder in holders.split():
+            rows += [
+                Row(holder, field, _parse_conditions(conditions), matters, reason, fix) for field in fields.split()
+            ]
+    return tuple(rows)
 
 
 @cache
@@ -87,7 +94,10 @@ def _parse_conditions(text: str) -> tuple[Condition, ...]:
 
 @cache
 def _rows_by_holder(called_kinds: frozenset[str]) -> dict[str, dict[str, list[Row]]]:
-    """Return the rows by holder and top-level field, omitting those about call targets outside `called_kinds`."""
+    """Index the rows of no_effect.tsv by manifest section (holder) and top-level field.
+
+    A row about call targets is left out unless it applies to one of the `called_kinds`, such as "cache".
+    """
     rows: dict[str, dict[str, list[Row]]] = defaultdict(lambda: defaultdict(list))
     for row in all_rows():
         # Each call has a target, so these rows would be tried thousands of times.
@@ -109,6 +119,7 @@ def facts_with_a_row(system: System, analyses: Analyses) -> Iterator[NoEffect]:
 
 
 def _facts_of_element(element: Element, written: object, rows: list[Row], analyses: Analyses) -> Iterator[NoEffect]:
+    """Yield each handwritten value in the element's raw YAML (`written`) that a row says has no effect, once."""
     reported: set[Path] = set()
     for row in rows:
         for path, value in values_at(written, tuple(row.field.split("."))):
@@ -123,13 +134,16 @@ def _facts_of_element(element: Element, written: object, rows: list[Row], analys
 
 
 def _no_effect(fact: FactWithoutEffect, row: Row) -> NoEffect:
-    named = fact.named if isinstance(fact.value, str) else None
-    words = {"value": fact.value, "kind": ""}
-    if named:
-        words = {"value": named.name, "kind": named.kind}
+    """Build the report of an ineffective field, filling in the row's templates for the reason and the fix."""
+    referenced = fact.named if isinstance(fact.value, str) else None
+    placeholders = {"value": fact.value, "kind": ""}
+    if referenced:
+        placeholders = {"value": referenced.name, "kind": referenced.kind}
     route = key_route(*fact.path)
     shown = row.field if isinstance(fact.value, dict) else f"{row.field}: {_as_yaml(fact.value)}"
-    return NoEffect(fact.element, route, row.because.format(**words), row.write.format(**words), row.matters, shown)
+    return NoEffect(
+        fact.element, route, row.because.format(**placeholders), row.write.format(**placeholders), row.matters, shown
+    )
 
 
 def _as_yaml(value: object) -> str:
@@ -146,5 +160,6 @@ def _elements_of(system: System, holder: str) -> Iterable[Element]:
     linked: Iterable[Element] | dict[str, Element] | None = getattr(system, holder, None)
     if linked is not None:
         return linked.values() if isinstance(linked, dict) else linked
+    # `System` has no elements for this section, so wrap the manifest's entries.
     entries = section_entries(holder, getattr(system.manifest, holder))
     return (Element(system, str(path[-1]), path, spec) for path, spec in entries)

@@ -30,10 +30,12 @@ def _is_above(fact: FactWithoutEffect, other: str) -> bool:
 
 
 def _names_one_of(fact: FactWithoutEffect, *kinds: str) -> bool:
+    """Return whether the field's value refers to a component of one of these kinds."""
     return fact.named is not None and fact.named.kind in kinds
 
 
 def _names_another_kind(fact: FactWithoutEffect, *kinds: str) -> bool:
+    """Return whether the field's value refers to a component of none of these kinds."""
     return fact.named is not None and fact.named.kind not in kinds
 
 
@@ -55,7 +57,7 @@ def _is_among(fact: FactWithoutEffect, *groups: str) -> bool:
 
 
 def _runs_only_as(fact: FactWithoutEffect, *kinds: str) -> bool:
-    """Return whether the technology has limits, and the catalogue has it only as these kinds."""
+    """Return whether the technology has checked limits, and can only be one of these component kinds, such as cache."""
     component = fact.element.component
     technology = None if component is None else known_technology(component)
     return technology is not None and technology.has_compared_limits and set(technology.kinds) <= set(kinds)
@@ -85,7 +87,7 @@ def _target_limits(fact: FactWithoutEffect, *measures: str) -> bool:
 
 
 def _shares_a_disk(fact: FactWithoutEffect) -> bool:
-    """Return whether the component writes to the disk of another, where a ceiling counts as its quota."""
+    """Return whether the component declares `disk.shared_with`, or another component lists it there."""
     system = fact.element.system
     sharing = (stated(store.spec, "disk.shared_with") or () for store in system.components.values())
     return _states(fact, "disk.shared_with") or any(fact.element.name in names for names in sharing)

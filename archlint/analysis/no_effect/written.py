@@ -25,13 +25,13 @@ def is_handwritten(system: System, path: Path) -> bool:
     value = value_at(document.data, path)
     if value is ABSENT:
         return False
-    # A mapping can be half drafted, and `import` writes its comment on the lines of the values.
+    # Importers mark scalar values, and may have written only part of a mapping. So check its first scalar.
     while isinstance(value, dict | list) and value:
         step = next(iter(value)) if isinstance(value, dict) else 0
         path = (*path, step)
         value = value_at(value, (step,))
     if document.layers is not None:
-        # The export of a live manifest no longer tells which of its values the files gave.
+        # A live manifest is layered over imported (drafted) values. Once exported, it can't tell them apart.
         return not document.layers.is_exported and path not in document.layers.drafted
     from archlint.manifest.origins import imported_from
 

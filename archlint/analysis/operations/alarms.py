@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 FEWEST_BYTES = 1e6
 """A threshold below one megabyte is a mistake: it was meant as megabytes, gigabytes or percent."""
-OVERRUN = 1.05
+TIMEOUT_OVERSHOOT = 1.05
 """A time that a timeout ends is measured a little above that timeout, by up to this factor."""
 
 _SUMS = ("Sum", "SampleCount")
@@ -59,9 +59,9 @@ def flawed_alarms(system: System) -> tuple[tuple[AlarmEntry, Flaw], ...]:
 
 
 def meant_for(component: Component) -> tuple[Element, str, str] | None:
-    """Return a broken alarm on the component as a related place for a finding, or None.
+    """Return (alarm, note, faulty field) for the first broken alarm on the component, or None.
 
-    Such an alarm explains why nothing watches the component.
+    Findings link to it, because it explains why nothing watches the component.
     """
     broken = ((alarm, flaw) for alarm, flaw in flawed_alarms(component.system) if alarm.spec.on == component.name)
     return next(((alarm, "does not work", flaw.field) for alarm, flaw in broken), None)
@@ -74,6 +74,7 @@ def missing_data(alarm: AlarmSpec) -> Flaw | None:
     """
     metric = _metric_of(alarm)
     short_name = metric.name.rpartition("/")[2]
+    # The lookup ignores case, so the names can only differ in capitalisation.
     if alarm.metric and alarm.metric != metric.name:
         return Flaw(
             "metric",
@@ -97,7 +98,8 @@ def _wrong_dimension(dimensions: Mapping[str, str], metric: _Metric) -> Flaw | N
     # In cloudwatch.tsv, a trailing "?" marks an optional dimension, and "*" allows any.
     valid = [name.removesuffix("?") for name in metric.dimensions]
     invalid = [name for name in dimensions if name not in valid and valid != ["*"]]
-    absent = " and ".join(f"`{name}`" for name in metric.dimensions if name.isalpha() and name not in dimensions)
+    required = [name for name in metric.dimensions if name.isalpha()]
+    absent = " and ".join(f"`{name}`" for name in required if name not in dimensions)
     if invalid:
         choices = ", ".join(f"`{name}`" for name in valid)
         remedy = f"Replace `{invalid[0]}` with a valid dimension for this metric: {choices}."
@@ -108,8 +110,17 @@ def _wrong_dimension(dimensions: Mapping[str, str], metric: _Metric) -> Flaw | N
         return Flaw("dimensions", reason, f"Add {absent} to the alarm's dimensions.")
     if metric.name.lower() not in _known_metrics():
         return None
+    return _wrong_dimension_form(dimensions)
+
+
+def _wrong_dimension_form(dimensions: Mapping[str, str]) -> Flaw | None:
+    """Return the flaw of a dimension that identifies its resource in the wrong form, such as by ARN, or None.
+
+    `dimensions` gives the form of each value, such as "name" or "arn". Most dimensions need the name.
+    """
     for name, form in dimensions.items():
-        if form in _FORMS and (form != "name" or name in _ARN_SUFFIX_DIMENSIONS):
+        is_correct_name = form == "name" and name not in _ARN_SUFFIX_DIMENSIONS
+        if form in _FORMS and not is_correct_name:
             right_form = "ARN suffix (`arn_suffix`, or the full name)" if name in _ARN_SUFFIX_DIMENSIONS else "name"
             right_form = "`identifier`" if form == "id" else right_form
             reason = f"its `{name}` dimension is set to {_FORMS[form]}, so CloudWatch finds no matching data"
@@ -120,33 +131,43 @@ def _wrong_dimension(dimensions: Mapping[str, str], metric: _Metric) -> Flaw | N
 def unreachable_threshold(alarm: AlarmSpec) -> Flaw | None:
     """Return the flaw of a threshold that the metric never crosses, or crosses too late, or None."""
     metric = _metric_of(alarm)
-    threshold = alarm.threshold
-    short_name = metric.name.rpartition("/")[2]
-    if threshold is None or alarm.fires is None:
+    if alarm.threshold is None or alarm.fires is None:
         return None
     if alarm.fires.endswith("below"):
-        if metric.unit == "Bytes" and 0 < threshold < FEWEST_BYTES:
-            reason = (
-                f"`{short_name}` is in bytes, so the threshold isn't reached until only {threshold:,g} bytes are left"
-            )
-            remedy = manual_step("Set the threshold in bytes (10 GB is 10000000000).")
-            return Flaw("threshold", reason, remedy, fires_late=True)
-        if alarm.fires == "below" and threshold == 0 and metric.name.lower() in _known_metrics():
-            return Flaw("threshold", f"`{short_name}` is never below 0", "Raise the threshold.")
-        return None
+        return _threshold_too_low(alarm, metric, alarm.threshold)
+    return _threshold_too_high(alarm, metric, alarm.threshold)
+
+
+def _threshold_too_low(alarm: AlarmSpec, metric: _Metric, threshold: float) -> Flaw | None:
+    """Return the flaw of an alarm that only fires below a few bytes, or below 0, or None."""
+    short_name = metric.name.rpartition("/")[2]
+    if metric.unit == "Bytes" and 0 < threshold < FEWEST_BYTES:
+        reason = f"`{short_name}` is in bytes, so the threshold isn't reached until only {threshold:,g} bytes are left"
+        remedy = manual_step("Set the threshold in bytes (10 GB is 10000000000).")
+        return Flaw("threshold", reason, remedy, fires_late=True)
+    if alarm.fires == "below" and threshold == 0 and metric.name.lower() in _known_metrics():
+        return Flaw("threshold", f"`{short_name}` is never below 0", "Raise the threshold.")
+    return None
+
+
+def _threshold_too_high(alarm: AlarmSpec, metric: _Metric, threshold: float) -> Flaw | None:
+    """Return the flaw of an alarm that needs more than the metric's largest possible sample, or None."""
     largest = metric.largest or alarm.metric_max
     if largest is None or alarm.statistic is None or alarm.statistic in _SUMS:
         return None
     is_time = metric.unit.lower().endswith("seconds")
-    is_above = alarm.fires == "above"
-    highest_sample = largest * OVERRUN if is_time else largest
-    if threshold < highest_sample or (threshold == highest_sample and not is_above):
+    must_exceed = alarm.fires == "above"
+    highest_sample = largest * TIMEOUT_OVERSHOOT if is_time else largest
+    if threshold < highest_sample or (threshold == highest_sample and not must_exceed):
         return None
-    comparison = "more than " if is_above else ""
+
+    short_name = metric.name.rpartition("/")[2]
+    comparison = "more than " if must_exceed else ""
     unit = f" {metric.unit.lower()}" if is_time else ""
     needed = f"{comparison}{threshold:,.12g}{unit}"
     reason = f"it needs a value of {needed}, but the `{alarm.statistic}` of `{short_name}` is at most {largest:,.12g}"
-    if largest == 1 and (metric.unit == "Count" or not (is_time or metric.largest)):  # one sample for each event
+    is_counter = metric.unit == "Count" or not (is_time or metric.largest)
+    if largest == 1 and is_counter:  # each event is a sample of 1
         return Flaw("statistic", reason, "Use the `Sum` statistic.")
     return Flaw("threshold", reason, manual_step(f"Set the threshold below {largest:,.12g}."))
 

@@ -59,15 +59,16 @@ def returns_without_restore(store: Component, seconds: float) -> bool:
     """Return whether damaged data can come from a delayed copy, or be rebuilt from its source within `seconds`."""
     replicas = _replicas(store)
     for copy in (store, *replicas):
-        delay = seconds_in(setting_for("earlier-state", copy))
-        if delay is not None and delay >= LEAST_DELAY:
+        configured_delay = seconds_in(setting_for("earlier-state", copy))
+        if configured_delay is not None and configured_delay >= LEAST_DELAY:
             return True
     # A replica with a long lag can be stopped before it applies the damage.
     lags = [stated(replica.spec, "replication.lag_p99") for replica in replicas]
     members = stated(store.spec, "replication.members")
     if isinstance(members, list):
         lags += [member.lag_p99 for member in members]
-    if any(isinstance(lag, float | int) and lag >= ON_PURPOSE for lag in lags):
+    has_long_lag = any(isinstance(lag, float | int) and lag >= ON_PURPOSE for lag in lags)
+    if has_long_lag:
         return True
     return any(rebuild.rebuild_time is not None and rebuild.rebuild_time <= seconds for rebuild in rebuilds_of(store))
 

@@ -58,13 +58,18 @@ def buffer_of(publish: Publish, load: Load) -> Derived[Lasting]:
     buffer = publish.spec.buffer
     if buffer == NONE:
         return Known(Lasting(0.0))
-    time = stated(publish.spec, "buffer.time") if buffer is not None and not isinstance(buffer, float | int) else None
+    # `buffer` is either a size in bytes, or a mapping with `time` and `size`.
+    is_mapping = buffer is not None and not isinstance(buffer, float | int)
+    time = stated(publish.spec, "buffer.time") if is_mapping else None
     if time is not None:
         return Known(Lasting(float(time)))
     size = buffer if isinstance(buffer, float | int) else stated(publish.spec, "buffer.size")
     if size is None:
         size = bytes_in(setting_for("producer-buffer", publish.publisher, publish.topic))
-    return Unknown("buffer") if size is None else _time_to_fill(publish, float(size), greatest(publish.publisher), load)
+    if size is None:
+        return Unknown("buffer")
+    max_instances = greatest(publish.publisher)
+    return _time_to_fill(publish, float(size), max_instances, load)
 
 
 def time_until_full(send: Send, topic: Topic, load: Load) -> float | None:
@@ -96,6 +101,7 @@ def backlog_of(publish: Publish, load: Load) -> Backlog | None:
     """
     written_targets = (target for call in publish.publisher.calls if call.may_write for target in call.targets)
     stores = list(dict.fromkeys(target for target in written_targets if isinstance(target, Datastore)))
+    # With several datastores, it is unknown which one holds the outbox or log.
     backlogs = _backlogs(publish, stores[0], load) if len(stores) == 1 else ()
     return min(backlogs, key=lambda backlog: backlog.lasting.seconds, default=None)
 
@@ -103,7 +109,8 @@ def backlog_of(publish: Publish, load: Load) -> Backlog | None:
 def _backlogs(publish: Publish, store: Datastore, load: Load) -> Iterator[Backlog]:
     """Yield how long each limit of the store lasts: its free disk and, for CDC, its log's size and retention."""
     free_bytes = []
-    disk = None if is_enlarged(store) or (store.spec.shards or 1) > 1 else disk_of(store)
+    has_one_fixed_disk = not is_enlarged(store) and (store.spec.shards or 1) <= 1
+    disk = disk_of(store) if has_one_fixed_disk else None
     if disk is not None and store.spec.size is not None:
         free_bytes.append(("disk.size", disk - float(store.spec.size)))
     if publish.spec.via == "cdc":
@@ -112,8 +119,10 @@ def _backlogs(publish: Publish, store: Datastore, load: Load) -> Iterator[Backlo
         if (retention := setting_for("log-retention", store)) and (seconds := seconds_in(retention)):
             yield Backlog(store, retention.field, Lasting(seconds))
     for field, room in free_bytes:
-        if room > 0 and isinstance(lasting := _time_to_fill(publish, room, Known(1), load), Known):
-            yield Backlog(store, field, lasting.value)
+        if room > 0:
+            lasting = _time_to_fill(publish, size=room, count=Known(1), load=load)
+            if isinstance(lasting, Known):
+                yield Backlog(store, field, lasting.value)
 
 
 def _time_to_fill(publish: Publish, size: float, count: Derived[int], load: Load) -> Derived[Lasting]:
@@ -177,11 +186,16 @@ def rejects_without_memory(topic: Topic, settings: HasSettings) -> bool:
 def time_until_rejected(topic: Topic, load: Load, settings: HasSettings) -> float | None:
     """Return the seconds at peak until an unconsumed queue starts rejecting messages, or None if unknown."""
     times = []
-    if rejects_when_full(topic, settings) and isinstance(lasting := queue_of(topic, load), Known):
-        times.append(lasting.value.seconds)
+    if rejects_when_full(topic, settings):
+        until_full = queue_of(topic, load)
+        if isinstance(until_full, Known):
+            times.append(until_full.value.seconds)
+    # Without a maximum length, the queue grows until the broker's memory is full.
     memory = memory_for(topic) if length_of(topic) is None else None
-    if memory and rejects_without_memory(topic, settings) and (inflow := TopicInflow(load, topic).bytes):
-        times.append(memory / inflow)
+    if memory and rejects_without_memory(topic, settings):
+        bytes_per_second = TopicInflow(load, topic).bytes
+        if bytes_per_second:
+            times.append(memory / bytes_per_second)
     return min(times, default=None)
 
 

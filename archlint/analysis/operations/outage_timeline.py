@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
-from itertools import takewhile
 from typing import Literal
 
 from archlint.analysis.cascades.cascade import Cascade, Loss, OutageModel, cascade
@@ -66,7 +65,8 @@ class Timeline:
         if not recovery_seconds:
             return 0.0
         for moment in self.moments:
-            if moment.end is self.lasting:
+            is_recovery_done = moment.end is self.lasting
+            if is_recovery_done:
                 break
             if moment.end.answers.failing(flow):
                 return recovery_seconds
@@ -81,28 +81,38 @@ def timeline(model: OutageModel, loss: Loss) -> Timeline:
     loss = with_guests(model, loss)
     repairs = _repairs(model, loss)
     manual = tuple(event for event in repairs if event.automatic is False)
-    lasting = cascade(model, _loss_before_events(loss, repairs, manual))
+    recovered = cascade(model, _loss_before_events(loss, repairs, pending=manual))
     automatic = (
         *(event for event in repairs if event.automatic is not False),
-        *(Event("autoscaling", service, growth_time(service)) for service, _ in scaling_up(model, lasting)),
+        *(Event("autoscaling", service, growth_time(service)) for service, _ in scaling_up(model, recovered)),
     )
-    now = cascade(model, _loss_before_events(loss, repairs, (*manual, *automatic))) if automatic else lasting
-    automatic = tuple(event for event in automatic if _is_awaited(model, event, now)) or automatic
-    later = [Moment("automatic", automatic, lasting)] if automatic else []
-    recovered_at = (later[0].after or 0.0) if later else 0.0
-    for age, events in _expiries(model, now):
-        is_before_recovery = age < recovered_at
-        state = now if is_before_recovery else lasting
-        moment = Moment("expiry", events, cascade(model, replace(state.loss, age=age)))
-        if is_before_recovery:
-            later.insert(-1, moment)  # the automatic recovery is still the last moment
-        else:
-            later.append(moment)
+    now = cascade(model, _loss_before_events(loss, repairs, pending=(*manual, *automatic))) if automatic else recovered
+    awaited = tuple(event for event in automatic if _is_awaited(model, event, now))
+    automatic = awaited or automatic
+
+    later = _recovery_and_expiries(model, automatic, now, recovered)
     if overload := _overload_before_scaling(model, loss, repairs, automatic, now):
         later = _with_earlier_events(later, overload)
     if manual:
-        later.append(Moment("person", manual, cascade(model, _loss_before_events(loss, repairs, ()))))
-    return Timeline((Moment("now", (), now), *later), lasting)
+        later.append(Moment("person", manual, cascade(model, _loss_before_events(loss, repairs, pending=()))))
+    return Timeline((Moment("now", (), now), *later), recovered)
+
+
+def _recovery_and_expiries(
+    model: OutageModel, automatic: tuple[Event, ...], initial: Cascade, recovered: Cascade
+) -> list[Moment]:
+    """Return the moment of the `automatic` recovery, and those at which cached responses expire, in time order."""
+    moments = [Moment("automatic", automatic, recovered)] if automatic else []
+    recovered_at = (moments[0].after or 0.0) if moments else 0.0
+    for age, events in _expiries(model, initial):
+        is_before_recovery = age < recovered_at
+        state = initial if is_before_recovery else recovered
+        expiry = Moment("expiry", events, cascade(model, replace(state.loss, age=age)))
+        if is_before_recovery:
+            moments.insert(-1, expiry)  # the automatic recovery is still the last moment
+        else:
+            moments.append(expiry)
+    return moments
 
 
 def _overload_before_scaling(
@@ -129,13 +139,19 @@ def _overload_before_scaling(
 
 
 def _with_earlier_events(moments: list[Moment], earlier: Moment) -> list[Moment]:
-    """Return the moments in time order, with some of their automatic events moved to an earlier one."""
+    """Insert the `earlier` moment after any cache expiries that precede it, and remove its events from the rest."""
     rest = [
         replace(moment, events=tuple(event for event in moment.events if event not in earlier.events))
         for moment in moments
     ]
-    before = list(takewhile(lambda moment: moment.by == "expiry" and (moment.after or 0) < (earlier.after or 0), rest))
-    return [*before, earlier, *rest[len(before) :]]
+    position = 0
+    for moment in rest:
+        is_preceding_expiry = moment.by == "expiry" and (moment.after or 0) < (earlier.after or 0)
+        if not is_preceding_expiry:
+            break
+        position += 1
+    rest.insert(position, earlier)
+    return rest
 
 
 def outage_after(model: OutageModel, loss: Loss) -> Cascade:
@@ -199,10 +215,16 @@ def _is_awaited(model: OutageModel, event: Event, now: Cascade) -> bool:
     Nothing waits for the failover of a store if all its callers work without it and nothing is overloaded.
     """
     store = event.component
-    if event.kind != "failover" or now.failed or store.entered_by or not now.answers.is_down(store):
+    if event.kind != "failover":
         return True
-    providers = filter(None, map(model.losses.provider_components, store.incoming))
-    return any(map(now.answers.none_of, providers))
+    if now.failed or store.entered_by or not now.answers.is_down(store):
+        return True
+    for edge in store.incoming:
+        alternatives = model.losses.provider_components(edge)
+        unanswered_share = now.answers.none_of(alternatives) if alternatives else 0.0
+        if unanswered_share:
+            return True
+    return False
 
 
 def _removals(model: OutageModel, initial: Cascade) -> Iterator[Event]:
@@ -211,21 +233,27 @@ def _removals(model: OutageModel, initial: Cascade) -> Iterator[Event]:
     Such instances hang, or their balancer does not try another instance.
     """
     loss = initial.loss
-    if loss.slow and (loss.components or initial.answers.down_with_domains):
-        return
-    leaders = set(failing_over(model, initial))
-    for component, lost in (*loss.instances, *(partial_loss[:2] for partial_loss in partly_lost(model, loss))):
+    hangs = loss.slow
+    if hangs and (loss.components or initial.answers.down_with_domains):
+        return  # whole components hang, rather than some of their instances
+    with_failover = set(failing_over(model, initial))
+    lost_with_domains = [(service, lost) for service, lost, _ in partly_lost(model, loss)]
+    for component, lost in (*loss.instances, *lost_with_domains):
         count = model.capacity.most_at_peak(component)
-        if component in leaders or not isinstance(count, Known) or initial.answers.is_down(component):
+        if component in with_failover or not isinstance(count, Known) or initial.answers.is_down(component):
             continue
-        if not loss.slow and not dead_share(component, lost, count.value):
-            continue
-        if (removal := removal_of(component, count.value, lost, hangs=loss.slow)) is not None:
-            yield Event("removal", component, removal.seconds)
-        elif loss.slow or is_unprobed(component):
-            yield Event("removal", component, response_time(component.system), automatic=False)
-        else:
-            yield Event("removal", component, None, automatic=None)
+        if hangs or dead_share(component, lost, count.value):
+            yield _removal_event(component, count.value, lost, hangs=hangs)
+
+
+def _removal_event(component: Component, instances: int, lost: int, *, hangs: bool) -> Event:
+    """Return how the lost instances leave the rotation: automatically, by hand, or in an unknown way."""
+    removal = removal_of(component, instances, lost, hangs=hangs)
+    if removal is not None:
+        return Event("removal", component, removal.seconds)
+    if hangs or is_unprobed(component):
+        return Event("removal", component, response_time(component.system), automatic=False)
+    return Event("removal", component, seconds=None, automatic=None)
 
 
 def removal_time(model: OutageModel, component: Component, lost: int) -> float:

@@ -38,6 +38,7 @@ def platform_of(component: Component, knowledge: Catalogue | None = None) -> Pla
         return "hosted"
     if is_platform(component) or is_managed(component) or _has_no_stated_instance(component):
         return "provider"
+    # A `restart` policy suggests Docker Compose, and `scheduling: none` a plain host.
     if stated(component.spec, "restart") is not None:
         return "compose"
     return "host" if stated(component.spec, "scheduling") == NONE else "unknown"
@@ -49,7 +50,7 @@ def _has_no_stated_instance(component: Component) -> bool:
 
 
 def offers(component: Component, need: Need | None) -> bool:
-    """Return whether the component has what a question, a step, a query or an experiment needs."""
+    """Return whether the team has this access to the component: visible nodes, stopping one, a shell or Kubernetes."""
     if need == "nodes":
         return has_nodes(component)
     if need == "stop":

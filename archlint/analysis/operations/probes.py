@@ -140,11 +140,11 @@ def start_of(component: Component, *, scheduled: bool) -> Known[Start] | Unknown
     interval, failures = _interval_and_failures(probe, scheduled=scheduled)
     if interval is None or failures is None:
         return Unknown("health_check.interval" if interval is None else "health_check.failures")
-    configured = (
+    grace_settings = (
         setting for setting in settings_for("startup-grace", component) if "readiness" not in setting.key.lower()
     )
-    grace = seconds_in(next(configured, None)) if probe.startup_grace is None else probe.startup_grace
-    return Known(Start(probe, float(grace or 0.0), interval, failures, grace is None and not scheduled))
+    grace = seconds_in(next(grace_settings, None)) if probe.startup_grace is None else probe.startup_grace
+    return Known(Start(probe, float(grace or 0.0), interval, failures, assumed=grace is None and not scheduled))
 
 
 def is_as_slow_as_requests(component: Component, probe: Any) -> bool:
@@ -157,7 +157,10 @@ def is_as_slow_as_requests(component: Component, probe: Any) -> bool:
 
 
 def slow_probe(component: Component, probe: Any, *, scheduled: bool) -> Known[Slow] | Unknown | None:
-    """Return how the probe times out if it takes as long as a request, or None if its timeout is long enough."""
+    """Return how the probe times out if it takes as long as a request, or None if its timeout is long enough.
+
+    `scheduled` means that Kubernetes runs the component, so its probe defaults apply.
+    """
     interval, failures = _interval_and_failures(probe, scheduled=scheduled)
     timeout = TIMEOUT if probe.timeout is None and scheduled else probe.timeout
     latencies = {name: stated(component.spec, f"latency.{name}") for name in QUANTILES}
@@ -174,7 +177,10 @@ def slow_probe(component: Component, probe: Any, *, scheduled: bool) -> Known[Sl
 
 
 def starved_probe(component: Component, probe: Any, *, scheduled: bool) -> StarvedProbe | None:
-    """Return how the probe competes with requests for a worker, or None if it doesn't or a value is unknown."""
+    """Return how the probe competes with requests for a worker, or None if it doesn't or a value is unknown.
+
+    `scheduled` means that Kubernetes runs the component, so its probe defaults apply.
+    """
     concurrency = stated(component.spec, "capacity.concurrency")
     if not probe.takes_slot or not concurrency:
         return None

@@ -23,7 +23,7 @@ FAR = ("region", "provider", "account")
 
 KINDS = ("instance", "host", "rack", "zone", *FAR, "corruption")
 
-_REACHES = {**REACH, "rack": REACH["host"], "account": REACH["provider"]}
+_FAILURE_SIZES = {**REACH, "rack": REACH["host"], "account": REACH["provider"]}
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,16 +65,17 @@ class Recovery:
 
 def recoveries(store: Component, geography: Geography) -> Iterator[Recovery]:
     """Yield the recovery steps for each failure class for which the datastore declares an RTO."""
-    for kind, route, rto in promised_times(store):
+    for failure, field, rto in promised_times(store):
         scope = failover_scope(store, geography)
-        if kind != "corruption" and scope is not None and _REACHES[scope] >= _REACHES[kind]:
+        if failure != "corruption" and scope is not None and _FAILURE_SIZES[scope] >= _FAILURE_SIZES[failure]:
             # A plain `rto` without a failure class also applies to a failover to another region, provider or account.
-            lost = scope if route == "rto" and scope in FAR else kind
-            yield Recovery(lost, route, rto, "failover", tuple(_failover_steps(store, lost, geography)))
-        elif _needs_restore(store, kind, rto, geography):
-            yield Recovery(kind, route, rto, "restore", tuple(_restore_steps(store, kind, geography)))
-        elif route == "rto" and scope is None and _needs_restore(store, "zone", rto, geography):
-            yield Recovery("zone", route, rto, "restore", tuple(_restore_steps(store, "zone", geography)))
+            lost = scope if field == "rto" and scope in FAR else failure
+            yield Recovery(lost, field, rto, "failover", tuple(_failover_steps(store, lost, geography)))
+        elif _needs_restore(store, failure, rto, geography):
+            yield Recovery(failure, field, rto, "restore", tuple(_restore_steps(store, failure, geography)))
+        elif field == "rto" and scope is None and _needs_restore(store, "zone", rto, geography):
+            # Without a failover, a plain `rto` also applies to the restore after losing a zone.
+            yield Recovery("zone", field, rto, "restore", tuple(_restore_steps(store, "zone", geography)))
 
 
 def rebuild_time(store: Component, geography: Geography) -> float:
@@ -88,11 +89,17 @@ def _needs_restore(store: Component, kind: str, rto: float, geography: Geography
         return not returns_without_restore(store, rto)
     if not isinstance(store, Datastore):
         return False
+    if kind == "region":
+        return not has_copy_far_away(store, geography)
     if kind in FAR:
-        return kind != "region" or not has_copy_far_away(store, geography)
-    is_copied = any(edge.kind == "replica_of" for edge in store.incoming)
-    is_alone = 1 in (store.spec.nodes, len(zones(store))) and not is_copied
-    return kind == "zone" and is_alone and not does(store, "shares-its-storage") and restore_time(store) is not None
+        return True  # the whole provider or account is lost
+    has_replica = any(edge.kind == "replica_of" for edge in store.incoming)
+    is_in_one_zone = 1 in (store.spec.nodes, len(zones(store))) and not has_replica
+    if kind != "zone" or not is_in_one_zone:
+        return False
+    if does(store, "shares-its-storage"):
+        return False  # the storage outlives the nodes
+    return restore_time(store) is not None
 
 
 def has_copy_far_away(store: Component, geography: Geography) -> bool:
@@ -140,28 +147,31 @@ def promised_elsewhere(store: Component, geography: Geography | None = None) -> 
     An RTO without a class counts if the failover goes there.
     """
     scope = (stated(store.spec, "failover.scope") if geography is None else failover_scope(store, geography)) or ""
-    for kind, route, rto in promised_times(store):
-        if kind in FAR or (route == "rto" and scope in FAR):
-            yield (kind if kind in FAR else scope), route, rto
+    for kind, field, rto in promised_times(store):
+        if kind in FAR:
+            yield kind, field, rto
+        elif field == "rto" and scope in FAR:
+            yield scope, field, rto
 
 
 def _failover_covers(store: Component, kind: str) -> bool:
     if stated(store.spec, "failover") in (None, NONE):
         return False
-    return _REACHES[stated(store.spec, "failover.scope") or "zone"] >= _REACHES[kind]
+    return _FAILURE_SIZES[stated(store.spec, "failover.scope") or "zone"] >= _FAILURE_SIZES[kind]
 
 
 def _failover_steps(store: Component, kind: str, geography: Geography) -> Iterator[Step]:
+    """Yield the steps of a failover after this kind of loss: any human response, the switch, and any DNS change."""
     if fails_over_within_region(store, kind):
         yield Step("failover", WITHIN_REGION, _seconds_or_none(stated(store.spec, WITHIN_REGION)))
         return
     time = _seconds_or_none(stated(store.spec, "failover.time"))
-    last = Step("failover", "failover.time", time)
+    switch = Step("failover", "failover.time", time)
     if time is None and stated(store.spec, "failover.automatic") is False:  # it cannot start before people do
         yield from (step for step in _response_steps(store.system) if step.seconds)
         if manual_time := _seconds_or_none(stated(store.system.manifest.operations, "response.mitigate")):
-            last = Step("failover", "operations.response.mitigate", manual_time)
-    yield last
+            switch = Step("failover", "operations.response.mitigate", manual_time)
+    yield switch
     if kind in FAR:
         yield from _dns_steps(store.system, geography)
 

@@ -53,23 +53,27 @@ def around_entry(spec: ChangeSpec, flow: Flow) -> list[Component]:
 
 @once
 def _asynchronous_workers(flow: Flow) -> list[Component]:
-    """Return the consumers of the flow's messages and their dependencies, if the flow has a `completion` SLO."""
+    """Return the consumers of the flow's messages and their dependencies, if the flow has a `completion` SLO.
+
+    Best-effort consumers are left out, and so are components that the flow's requests use anyway.
+    """
     if flow.entry is None or getattr(SloScope.objective(flow), "completion", None) is None:
         return []
     work = work_started_by([(flow, flow.entry)])
     consumers = (part.consumer for part in work if isinstance(part, Consume))
     important = (consumer for consumer in consumers if stated(consumer.spec, "tier") != "best-effort")
     graph = shared_graph()
-    used = graph.needed_by(
+    # Skip the calls that are restricted to other flows or topics.
+    used_by_consumers = graph.needed_by(
         important, with_alternatives=True, follows=lambda edge: edge.item in work or not restriction_of(edge.item)
     )
     used_by_requests = graph.needed_by([flow], with_alternatives=True)
-    return [component for component in used if component not in used_by_requests]
+    return [component for component in used_by_consumers if component not in used_by_requests]
 
 
 def _targets_before_entry(spec: ChangeSpec, flow: Flow) -> list[Component]:
     """Return the networks and clients before the flow's entry that receive the change."""
-    # These are other programs, so the change has to name them.
+    # Networks and clients only receive a change that lists its recipients in `consumers`.
     if spec.consumers is None or flow.entry is None:
         return []
     clients = []
@@ -86,6 +90,7 @@ def stopped_flows(spec: ChangeSpec, system: System, flows: Iterable[Flow]) -> li
     """Return the flows that fail if the change takes down every component that receives it."""
     flows = tuple(flows)
     stopped = flows_failing_with(flows, tuple(behind_entries(spec, system, flows)))
+    # A flow also fails if the change hits a network or client before its entry, or a consumer of its messages.
     return [flow for flow in flows if flow in stopped or around_entry(spec, flow)]
 
 

@@ -46,6 +46,7 @@ def can_be_set(element: Element, field: str) -> bool:
 
 @cache
 def _need_of(field: str) -> Need | None:
+    """Return the access that a team needs in order to set the field, such as visible nodes, or None."""
     return next((need for name, need in _NEEDS.items() if _is_within(field, name)), None)
 
 

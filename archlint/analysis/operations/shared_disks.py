@@ -46,12 +46,15 @@ def neighbours_of(store: Component, settings: HasSettings | None = None) -> list
 
 
 def crowded_by(component: Component, settings: HasSettings | None = None) -> list[tuple[Component, Neighbour]]:
-    """Return the stores of record whose disk the component can fill, each with the component as its neighbour.
+    """Return the datastores whose disk this unbounded log, index or broker can fill, each paired with it.
 
-    This covers the case in which only the log, index or broker declares that they share a disk.
+    Best-effort datastores are left out. So are those that declare `disk.shared_with` themselves, which `neighbours_of`
+    covers.
     """
-    is_record = isinstance(component, Datastore) and component.spec.tier != "best-effort" and not fills_again(component)
-    if is_record or is_bounded(component, settings):
+    holds_primary_data = (
+        isinstance(component, Datastore) and component.spec.tier != "best-effort" and not fills_again(component)
+    )
+    if holds_primary_data or is_bounded(component, settings):
         return []
     neighbour = Neighbour(component, tuple(_unlimited_topics(component, settings)))
     stores = (component.system.datastores.get(name) for name in stated(component.spec, "disk.shared_with") or ())
@@ -102,7 +105,8 @@ def _is_limited(topic: Topic, settings: HasSettings | None) -> bool:
     """Return whether the topic's size, length or age has a limit, or the topic is compacted."""
     limits = [stated(topic.spec, field) for field in ("max_size", "max_length", "max_age")]
     limits += [_retention_value(topic, settings), length_of(topic)]
-    if (bytes_in(setting_for("data-size", topic) or setting_for("data-size", topic.broker)) or 0) > 0:
+    size_setting = setting_for("data-size", topic) or setting_for("data-size", topic.broker)
+    if (bytes_in(size_setting) or 0) > 0:
         return True
     # A compacted topic grows with its keys, not with time.
     return is_compacted(topic, settings) or any(isinstance(limit, float | int) for limit in limits)

@@ -78,18 +78,23 @@ def support_of(technology: str, engine: str = "", release: Release = ()) -> Supp
 
 def later_versions(support: Support) -> dict[str, datetime.date]:
     """Return the later versions of the same product with the ends of their support, the oldest first."""
+    # A function platform's runtime has its version in its name, such as `python3.9`.
     if not support.release:
         return _later_runtimes(support.technology, support.engine)
     ends = {release: row.end for release, row in _support_rows(support.technology, support.engine)}
-    series = {release[:-1] for release in ends}  # the row of MySQL 8 only sums up those of 8.0 to 8.4
-    later = sorted(release for release in ends.keys() - series if release[: len(support.release)] > support.release)
+    summary_releases = {release[:-1] for release in ends}  # the row of MySQL 8 only sums up those of 8.0 to 8.4
+    later = sorted(
+        release for release in ends.keys() - summary_releases if release[: len(support.release)] > support.release
+    )
     return {".".join(map(str, release)): ends[release] for release in later}
 
 
 def _later_runtimes(host: str, runtime: str) -> dict[str, datetime.date]:
     """Return the host's later runtimes of the same language, by the host's names, with their ends of support."""
     language, version = _split_runtime(runtime)
-    names = dict.fromkeys(row[1] for table in _TABLES for row in rows_of(table) if row[0] == host)
+    rows = [row for table in _TABLES for row in rows_of(table)]
+    names = dict.fromkeys(name for technology, name, *_ in rows if technology == host)
+    # Lambda spells its Node.js runtimes like `nodejs20.x`.
     suffix = ".x" if (host, language) == ("lambda", "nodejs") else ""
     later = {}
     for name in sorted(names, key=_split_runtime):
@@ -108,23 +113,26 @@ def _split_runtime(name: str) -> tuple[str, Release]:
 
 def is_release(technology: str, version: str) -> bool:
     """Return whether the support table has a row for this version of the technology."""
-    return any(
-        listed and _parse_release(version)[: len(listed)] == listed for listed, _ in _support_rows(technology, "")
-    )
+    for listed, _ in _support_rows(technology, ""):
+        # A row matches by prefix, so that of 8.0 covers 8.0.36.
+        if listed and _parse_release(version)[: len(listed)] == listed:
+            return True
+    return False
 
 
 def support_of_runtime(host: str, runtime: str) -> tuple[str, Support] | None:
     """Return the display name and the support of a runtime such as `nodejs18.x` or `python@3.9`, or None."""
     # A function platform such as Lambda has its own deprecation dates, which override the language's.
-    if any(row[0] == host and row[3] == "freeze" for row in rows_of("support_terms.tsv")):
+    terms = rows_of("support_terms.tsv")
+    if any(technology == host and consequence == "freeze" for technology, _, _, consequence in terms):
         support = support_of(host, runtime.replace("@", "").removesuffix(".x"))
         return (runtime, support) if support else None
     if (match := _RUNTIME.fullmatch(runtime)) is None:
         return None
-    slug = NAMES.get(match[1], (match[1],))[0]
-    version = match[2] or ""
+    language, version = match.groups(default="")
+    slug = NAMES[language][0] if language in NAMES else language  # resolve an alias
     name = next((name for row_slug, name, _ in rows_of("runtimes.tsv") if row_slug == slug), None)
-    support = support_of(slug, "", _parse_release(version))
+    support = support_of(slug, release=_parse_release(version))
     return (f"{name} {version}".strip(), support) if name and support else None
 
 
@@ -137,15 +145,21 @@ def runtime_in(text: str) -> str | None:
     """Return the runtime of an image, such as `node@18` for `node:18-alpine`; None if its support is unknown."""
     short_name = _OFFICIAL.sub("", _DOCKER_HUB.sub("", text))
     for slug, _, pattern in rows_of("runtimes.tsv"):
-        if (match := re.match(pattern, short_name)) and support_of(slug, "", _parse_release(match[1])):
-            return f"{slug}@{match[1]}".removesuffix("@")
+        match = re.match(pattern, short_name)
+        if match is None:
+            continue
+        version = match[1]
+        if support_of(slug, release=_parse_release(version)):
+            return f"{slug}@{version}".removesuffix("@")
     return None
 
 
 def withdrawn_chart(name: str) -> tuple[str, str]:
     """Return the last version of a Bitnami chart whose default images are gone, and its main image, or "" each."""
-    rows = ((version, image.strip("-")) for chart, version, image in rows_of("withdrawn_charts.tsv") if chart == name)
-    return next(rows, ("", ""))
+    for chart, version, image in rows_of("withdrawn_charts.tsv"):
+        if chart == name:
+            return version, image.strip("-")  # "-" marks an empty cell
+    return "", ""
 
 
 def removal_of(version: str, kind: str) -> tuple[str, str] | None:
@@ -171,23 +185,19 @@ def _parse_release(version: str) -> Release:
 @cache
 def _support_rows(technology: str, engine: str) -> list[tuple[Release, Support]]:
     """Return each release of the technology and engine in the support tables, with its support."""
-    terms = {}
-    for row_technology, row_engine, provider, follows in rows_of("support_terms.tsv"):
-        if row_technology == technology:
-            terms[row_engine] = (provider, follows)
-    provider, follows = terms.get(engine) or terms.get("", ("", ""))
+    provider, consequence = _support_terms(technology, engine)
     rows = []
     for table in _TABLES:
         for row_technology, row_engine, version, *days in rows_of(table):
             if row_technology != technology or row_engine != engine:
                 continue
-            end, *last = map(datetime.date.fromisoformat, days)
+            end, *shutdown_dates = map(datetime.date.fromisoformat, days)
             release = _parse_release(version)
             support = Support(
                 end=end,
-                last=last[0] if last else None,
+                last=shutdown_dates[0] if shutdown_dates else None,
                 provider=provider,
-                follows=follows,
+                follows=consequence,
                 is_of_all_versions=not engine and not version,
                 is_announced=end > date_of(table),
                 technology=technology,
@@ -196,3 +206,13 @@ def _support_rows(technology: str, engine: str) -> list[tuple[Release, Support]]
             )
             rows.append((release, support))
     return rows
+
+
+def _support_terms(technology: str, engine: str) -> tuple[str, str]:
+    """Return the provider and what it does after standard support ends, such as "upgrade", or "" for both."""
+    terms = {}
+    for row_technology, row_engine, provider, consequence in rows_of("support_terms.tsv"):
+        if row_technology == technology:
+            terms[row_engine] = (provider, consequence)
+    terms_for_any_engine = terms.get("", ("", ""))
+    return terms.get(engine) or terms_for_any_engine

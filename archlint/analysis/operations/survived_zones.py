@@ -17,21 +17,26 @@ def survived_zones(flow: Flow, failures: SingleFailures, kind: str = "zone") -> 
 
     The list is empty if the flow uses only one zone, or no known zone.
     """
-    points = [point for point in failures.points if any(hit.flow is flow for hit in point.hits)]
+    single_points_of_failure = [point for point in failures.points if any(hit.flow is flow for hit in point.hits)]
     # If losing one instance takes down the flow, so does losing its zone, although only the instance is listed.
-    single_instances = [point.place for point in points if point.scope == "instance"]
-    single_points = {point.element for point in points} | {
+    single_instances = [point.place for point in single_points_of_failure if point.scope == "instance"]
+    fatal_losses = {point.element for point in single_points_of_failure} | {
         zone for instance in single_instances for zone in failures.losses.shares(instance)
     }
-    used = [
+    used_components = [
         component
         for component in failures.losses.components
         if any(hit.flow is flow for hit in failures.hits(component))
     ]
     zones = sorted(
-        {domain.name for component in used for domain in failures.losses.shares(component) if domain.kind == kind}
+        {
+            domain.name
+            for component in used_components
+            for domain in failures.losses.shares(component)
+            if domain.kind == kind
+        }
     )
-    return [zone for zone in zones if Domain(kind, zone) not in single_points] if len(zones) > 1 else []
+    return [zone for zone in zones if Domain(kind, zone) not in fatal_losses] if len(zones) > 1 else []
 
 
 def spreads_over_unnamed_zones(flow: Flow, failures: SingleFailures) -> bool:

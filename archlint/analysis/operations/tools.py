@@ -17,20 +17,9 @@ if TYPE_CHECKING:
 
 @once
 def needed_by_users(system: System) -> dict[Component, None]:
-    """Return all components that the system's flows cannot work without, with the networks before the entries.
-
-    Without flows, users need what clients call, and the services that have an objective.
-    """
+    """Return all components that users' requests cannot work without, including the networks before the entries."""
     graph = shared_graph()
-    entries = list[Entry](flow for flow in system.flows.values() if flow.entry is not None)
-    if not entries:
-        entries += [service for service in system.services.values() if is_stated(service.spec.slo)]
-        entries += [used for used in graph.needed_by(system.clients.values()) if not isinstance(used, Client)]
-    entered = {entry.component for entry in entries}
-    for client in system.clients.values():
-        for call in client.calls:
-            if call.spec.required and entered.intersection(call.targets):
-                entries += call.through
+    entries = _user_entries(system)
     needed = dict.fromkeys(graph.needed_by(entries))
     edges = (edge for component in needed for edge in component.outgoing if edge.fails_requests)
     choices = dict.fromkeys(edge.targets for edge in edges if len(edge.targets) > 1)
@@ -41,6 +30,24 @@ def needed_by_users(system: System) -> dict[Component, None]:
             if all(dependency in needs for needs in other_needs):
                 needed[dependency] = None
     return needed
+
+
+def _user_entries(system: System) -> list[Entry]:
+    """Return the system's flows, and the networks through which clients must reach them.
+
+    Without flows, the services that have an SLO and the components that clients need take their place.
+    """
+    entries = list[Entry](flow for flow in system.flows.values() if flow.entry is not None)
+    if not entries:
+        entries += [service for service in system.services.values() if is_stated(service.spec.slo)]
+        needed_by_clients = shared_graph().needed_by(system.clients.values())
+        entries += [used for used in needed_by_clients if not isinstance(used, Client)]
+    entered = {entry.component for entry in entries}
+    for client in system.clients.values():
+        for call in client.calls:
+            if call.spec.required and entered.intersection(call.targets):
+                entries += call.through
+    return entries
 
 
 def lost_with(components: Iterable[Component], failures: SingleFailures) -> dict[Domain, Component]:

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from archlint.manifest.text.problems import Path
 
 SETTINGS = "settings."
-_OF_ONE_NODE = {"mode": "standalone", "replication.mode": NONE, "replication.factor": 1, "replication_factor": 1}
+_SINGLE_NODE_VALUES = {"mode": "standalone", "replication.mode": NONE, "replication.factor": 1, "replication_factor": 1}
 _MAJOR_VERSION = r"@v?(\d+)"
 
 
@@ -39,8 +39,10 @@ def target_of(component: Component) -> PrecautionTarget:
     host = component.host
     technologies = _technologies_and_behaviours(component)
     hosting = "managed" if is_managed(component) else "self-hosted"
+    # Conditions are tags that a row can require: who runs the component, and the format that defines it.
     conditions = {hosting, "manifest"}
     layers = component.system.document.layers
+    # An imported component is described by its deployment file instead.
     if layers and (deployment := layers.deployed_as.get(host.name)):
         technologies.add(deployment.type)
         is_operated = deployment.is_operated and not is_managed(component)
@@ -81,14 +83,15 @@ def current_value(element: Element, component: Component, field: str) -> str:
 def _implied_value(element: Element, component: Component, field: str) -> object:
     """Return the value that other fields or the technology's default give an unset field, or None."""
     partition_key = stated(element.spec, "partition_key")
+    # The short form `partition_key: user_id` gives the name, and a key isn't split by default.
     if field == "partition_key.name" and isinstance(partition_key, str):
         return partition_key
     if field == "partition_key.split" and partition_key is not None:
         return 1
     if element is component and (inherited := stated(component.host.spec, field)) is not None:
         return inherited
-    if field in _OF_ONE_NODE and stated(component.host.spec, "nodes") == 1:
-        return _OF_ONE_NODE[field]
+    if field in _SINGLE_NODE_VALUES and stated(component.host.spec, "nodes") == 1:
+        return _SINGLE_NODE_VALUES[field]
     technology = known_technology(component)
     defaults = _defaults(component, technology) if technology else ()
     key = next((default.key for default in defaults if default.field == field), None)
@@ -119,7 +122,10 @@ def _defaults(component: Component, technology: Technology) -> tuple[Default, ..
 
 
 def comparable(field: str, value: object) -> str:
-    """Return a value as lower-case text that is the same for all its spellings. A quantity becomes a plain number."""
+    """Return a value as lower-case text that is the same for all its spellings. A quantity becomes a plain number.
+
+    A technology is reduced to its major version, and a nested spec to "set".
+    """
     if value is None or value == "unknown":
         return UNSET
     if field == "technology":
@@ -132,8 +138,9 @@ def comparable(field: str, value: object) -> str:
     amount = size(value) if field.startswith(SETTINGS) else _amount(value)
     if amount is not None:
         return f"{amount:f}".rstrip("0").removesuffix(".")
-    switch = flag(value)
-    return re.sub(r"[ _]", "-", str(value if switch is None else switch).lower())
+    boolean = flag(value)
+    text = str(value if boolean is None else boolean).lower()
+    return re.sub(r"[ _]", "-", text)
 
 
 def _amount(value: str | float) -> float | None:

@@ -58,9 +58,13 @@ class Row(NamedTuple):
         """Return whether the row is about a change from `now` to `new`."""
         verdicts = self._matches_now(now), self._matches_new(now, new)
         # An unknown value never shows that an edit is harmless.
-        return all(verdicts) if self.harm == HARMLESS else False not in verdicts
+        if self.harm == HARMLESS:
+            return all(verdicts)
+        # A row about harm also applies if a match is unknown (None).
+        return False not in verdicts
 
     def _matches_now(self, now: str) -> bool | None:
+        """Return whether the current value matches the row's pattern, or None if that value is unknown."""
         if self.now == ANY:
             return True
         return None if now == UNSPECIFIED else bool(re.fullmatch(self.now, now))
@@ -77,7 +81,10 @@ class Row(NamedTuple):
 
 
 def _changes_in_direction(direction: str, now: str, new: str) -> bool | None:
-    """Return whether a value changes in this direction, or None if that is unknown."""
+    """Return whether a value changes in this direction, or None if that is unknown.
+
+    `new` is either a value, or itself a direction if the edit gives no exact value.
+    """
     if new in _DIRECTIONS:
         return new == direction
     if not (re.fullmatch(_NUMBER, now) and re.fullmatch(_NUMBER, new)):

@@ -33,6 +33,7 @@ def is_limited_by_tenant(component: Component) -> bool:
 
 def _counts_by_tenant(component: Component) -> bool:
     """Return whether the component limits each tenant: by a rate limit per caller, a quota or a pool."""
+    # A rate limit has no known number of limiters if there is one per key, or per instance of an unknown count.
     by_caller = (
         limiters(component) is None and not is_per_instance(component) and counted_by(component) not in _NON_TENANT_KEYS
     )

@@ -65,8 +65,12 @@ def writes_to(store: Component) -> list[Call]:
 
 
 def is_kept_fresh(cache: Cache) -> bool:
-    """Return whether a projection, a job or a consumer of events rewrites the entries before they expire."""
-    if (ttl := ttl_of(cache)) is None:
+    """Return whether a projection, a job or a consumer of events rewrites the entries before they expire.
+
+    Projections and consumers only write after a change, so they only count if entries never expire.
+    """
+    ttl = ttl_of(cache)
+    if ttl is None:
         ttl = math.inf
     if ttl == math.inf and any(edge.kind == "projection" for edge in cache.outgoing):
         return True

@@ -86,12 +86,17 @@ def _is_replicated(cache: Cache) -> bool | None:
     size = redundancy(cache)
     if isinstance(size, Known) and size.value.leader:
         return True  # a failover needs a replica
-    managed = named_setting(cache, *_FAILOVER_KEYS, *_MULTI_AZ_KEYS)
-    return True if stated(cache.spec, "replication.mode") or (managed is not None and flag(managed.value)) else None
+    failover_setting = named_setting(cache, *_FAILOVER_KEYS, *_MULTI_AZ_KEYS)
+    if stated(cache.spec, "replication.mode"):
+        return True
+    if failover_setting is not None and flag(failover_setting.value):
+        return True
+    return None
 
 
 def _fails_over_automatically(cache: Cache) -> bool | None:
     """Return whether a copy takes over automatically, as declared or by its technology, or None if unknown."""
+    # With both an in-region and a wider failover, the in-region one is automatic.
     if has_two_failovers(cache):
         return True
     automatic = stated(cache.spec, "failover.automatic")
@@ -112,22 +117,29 @@ def serving_misses(cache: Cache, reads: Known[float] | Unknown, capacity: Capaci
     If that is a service which passes each read on without a limit, return its datastore instead.
     """
     origin = cache.backed_by and _holder_of_read_capacity(cache.backed_by)
-    if not isinstance(origin, Service) or refuses_excess(origin) or readers_hold_back(cache, origin):
+    if not isinstance(origin, Service):
         return origin
+    if refuses_excess(origin) or readers_hold_back(cache, origin):
+        return origin
+    return _store_exposed_behind(origin, reads, capacity) or origin
+
+
+def _store_exposed_behind(service: Service, reads: Known[float] | Unknown, capacity: Capacity) -> Datastore | None:
+    """Return the datastore to which the service passes all `reads` unthrottled, if it has a known read capacity."""
     from archlint.analysis.primitives.forwarding import only_call
 
-    call = only_call(origin, "read")
-    origin_limit = read_limit(origin, capacity)
+    call = only_call(service, "read")
+    service_limit = read_limit(service, capacity)
     store = call and call.target and _holder_of_read_capacity(call.target)
     if call is None or not isinstance(store, Datastore) or stated(store.spec, "capacity.reads") is None:
-        return origin
-    is_full = False
-    if isinstance(origin_limit, Known) and isinstance(reads, Known):
-        _, max_reads = origin_limit.value
-        is_full = max_reads < reads.value
-    is_limited = is_full or _is_limited(call) or call.spec.pool not in (None, NONE)
+        return None
+    is_service_saturated = False
+    if isinstance(service_limit, Known) and isinstance(reads, Known):
+        _, max_reads = service_limit.value
+        is_service_saturated = max_reads < reads.value
+    is_limited = is_service_saturated or _is_limited(call) or call.spec.pool not in (None, NONE)
     passes_each_read = call.spec.share == call.spec.per_request == 1 and call.spec.rate is None
-    return store if passes_each_read and not is_limited else origin
+    return store if passes_each_read and not is_limited else None
 
 
 def _holder_of_read_capacity(store: Component) -> Component:
@@ -163,6 +175,7 @@ def left_for_reads(store: Component, load: Load) -> float:
 
 
 def _stated_limit(store: Component, field: str, route: str) -> Known[tuple[str, float]] | Unknown:
+    """Return (field, its declared value), or an Unknown that asks for the field by its full path, `route`."""
     limit = stated(store.spec, field)
     return Unknown(route) if limit is None else Known((field, float(limit)))
 
@@ -186,6 +199,7 @@ class ColdReads:
 
     @property
     def cold(self) -> float:
+        """Return the store's reads per second with an empty cache: its usual reads, plus all former cache hits."""
         return self.warm + self.hits
 
     @property
@@ -206,9 +220,12 @@ def cold_reads(cache: Cache, capacity: Capacity) -> ColdReads | None:
     if store is None or not isinstance(reads, Known):
         return None
     hits = reads.value * (1.0 if cache.spec.hit_ratio is None else cache.spec.hit_ratio)
-    warm, missing = reads_before(store, reads.value - hits, capacity.load)
+    warm_reads, missing_fields = reads_before(store, reads.value - hits, capacity.load)
     limit = read_limit(store, capacity)
-    return ColdReads(store, warm, hits, limit.value[1] if isinstance(limit, Known) else None, missing)
+    max_reads = None
+    if isinstance(limit, Known):
+        _, max_reads = limit.value
+    return ColdReads(store, warm_reads, hits, max_reads, missing_fields)
 
 
 def readers_hold_back(cache: Cache, store: Component) -> bool:
@@ -228,25 +245,28 @@ def keeps_serving(cache: Cache, store: Component, capacity: float) -> bool:
 
 
 def pools_of_misses(cache: Cache, lost: float, capacity: Capacity) -> Iterator[FullPool]:
-    """Yield the pools of the cache's readers that become too small once the share `lost` of its entries is gone."""
+    """Yield the connection pools that cache-aside readers exhaust once the share `lost` of the entries is gone."""
     store = cache.backed_by
-    hits = cache.spec.hit_ratio
+    hit_ratio = cache.spec.hit_ratio
     load = capacity.load
-    if store is None or not hits or cache.spec.strategy not in (None, "aside"):
+    if store is None or not hit_ratio or cache.spec.strategy not in (None, "aside"):
         return
     for reader in dict.fromkeys(call.caller for call in calls_to(cache) if call.may_read):
         if all(call.spec.pool is None for call in reader.calls):
             continue
-        count = capacity.most_at_peak(reader)
-        if not isinstance(reader, Service) or not isinstance(count, Known) or not count.value:
+        instances = capacity.most_at_peak(reader)
+        if not isinstance(reader, Service) or not isinstance(instances, Known) or not instances.value:
             continue
-        healthy = Demand.healthy(reader, count.value, load)
-        demand = healthy
-        for read in (call for call in healthy.rates if call.target is cache and call.may_read):
-            demand = demand.adding((read, store), healthy.rates[read] * hits * lost)
-        pools = occupancy(demand).pools
-        if pools and not occupancy(replace(healthy, strained=True)).pools:  # skip if already too small when warm
-            yield from pools
+        warm_demand = Demand.healthy(reader, instances.value, load)
+        cold_demand = warm_demand
+        for read, rate in warm_demand.rates.items():
+            if read.target is cache and read.may_read:
+                extra_misses = rate * hit_ratio * lost
+                cold_demand = cold_demand.adding((read, store), extra_misses)
+        full_pools = occupancy(cold_demand).pools
+        # Skip a reader whose pools are already too small with a warm cache.
+        if full_pools and not occupancy(replace(warm_demand, strained=True)).pools:
+            yield from full_pools
 
 
 def calls_of_misses(cache: Cache, store: Component) -> list[Call]:
@@ -271,7 +291,7 @@ def _is_surely_bounded(call: Call) -> bool:
     """Return whether a concurrency limit bounds the call, or a tested circuit breaker or load shedding does."""
     # A breaker, or shedding at the caller, acts only once the store is slow. So it counts only if a test has shown it.
     reactive_controls = (call.spec.circuit_breaker, stated(call.caller.spec, "load_shedding"))
-    proven = any(of_control(control, "").holds for control in reactive_controls)
+    proven = any(of_control(control, by="").holds for control in reactive_controls)
     return proven or limits_calls(call)
 
 

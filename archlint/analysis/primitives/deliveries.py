@@ -22,11 +22,15 @@ def deliveries_of(consume: Consume) -> float | None:
     max_deliveries = consume.spec.max_deliveries
     if max_deliveries is not None:
         return math.inf if max_deliveries == "unlimited" else float(max_deliveries)
-    if (count := _setting_as_count(_first_setting(consume, "deliveries"))) is not None:
-        return count or None
-    policy = _first_setting(consume, "ends-redelivery")
-    if policy and (match := re.search(r"(?:receive.?count|delivery.?attempts)\W+(\d+)", str(policy.value).lower())):
-        return float(match[1])
+    count = _setting_as_count(_first_setting(consume, "deliveries"))
+    if count is not None:
+        return count or None  # 0 counts as unset
+    redrive_policy = _first_setting(consume, "ends-redelivery")
+    if redrive_policy:
+        # For example, `{"maxReceiveCount": 5}`.
+        match = re.search(r"(?:receive.?count|delivery.?attempts)\W+(\d+)", str(redrive_policy.value).lower())
+        if match:
+            return float(match[1])
     # Lambda counts retries, and only those of streams: a queue has its own policy.
     is_stream = consume.topic is not None and _is_stream(consume.topic)
     retries = _setting_as_count(_first_setting(consume, "stream-retries")) if is_stream else None
@@ -95,6 +99,7 @@ def usual_deliveries(consume: Consume, measures: Measures) -> float | None:
         return usual(consume, "max_deliveries", measures)
     from archlint.knowledge import conditions
 
+    # This kind of queue counts deliveries, so look up its limit for the broker's mode and version.
     keys = {key.key for key in technology.settings if key.means == "deliveries"}
     defaults = technology.defaults_in(conditions.Setting(running_as.mode, running_as.version))
     return next((float(default.value) for default in defaults if default.key in keys), None)

@@ -61,7 +61,7 @@ def sent_for_message(consume: Consume) -> list[Call | Publish]:
 
 
 def _is_named_for(send: Call | Publish, consume: Consume) -> bool:
-    """Return whether the call or publish has an `in` that definitely includes this consumer's messages."""
+    """Return whether the call or publish is restricted to flows or topics that definitely include these messages."""
     return bool(restriction_of(send) and causes_of(send).sure.get(consume))
 
 
@@ -69,9 +69,14 @@ def _is_caused_by(effect: Call | Publish, call: Call) -> bool:
     """Return whether the incoming `call` is known to cause `effect` in its target."""
     if is_always_made(effect):
         return True
-    if restriction_of(effect) and (causes_of(effect).flows or not causes_of(effect).operations):
-        return may_cause(call, effect)
-    return is_only_way_in(call, effect.caller if isinstance(effect, Call) else effect.publisher)
+    if restriction_of(effect):
+        causes = causes_of(effect)
+        names_only_operations = causes.operations and not causes.flows
+        if not names_only_operations:
+            return may_cause(call, effect)
+    # It is unknown which requests make the effect, so it is only certain if they all come from this call.
+    service = effect.caller if isinstance(effect, Call) else effect.publisher
+    return is_only_way_in(call, service)
 
 
 def is_only_way_in(call: Call, service: Caller) -> bool:

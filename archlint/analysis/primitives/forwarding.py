@@ -43,7 +43,12 @@ def readers_of(store: Component) -> list[Call]:
     while stack:
         for call in stack.pop().incoming_calls:
             readers.append(call)
-            if call.caller not in seen and call.spec.max_staleness is None and only_call(call.caller, "read") is call:
+            if call.caller in seen:
+                continue
+            if call.spec.max_staleness is not None:
+                continue  # a read with its own staleness limit is checked separately
+            passes_reads_on = only_call(call.caller, "read") is call
+            if passes_reads_on:
                 seen.add(call.caller)
                 stack.append(call.caller)
     return readers

@@ -31,6 +31,7 @@ def guards_of(caller: Caller) -> list[Call]:
 
 
 def _may_guard(call: Call) -> bool:
+    """Return whether the call sets `guard: true`, or is a write that rejects duplicates."""
     return bool(call.spec.guard) or is_guard(call)
 
 
@@ -46,13 +47,14 @@ def verdict_of_guards(write: Call | Publish, guards: list[Call], flow: Flow | No
             continue
         if guard.spec.guard:
             return GUARD
+        # This write would work as a guard, but doesn't set `guard: true`.
         return GUARD_IS_NOT_STATED.shortfall(caller=guard.caller.label, store=name_targets(guard))
     return next(iter(shortfalls.values()), None)
 
 
 def verdict_of_stated_guards(write: Call | Publish) -> Protection | Shortfall | None:
     """Return `GUARD` or a shortfall for the calls with `guard: true`, or None if there are none."""
-    return verdict_of_guards(write, [call for call in _guards_of_same_work(write) if call.spec.guard], None)
+    return verdict_of_guards(write, [call for call in _guards_of_same_work(write) if call.spec.guard], flow=None)
 
 
 def is_guarded(write: Call | Publish) -> bool:
@@ -62,7 +64,7 @@ def is_guarded(write: Call | Publish) -> bool:
 def suggested_guard(write: Call | Publish) -> Call | None:
     """Return a keyed write that would stop duplicates before this one if it set `guard: true`, or None."""
     unstated = (call for call in _guards_of_same_work(write) if call.spec.guard is None and is_guard(call))
-    return next((guard for guard in unstated if guard is not write and not _shortfall(guard, write, None)), None)
+    return next((guard for guard in unstated if guard is not write and not _shortfall(guard, write, flow=None)), None)
 
 
 def shortfall_of_unstated_guard(write: Call) -> Shortfall | None:
@@ -74,7 +76,7 @@ def shortfall_of_unstated_guard(write: Call) -> Shortfall | None:
 
 
 def _guards_of_same_work(write: Call | Publish) -> list[Call]:
-    """Return the possible guards of the request, message or run that makes this write, or those of its timer."""
+    """Return the sender's writes that may reject a duplicate, among those with the same trigger as this write."""
     if isinstance(write, Publish):
         return guards_of(write.publisher)
     if write.trigger == "request":
@@ -104,7 +106,8 @@ def _shortfall(guard: Call, write: Call | Publish, flow: Flow | None) -> Shortfa
 
 def _covers_all_requests(guard: Call, write: Call | Publish, flow: Flow | None) -> bool:
     """Return whether each request, of the flow or of any kind, that makes the write also calls the guard."""
-    if not accompanies(guard, write) and not (flow is not None and request_makes(guard, flow)):
+    is_made_for_same_requests = accompanies(guard, write) or (flow is not None and request_makes(guard, flow))
+    if not is_made_for_same_requests:
         return False
     if guard.spec.per_request < 1:
         return False

@@ -51,6 +51,7 @@ def idempotency_of(call: Call) -> IdempotencySpec | str | None:
     steps = _idempotent_steps(call.system)
     if not steps:
         return None
+    # A step applies if its transaction has no orchestrator (unset or `none`), or the caller orchestrates it.
     for orchestrator in (None, NONE, call.caller.name):
         if (orchestrator, call.name) in steps:
             return steps[orchestrator, call.name]
@@ -96,7 +97,7 @@ def _idempotency_shortfalls(call: Call, idempotency: IdempotencySpec | str) -> I
         return
     if takes_no_key(call):
         yield TAKES_NO_KEY.shortfall(target=name_targets(call))
-    if not isinstance(idempotency, str):
+    if not isinstance(idempotency, str):  # an idempotency key, rather than a word such as "compare-and-set"
         if not works(idempotency):
             yield HAS_FAILED.shortfall(protection=f"the idempotency check in {name_targets(call)}")
         yield shortfall_of_id(idempotency.key, _consumes_with_second_copies(call))
@@ -115,10 +116,12 @@ def shortfall_of_dedupe(consume: Consume) -> Shortfall | None:
         return HAS_FAILED.shortfall(protection="its `dedupe`")
     if shortfall := shortfall_of_id(stated(dedupe, "by") or "", [consume]):
         return shortfall
-    writes = (call for call in effects_of_message(consume) if call.writes)
-    return next(
-        filter(None, (_multi_leader_shortfall(write) for write in writes if write.spec.idempotency != "natural")), None
-    )
+    for call in effects_of_message(consume):
+        if call.writes and call.spec.idempotency != "natural":
+            shortfall = _multi_leader_shortfall(call)
+            if shortfall:
+                return shortfall
+    return None
 
 
 def verdict_of_transaction(write: Call) -> Protection | Shortfall | None:
@@ -156,6 +159,7 @@ def skips_resent_messages(consume: Consume) -> bool:
 def _consumes_with_second_copies(call: Call) -> list[Consume]:
     """Return the `consumes` entries through which a republished message reaches the call despite deduplication."""
     consumes = consumes_causing(call)
+    # `dedupe: natural` processes a duplicate again instead of skipping it.
     return [consume for consume in consumes if consume.spec.dedupe == "natural" or not skips_resent_messages(consume)]
 
 
@@ -204,9 +208,9 @@ def _is_stopped(sent: Sent) -> bool:
 
 
 def _lets_repeats_pass(sent: Sent) -> bool:
-    """Return whether a duplicate continues downstream, because no key or condition rejects it here.
+    """Return whether the search for unsafe writes continues downstream of this call or publish.
 
-    A call with `idempotency: none` gives False too: searches end there.
+    It ends at a key or condition, which rejects the duplicate, and at `idempotency: none`, which is what it looks for.
     """
     return isinstance(sent, Publish) or idempotency_of(sent) in (None, "natural")
 
@@ -234,6 +238,7 @@ def is_guard(call: Call) -> bool:
 
 
 def _follows_a_guard(write: Call) -> bool:
+    """Return whether an earlier write of the caller rejects duplicates, with a key that is stored reliably."""
     guards = (other for other in _keyed_effects(write.caller) if is_guard(other) and _is_done_before(other, write))
     return any(shortfall_of_key_store(guard, write) is None for guard in guards)
 
@@ -249,13 +254,13 @@ def _unsaved_key(write: Call) -> Shortfall | None:
     is_stateful = stated(service.spec, "stateful")
     if stays_in_a_store(write):
         return None  # the key can be saved with the write
-    records = [effect for effect in effects_of(service) if stays_in_a_store(effect)]
-    if not records and is_stateful is None:
+    store_writes = [effect for effect in effects_of(service) if stays_in_a_store(effect)]
+    if not store_writes and is_stateful is None:
         return None  # its datastore may be missing from the manifest
-    earlier = [record for record in records if _is_done_before(record, write)]
-    if is_stateful and not any(map(is_guard, earlier)):
+    earlier_writes = [record for record in store_writes if _is_done_before(record, write)]
+    if is_stateful and not any(map(is_guard, earlier_writes)):
         return None  # it can keep the keys itself, and no call says that they go elsewhere
-    if not earlier:
+    if not earlier_writes:
         return KEY_NOT_SAVED.shortfall(service=service.label, target=name_targets(write))
-    shortfalls = [shortfall_of_key_store(record, write) for record in earlier]
+    shortfalls = [shortfall_of_key_store(record, write) for record in earlier_writes]
     return shortfalls[0] if all(shortfalls) else None

@@ -132,9 +132,10 @@ def separate_writes(call: Call) -> list[Call]:
 
 
 def writes_before(call: Call, writes: list[Call]) -> list[Call]:
-    """Return the earlier `separate_writes` to report with the call.
+    """Return the earlier writes that stay committed if this call fails, among one request's ordered `writes`.
 
-    The final write is reported with all the others, and any other write only with its predecessor.
+    The final write gets all the others. Any other write only gets its predecessor, unless something such as a
+    transaction ties it to that one or to the final write.
     """
     if call not in writes[1:]:
         return []
@@ -148,8 +149,11 @@ def writes_before(call: Call, writes: list[Call]) -> list[Call]:
 def may_keep_only_keys(call: Call) -> bool:
     """Return whether the call's datastore appears to hold nothing but expiring idempotency keys."""
     store = reached_by(call)[0]
-    is_kept = any(stated(store.spec, field) not in (None, NONE) for field in ("backup", "rpo"))
-    if is_kept or any(edge.call is None for edge in store.incoming):
+    is_backed_up = any(stated(store.spec, field) not in (None, NONE) for field in ("backup", "rpo"))
+    if is_backed_up:
+        return False
+    has_uses_besides_calls = any(edge.call is None for edge in store.incoming)
+    if has_uses_besides_calls:
         return False
     calls = (call, *store.incoming_calls)
     return all(map(saves_expiring_key, calls))
@@ -164,6 +168,7 @@ def _writes_store_of_record(call: Call) -> bool:
     if len(call.targets) != 1 or not isinstance(reached_by(call)[0], Datastore):
         return False
     store = reached_by(call)[0]
+    # Auxiliary stores hold data such as files, metrics or locks, where an extra entry is harmless.
     is_auxiliary = stated(store.spec, "model") in APART or any(
         behaves(store, behaviour) for behaviour in _AUXILIARY_BEHAVIOURS
     )
@@ -198,12 +203,13 @@ def _is_retried_safely(caller: Caller, writes: list[Call]) -> bool:
 def transactions_over(caller: Caller, targets: list[Component]) -> list[Transaction]:
     """Return the transactions of the caller's system that have a step on each of the targets, and can work."""
     names = {target.name for target in targets}
-    return [
-        transaction
-        for transaction in caller.system.transactions.values()
-        if names <= {(step.on or "").rpartition("/")[2] for step in transaction.spec.steps or ()}
-        and shortfall_of_commit(transaction) is None
-    ]
+    covering = []
+    for transaction in caller.system.transactions.values():
+        # A step may name its component as `system/name`.
+        step_targets = {(step.on or "").rpartition("/")[2] for step in transaction.spec.steps or ()}
+        if names <= step_targets and shortfall_of_commit(transaction) is None:
+            covering.append(transaction)
+    return covering
 
 
 def _is_derived_from_another(store: Component, stores: list[Component]) -> bool:
@@ -247,7 +253,10 @@ def _polls(call: Call) -> bool:
         return bool(interval <= POLL)
     if isinstance(caller, Job) or caller.consumes or stated(caller.spec, "load.peak") is not None:
         return False
-    return call.spec.rate is not None or bool(system.flows or system.clients)
+    if call.spec.rate is not None:
+        return True
+    # A caller's lack of requests only shows polling if the manifest describes where requests come from.
+    return bool(system.flows or system.clients)
 
 
 def _is_written_by_others(call: Call) -> bool:

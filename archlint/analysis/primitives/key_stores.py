@@ -85,6 +85,7 @@ def _behind_write_through(server: Component) -> Component:
 
 
 def _has_keys_on_each_node(store: Datastore | Cache) -> bool:
+    """Return whether each of several nodes has its own embedded database, and so sees only its own keys."""
     return keeps_writes_apart(store) and (store.spec.nodes or 1) > 1
 
 
@@ -128,7 +129,7 @@ def _quorums_miss(store: Datastore | Cache) -> bool:
     if not isinstance(store, Datastore) or not copies or not behaves(store, "writes-on-every-node"):
         return False
     try:
-        levels = stated_levels(store, None)
+        levels = stated_levels(store, analyses=None)
     except Unknown:
         return False
     write, read = (level_of(store, access, levels, copies) for access in ("write", "read"))
@@ -151,6 +152,7 @@ def _is_stated_in_memory(store: Datastore | Cache) -> bool | None:
 
 
 def _usual_failover_loses_writes(store: Datastore | Cache) -> bool:
+    """Return whether a failover after losing an instance, host or zone is known to lose acknowledged writes."""
     from archlint.analysis.availability.lost_writes import has_failover, losses_without_a_current_copy
     from archlint.analysis.geography.gravity import Geography
 

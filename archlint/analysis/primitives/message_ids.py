@@ -110,7 +110,9 @@ def _is_surely_redelivered(consume: Consume) -> bool:
         return False
     if topic.spec.delivery is not None:
         return bool(topic.spec.delivery == "at-least-once")
-    is_acknowledged = spec.commit == "after-work" or not can_skip_acknowledgements(topic)
-    return spec.max_deliveries is not None or (
-        is_acknowledged and (does(topic, "delivers-again") or is_table_queue(topic))
-    )
+    if spec.max_deliveries is not None:
+        return True
+    waits_for_acknowledgement = spec.commit == "after-work" or not can_skip_acknowledgements(topic)
+    if not waits_for_acknowledgement:
+        return False
+    return does(topic, "delivers-again") or is_table_queue(topic)

@@ -60,8 +60,13 @@ def is_of_best_effort_flows(publish: Publish) -> bool:
     causes = causes_of(publish)
     flows = (*units_of(publish.system).flows_in(causes.origins), *causes.flows)
     # `origins` is a bitmask, whose `NO_FLOW` bit marks work that belongs to no flow.
-    has_other_work = causes.origins & NO_FLOW and (causes.consumes or not causes.flows)
-    return bool(flows) and not has_other_work and not causes.operations and all(map(is_best_effort, flows))
+    has_work_without_flow = causes.origins & NO_FLOW
+    is_restricted_to_flows = causes.flows and not causes.consumes
+    if has_work_without_flow and not is_restricted_to_flows:
+        return False
+    if causes.operations:
+        return False  # any request may ask for an operation
+    return bool(flows) and all(map(is_best_effort, flows))
 
 
 def must_be_kept(*holders: Component | None) -> bool:
@@ -73,10 +78,7 @@ def must_be_kept(*holders: Component | None) -> bool:
 
 
 def is_guaranteed(component: Component) -> bool:
-    """Return whether the component's system or one of its flows requires a guarantee, or counts money or stock.
-
-    Seats count as stock.
-    """
+    """Return whether the component's system or its flows require a guarantee, or it deals in money, stock or seats."""
     return _has_guarantees(component.system)
 
 

@@ -35,11 +35,8 @@ def expiry_of(topic: Topic, measures: Others) -> SettingValue | None:
         if default:
             retention = SettingValue(default, topic, "retention", by_default=True)
     limits = (retention, SettingValue(topic.spec.max_age, topic, "max_age"))
-    return min(
-        (limit for limit in limits if limit and isinstance(limit.value, int | float)),
-        key=lambda limit: limit.value,
-        default=None,
-    )
+    finite_limits = [limit for limit in limits if limit and isinstance(limit.value, int | float)]
+    return min(finite_limits, key=lambda limit: limit.value, default=None)
 
 
 def _only_compacts(topic: Topic, measures: Others) -> bool:
@@ -72,7 +69,10 @@ def least_redelivery(consume: Consume, measures: Others) -> float:
     else:
         seconds = 0.0 if count == 1 else time_of_deliveries(consume, int(count or 1), lease)
     dead_letters = consume.dead_letter or topic.system.topics.get(str(topic.spec.dead_letter))
-    return seconds + (_retention_seconds(dead_letters, measures) if dead_letters is not None and spec.redrive else 0.0)
+    time_as_dead_letter = (
+        _retention_seconds(dead_letters, measures) if dead_letters is not None and spec.redrive else 0.0
+    )
+    return seconds + time_as_dead_letter
 
 
 def _retention_seconds(topic: Topic, measures: Others) -> float:

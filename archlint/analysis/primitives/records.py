@@ -27,6 +27,7 @@ def verdict_of_earlier_writes(
     shortfalls = [_shortfall(write, effect, later) for write in earlier]
     if None in shortfalls:
         return EARLIER_RECORD
+    # Prefer the write that came closest: it is awaited and durable, but may be about other data.
     for shortfall in shortfalls:
         if shortfall and shortfall.gap is RECORD_OF_SOMETHING_ELSE:
             return shortfall
@@ -34,13 +35,18 @@ def verdict_of_earlier_writes(
 
 
 def _shortfall(write: Call, effect: Call, later: Sequence[Call]) -> Shortfall | None:
-    """Return why the earlier `write` doesn't record that the external effect has started, or None if it does."""
+    """Return why the earlier `write` doesn't record that the external effect has started, or None if it does.
+
+    An example is saving a pending order before charging a card. `later` are the writes that store the effect's result.
+    """
     store = name_targets(write)
     if not write.is_required or write.has_fallback or write.spec.share < effect.spec.share:
         return RECORD_IS_NOT_AWAITED.shortfall(store=store)
-    if write.spec.idempotency not in (None, NONE, "natural"):
+    has_key_or_condition = write.spec.idempotency not in (None, NONE, "natural")
+    if has_key_or_condition:
         return None
-    if any(servers_of(write) == servers_of(result) for result in later):
+    result_goes_to_same_store = any(servers_of(write) == servers_of(result) for result in later)
+    if result_goes_to_same_store:
         return None
     if not all(map(_keeps_records, reached_by(write))):
         return RECORD_IN_A_CACHE.shortfall(store=store)

@@ -31,22 +31,23 @@ class DownstreamSearch(NamedTuple):
         """Return the nearest goal that the call causes, or None."""
         goal = _search(self, ANY_ORIGIN).behind(call)
         if goal is not None:
-            flows = causes_of(call).origins
+            flow_mask = causes_of(call).origins
+            is_only_for_known_flows = flow_mask and not flow_mask & NO_FLOW
             # At a shared service, the path may switch to another flow's work. If so, search only the call's flows.
-            if flows and not flows & (NO_FLOW | causes_of(goal).origins):
-                goal = _search(self, flows).behind(call)
+            if is_only_for_known_flows and not flow_mask & causes_of(goal).origins:
+                goal = _search(self, flow_mask).behind(call)
         return goal if isinstance(goal, Call) else None
 
 
 @once
-def _search(trail: DownstreamSearch, flows: int) -> NearestGoalSearch[Sent]:
-    """Return the trail's cached search, restricted to goals caused by the flows in the `flows` bitmask."""
+def _search(rules: DownstreamSearch, flows: int) -> NearestGoalSearch[Sent]:
+    """Build the search for the nearest call that `rules` looks for, among those made by the `flows` (a bit mask)."""
 
     def is_goal(sent: Sent) -> bool:
         is_of_flows = flows == ANY_ORIGIN or bool(causes_of(sent).origins & flows)
-        return is_of_flows and isinstance(sent, Call) and trail.is_goal(sent)
+        return is_of_flows and isinstance(sent, Call) and rules.is_goal(sent)
 
-    return NearestGoalSearch(trail.following, trail.passes, is_goal, _work_key)
+    return NearestGoalSearch(rules.following, rules.passes, is_goal, _work_key)
 
 
 @once
@@ -55,7 +56,7 @@ def _work_key(sent: Sent) -> Hashable:
     if isinstance(sent, Publish):
         return sent.topic
     if any(map(_works_by_caller, workers_behind(sent))):
-        return sent
+        return sent  # the work depends on which call arrives, so no other call shares this key
     receivers = (sent.target, sent.targets, link_of(sent).targets, sent.fallbacks)
     return receivers, sent.publishes, sent.spec.duplicates is None
 

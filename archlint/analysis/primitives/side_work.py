@@ -20,9 +20,12 @@ def starts_only_side_work(publish: Publish, objectives: Objectives) -> bool:
     topic = publish.topic
     if topic is None or must_be_kept(publish.publisher, topic):
         return False
-    records = _records_written_behind(topic, objectives)
-    written = (store for call in publish.publisher.calls if call.writes for store in reached_by(call))
-    if records is None or not records.issubset(store for store in written if isinstance(store, Datastore)):
+    written_by_consumers = _records_written_behind(topic, objectives)
+    if written_by_consumers is None:
+        return False
+    written_by_publisher = (store for call in publish.publisher.calls if call.writes for store in reached_by(call))
+    publisher_stores = (store for store in written_by_publisher if isinstance(store, Datastore))
+    if not written_by_consumers.issubset(publisher_stores):
         return False
     return all(request_makes(publish, flow) is False for flow in _critical_flows(publish.system))
 
@@ -51,6 +54,7 @@ def _records_written_behind(topic: Topic, objectives: Objectives) -> frozenset[C
 
 
 def _may_matter(consume: Consume, objectives: Objectives) -> bool:
+    """Return whether the consumer may be important: it publishes, is critical, has an SLO or writes vital data."""
     if publishes_of_message(consume) or must_be_kept(consume.consumer):
         return True
     if objectives.completion_of_messages(consume) or stated(consume.consumer.spec, "slo.completion") is not None:

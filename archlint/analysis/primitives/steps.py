@@ -50,6 +50,7 @@ def changes(transaction: Transaction, step: Any) -> bool:
     if {call.access for call in calls_for(transaction, step)} == {"read"}:
         return False
     words = words_of_name(str(step.do), digits="drop")
+    # Some names put the action second, as in "credit check" or "price lookup".
     if len(words) == 2:
         subject, action = words
         if subject in _CHECKED_SUBJECTS:
@@ -67,15 +68,21 @@ def can_be_declined(transaction: Transaction, step: Any) -> bool:
     is_retried_forever = any(
         stated(call.spec, "retries.attempts") == "unlimited" for call in calls_for(transaction, step)
     )
-    return not is_retried_forever and not _DECLINABLE_VERBS.isdisjoint(words_of_name(str(step.do), digits="drop")[:1])
+    if is_retried_forever:
+        return False
+    words = words_of_name(str(step.do), digits="drop")
+    return bool(words) and words[0] in _DECLINABLE_VERBS
 
 
 def lifetime_of(system: System, reservation: Any) -> float | str | None:
     """Return the `ttl` of a reservation, or else that of the cache that keeps it; None if neither declares one."""
-    ttl = reservation.ttl
+    lifetime: float | str | None = reservation.ttl
     cache = system.caches.get(reservation.store or "")
-    lifetime: float | str | None = ttl if isinstance(ttl, float) or cache is None else cache.spec.ttl or ttl
-    return lifetime
+    if isinstance(lifetime, float) or cache is None:
+        return lifetime
+    # The cache's TTL also expires a reservation that declares `ttl: none`.
+    cache_ttl: float | str | None = cache.spec.ttl
+    return cache_ttl or lifetime
 
 
 def can_be_undone(step: Any) -> bool:
@@ -83,7 +90,10 @@ def can_be_undone(step: Any) -> bool:
 
 
 def timeout_of(transaction: Transaction, step: Any) -> float | None:
-    """Return the step's timeout in seconds, else the shortest of its calls; infinity for `none` or 0, else None."""
+    """Return the step's timeout in seconds, or otherwise the shortest of its calls if they all have one, or None.
+
+    A step's `timeout` of `none` or 0 means infinity.
+    """
     if step.timeout is not None:
         return float(present(step.timeout) or math.inf)
     limits = [try_limit(call) for call in calls_for(transaction, step)]
@@ -114,20 +124,21 @@ def total_time(transaction: Transaction, *, with_endless: bool = False) -> float
         has_stage = len(calls) == 1 and calls[0].spec.stage is not None
         # A step without a `stage` is a stage of its own.
         stage = (calls[0].operation, calls[0].spec.stage) if has_stage else index
+        # Within a stage, steps on the same component still run in sequence.
         time_by_target = stages.setdefault(stage, {})
         time_by_target[step.on or ""] = time_by_target.get(step.on or "", 0.0) + time
     return sum(max(time_by_target.values()) for time_by_target in stages.values())
 
 
 def _time_of_attempts(call: Call, attempt_time: float) -> float:
-    """Return the maximum seconds that all attempts of a call take, if each takes `attempt_time`."""
+    """Return the seconds that all attempts of a call take, if each times out after `attempt_time`.
+
+    Only one attempt counts if a propagated deadline may end the call, or the attempts are unknown or unlimited.
+    """
     attempt_count = attempts(call)
-    if (
-        not retries_timeouts(call)
-        or has_deadline(call)
-        or not isinstance(attempt_count, Known)
-        or attempt_count.value == math.inf
-    ):
+    if not retries_timeouts(call) or has_deadline(call):
+        return attempt_time
+    if not isinstance(attempt_count, Known) or attempt_count.value == math.inf:
         return attempt_time
     return min(attempt_count.value * attempt_time, call.total_timeout)
 
@@ -141,6 +152,7 @@ def is_done_twice(transaction: Transaction, step: Any) -> bool:
     """Return whether the step, or else each of its writes, declares that nothing detects a duplicate."""
     if step.idempotency is not None:
         return bool(step.idempotency == NONE)
+    # No call declares this step, so check the writes of the component that performs it.
     if not calls_for(transaction, step) and step.on != transaction.spec.orchestrator:
         return writes_unsafely(transaction.system.components.get(step.on))
     writes = [call for call in calls_for(transaction, step) if call.may_write]

@@ -99,15 +99,20 @@ def verdict_of_write(call: Call) -> Protection | Shortfall | None:
 
 def is_harmless_target(call: Call) -> bool:
     """Return whether the target tolerates duplicates: a cache, a bucket, or an idempotent service or saga step."""
+    # Without `idempotency` on the call, any protection comes from its target or its transaction.
     if call.spec.idempotency is None:
         return not is_exposed(call)
     return isinstance(_verdict_of_targets(call), Protection)
 
 
 def _verdict_of_targets(call: Call) -> Protection | Shortfall | None:
-    """Return the protection that the targets themselves give against duplicates, why it fails, or None."""
+    """Return why the targets tolerate duplicates, a shortfall if that doesn't hold, or None.
+
+    Caches and object stores overwrite the same entry, and some services only make idempotent writes. A declared
+    `duplicates: harmful` overrides both.
+    """
     targets = call.targets
-    if targets and all(_keeps_copies(target) or keeps_objects(target) for target in targets):
+    if targets and all(_is_plain_cache(target) or keeps_objects(target) for target in targets):
         return _stated_harm(call) or REPLACING_TARGET
     if targets and all(_repeats_safely(target) for target in targets):
         shortfalls = filter(None, map(_shortfall_of_effects, targets))
@@ -127,7 +132,7 @@ def _stated_harm(call: Call) -> Shortfall | None:
     return STATED_HARMFUL.shortfall(target=name_targets(call)) if "harmful" in words else None
 
 
-def _keeps_copies(target: Component) -> bool:
+def _is_plain_cache(target: Component) -> bool:
     """Return whether the target is a plain cache: it holds no jobs, and doesn't forward writes to its store."""
     if not isinstance(target, Cache) or target.spec.backed_by == NONE or target.spec.holds_jobs:
         return False
@@ -205,6 +210,7 @@ def causes_write_at_vendor(call: Call) -> bool:
 
 
 def _effects_of_unprotected_target(sent: Sent) -> list[Call]:
+    """Return the writes that the called service always makes, unless any of its writes declares idempotency."""
     target = sent.target if isinstance(sent, Call) else None
     if isinstance(target, Service) and all(effect.spec.idempotency in (None, NONE) for effect in effects_of(target)):
         return _effects_of_each_request(target)
@@ -253,9 +259,10 @@ def keys_downstream(call: Call) -> list[str]:
     # A fallback to files, or to another queue of the same consumers, changes nothing.
     fallbacks = [target for target in call.fallbacks if target is not None and not keeps_objects(target)]
     queues = [*call.targets, *fallbacks]
-    readers = {frozenset(consume.consumer for consume in consumes_of(queue)) for queue in queues}
-    keys = [keys_of_consumers(queue) for queue in queues]
-    return keys[0] if len(readers) == 1 and all(keys) else []
+    consumer_sets = {frozenset(consume.consumer for consume in consumes_of(queue)) for queue in queues}
+    keys_per_queue = [keys_of_consumers(queue) for queue in queues]
+    have_same_consumers = len(consumer_sets) == 1
+    return keys_per_queue[0] if have_same_consumers and all(keys_per_queue) else []
 
 
 def consumes_of(queue: Component | None) -> list[Consume]:

@@ -42,12 +42,14 @@ class AwaitedCopies:
 def copies_that_writes_need(store: Component) -> AwaitedCopies | None:
     """Return the replicas without which the datastore blocks or rejects writes, or None if none are known."""
     if may_block_on_its_standby(store) and _is_promoted_by_hand(store):
-        return AwaitedCopies(2, f"replication: {replication_mode(store)}", is_assumed=True)
+        primary_and_standby = 2
+        return AwaitedCopies(primary_and_standby, f"replication: {replication_mode(store)}", is_assumed=True)
     settings = _settings_of(store)
     if runs(store, "mongodb"):
         return _awaited_by_write_concerns(store)
     if not settings:
         return None
+    # MySQL's semi-sync timeout has no effect in other replication modes.
     if word_in(settings, *_SEMI_SYNC_TIMEOUT) and replication_mode(store) != "semi-sync":
         return None
     return copies_needed_with(store, settings)
@@ -97,6 +99,7 @@ def awaited_standbys(names: str) -> int:
 
 
 def _is_promoted_by_hand(store: Component) -> bool:
+    """Return whether a person has to promote the standby: no failover is declared, or only a manual one."""
     failover = stated(store.spec, "failover")
     if failover == NONE:
         return False  # its primary is the single point of failure to fix first
@@ -119,6 +122,7 @@ def _awaited_by_write_concerns(store: Component) -> AwaitedCopies | None:
 
 
 def _majority_despite_arbiters(store: Component, setting: str) -> AwaitedCopies | None:
+    """Return the data nodes that a majority write needs in a MongoDB replica set with arbiters, or None without any."""
     # An arbiter counts towards the majority, but can't acknowledge a write. Without one, the election quorum decides.
     if not arbiters_of(store):
         return None
@@ -132,7 +136,9 @@ def _awaited_by_semi_sync(store: Component, settings: Settings) -> AwaitedCopies
     if key is None or technology is None or is_managed(store):
         return None
     timeouts = (guarantee for guarantee in technology.guarantees if guarantee.key in _SEMI_SYNC_TIMEOUT)
-    if not any(guarantee.is_kept_by(word_in(settings, key)) for guarantee in timeouts):
+    # The catalogue's guarantee for this setting says which timeouts are long enough.
+    never_falls_back_to_async = any(guarantee.is_kept_by(word_in(settings, key)) for guarantee in timeouts)
+    if not never_falls_back_to_async:
         return None
     return AwaitedCopies(1 + _count_in(_settings_of(store), *_SEMI_SYNC_COUNT), key)
 
@@ -148,9 +154,9 @@ def _awaited_by_postgresql(settings: Settings) -> AwaitedCopies | None:
     # Unless it is strict, Patroni takes a lost standby off that list.
     if not names or patroni_mode not in ("", *_OFF):
         return None
-    is_any = "*" in names or "walreceiver" in names  # the name of each standby that sets none
-    among = None if is_any else 1 + len(names.split(","))
-    return AwaitedCopies(1 + awaited_standbys(names), "synchronous_standby_names", among)
+    accepts_any_standby = "*" in names or "walreceiver" in names  # the name of each standby that sets none
+    eligible_nodes = None if accepts_any_standby else 1 + len(names.split(","))
+    return AwaitedCopies(1 + awaited_standbys(names), "synchronous_standby_names", among=eligible_nodes)
 
 
 def _commits_locally(settings: Settings) -> bool:

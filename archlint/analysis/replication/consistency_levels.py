@@ -44,9 +44,12 @@ def stated_levels(store: Datastore, analyses: HasMeasures | None) -> dict[str, t
         if setting is None:
             continue
         name = _level_name(setting)
-        if name not in COUNTED and name not in MAJORITIES and name != "ALL":
+        is_valid_level = name in COUNTED or name in MAJORITIES or name == "ALL"
+        if not is_valid_level:
             raise Unknown(setting.field)
-        levels[access] = name, setting.field if store_setting is not None else f"settings.{keys[0]}"
+        # A driver's setting isn't a field of the store, so name the store's equivalent.
+        field = setting.field if store_setting is not None else f"settings.{keys[0]}"
+        levels[access] = (name, field)
     return levels
 
 
@@ -77,7 +80,12 @@ def level_of(store: Datastore, access: str, words: dict[str, tuple[str, str]], f
     """
     if access in words:
         name, field = words[access]
-        copies = COUNTED.get(name, factor if name == "ALL" else majority(factor))
+        if name in COUNTED:  # a fixed number, such as ONE or TWO
+            copies = COUNTED[name]
+        elif name == "ALL":
+            copies = factor
+        else:
+            copies = majority(factor)
         return Level(copies, field, name)
     quorum = stated(store.spec, f"replication.{access}_quorum")
     if not isinstance(quorum, int):

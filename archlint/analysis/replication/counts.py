@@ -50,7 +50,10 @@ class Replication:
 
     @property
     def nodes_per_copy(self) -> float | None:
-        """Return over how many nodes one copy of the data is spread, or None if that is unknown."""
+        """Return over how many nodes one copy of the data is spread, or None if that is unknown.
+
+        This is nodes / copies, but at most the number of shards. With known shards, unknown copies count as 1.
+        """
         upper_bounds = [float(self.shards)] if self.shards else []
         if isinstance(self.nodes, Known) and (upper_bounds or isinstance(self.copies, Known)):
             copies = self.copies.value if isinstance(self.copies, Known) else 1
@@ -99,9 +102,18 @@ def _copies_and_field(store: Component, nodes: Known[int] | Unknown, shards: int
         return missing, "nodes"
     if nodes.value <= 1:
         return Known(1), "nodes"
+    return _copies_implied_by_nodes(store, nodes, shards, mode)
+
+
+def _copies_implied_by_nodes(
+    store: Component, nodes: Known[int], shards: int, mode: str | None
+) -> tuple[Known[int] | Unknown, str]:
+    """Return the copies of one record, and the deciding field, for several nodes without a replication factor."""
+    # Neither Memcached nor an embedded database replicates by itself.
     if (mode is None and runs(store, "memcached")) or keeps_writes_apart(store):
         return Known(1, "derived"), "replication.factor"
-    if shards > 1 and not _holds_many_shards(store):
+    has_dedicated_nodes_per_shard = shards > 1 and not _holds_many_shards(store)
+    if has_dedicated_nodes_per_shard:
         return Known(max(1, nodes.value // shards), "derived"), "nodes"
     is_small_quorum = nodes.value <= LEAST_THAT_ELECT and (mode == "quorum" or behaves(store, "elects-by-majority"))
     replicated = mode is not None or mode_of(store) in UNSHARDED_MODES
@@ -146,18 +158,29 @@ def _implied_voters(replication: Replication) -> Voters | None:
     # The mode only decides the number of replicas when it is `none`.
     if replication.copies_field == "replication.mode" or not isinstance(nodes, Known):
         return None
-    if not behaves(store, "lets-each-node-vote") and not pauses_a_minority(store):
-        technology = stated(store.spec, "technology")
+    every_node_votes = behaves(store, "lets-each-node-vote") or pauses_a_minority(store)
+    if not every_node_votes:
         factor = present(stated(store.spec, "replication.factor"))
-        is_generic_quorum = not technology and stated(store.spec, "replication.mode") == "quorum"
-        is_generic_quorum = is_generic_quorum and stated(store.spec, "replication.write_quorum") is None
-        may_have_arbiters = runs(store, "mongodb")  # arbiters vote, but hold no data
-        if factor and (is_generic_quorum or (behaves(store, "elects-by-majority") and not may_have_arbiters)):
+        is_generic_quorum = _is_generic_quorum(store)
+        is_mongodb = runs(store, "mongodb")
+        # MongoDB's arbiters vote but hold no data, so its replication factor doesn't count the voters.
+        if factor and (is_generic_quorum or (behaves(store, "elects-by-majority") and not is_mongodb)):
             return Voters(factor, "replication.factor")
-        if not (is_generic_quorum or may_have_arbiters) or is_sharded(store) or nodes.value > MOST_VOTERS_OF_MONGODB:
+        if not is_generic_quorum and not is_mongodb:
             return None
-    fields = (field for field in ("nodes", "replication.members", "zones") if stated(store.spec, field))
-    return Voters(max(1, nodes.value // (replication.shards or 1)), next(fields, "nodes"))
+        # All nodes are only assumed to vote in a single, small replica set.
+        if is_sharded(store) or nodes.value > MOST_VOTERS_OF_MONGODB:
+            return None
+    nodes_per_shard = max(1, nodes.value // (replication.shards or 1))
+    declared_fields = (field for field in ("nodes", "replication.members", "zones") if stated(store.spec, field))
+    return Voters(nodes_per_shard, field=next(declared_fields, "nodes"))
+
+
+def _is_generic_quorum(store: Component) -> bool:
+    """Return whether the store declares quorum replication, but neither a technology nor a write quorum."""
+    if stated(store.spec, "technology") or stated(store.spec, "replication.mode") != "quorum":
+        return False
+    return stated(store.spec, "replication.write_quorum") is None
 
 
 @once
@@ -173,6 +196,7 @@ def least_instances(component: Component) -> Known[int] | Unknown:
     size = scale(component)
     if isinstance(size, Known):
         return _known_count(size.value.least + standbys(component), size.basis)
+    # The size is unknown, but each replica, voter or member needs a node.
     for field in ("replication.factor", "replication.voters"):
         copies = stated(component.spec, field)
         if isinstance(copies, int):
@@ -180,7 +204,8 @@ def least_instances(component: Component) -> Known[int] | Unknown:
     members = stated(component.spec, "replication.members")
     if isinstance(members, list) and len(members) > 1:
         return Known(count_of(members), "derived")
-    return fewest(component) if isinstance(fewest(component), Known) else size
+    declared_minimum = fewest(component)
+    return declared_minimum if isinstance(declared_minimum, Known) else size
 
 
 @lru_cache
@@ -200,10 +225,12 @@ def keeps_data(component: Component) -> bool:
 
 def copies_of(component: Component) -> Known[int] | Unknown:
     """Return the number of copies of one record. For a broker, the largest replication factor of its topics."""
-    if isinstance(component, Broker):
-        factors = [topic.spec.replication_factor for topic in component.topics.values()]
-        return Unknown("topics.*.replication_factor") if None in factors else Known(max(map(given, factors), default=1))
-    return replication_of(component).copies
+    if not isinstance(component, Broker):
+        return replication_of(component).copies
+    factors = [topic.spec.replication_factor for topic in component.topics.values()]
+    if None in factors:
+        return Unknown("topics.*.replication_factor")
+    return Known(max(map(given, factors), default=1))
 
 
 def members_of(store: Component) -> int:

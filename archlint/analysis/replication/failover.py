@@ -59,7 +59,8 @@ def has_two_failovers(component: Component) -> bool:
         return False
     if stated(failover, "within_region") is None:
         is_manual_move = failover.automatic is False and stated(failover, "scope") in _BEYOND_REGION
-        if not (stated(failover, "to") or is_manual_move) or not fails_over_itself(component):
+        describes_wider_switch = stated(failover, "to") or is_manual_move
+        if not describes_wider_switch or not fails_over_itself(component):
             return False
     nodes = least_instances(component)
     # An in-region failover needs a region with at least two nodes.
@@ -67,10 +68,11 @@ def has_two_failovers(component: Component) -> bool:
 
 
 def fails_over_within_region(component: Component, lost: str) -> bool:
-    """Return whether the component has two failovers, and the in-region one covers this loss, such as "zone"."""
+    """Return whether the component has an in-region and a wider failover, and the former covers a loss like "zone"."""
     if not has_two_failovers(component) or lost in _BEYOND_REGION:
         return False
-    return lost != "zone" or len(zones(component)) != 1
+    loses_its_only_zone = lost == "zone" and len(zones(component)) == 1
+    return not loses_its_only_zone
 
 
 def _count_regions(component: Component) -> int:

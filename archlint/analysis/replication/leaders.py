@@ -23,7 +23,8 @@ def replicas_serve_reads(component: Component, size: Known[Redundancy] | Unknown
     """Return whether the store still answers reads while it has no leader."""
     if not isinstance(component, Datastore) or not isinstance(size, Known):
         return False
-    if not size.value.leader:
+    has_single_leader = size.value.leader
+    if not has_single_leader:
         return False
     read_sources = (stated(component.spec, "reads_from"), *(call.spec.reads_from for call in calls_to(component)))
     return any(source in _READS_FROM_COPIES for source in read_sources)
@@ -31,6 +32,7 @@ def replicas_serve_reads(component: Component, size: Known[Redundancy] | Unknown
 
 def needs_leader(edge: Dependency) -> bool:
     """Return whether the edge may write, or reads from the leader."""
+    # A cache only needs its datastore's leader if it passes writes on.
     if edge.kind == "backed_by":
         return stated(edge.source.spec, "strategy") in _WRITE_STRATEGIES
     call = edge.call

@@ -64,6 +64,11 @@ def voters_of(component: Component) -> Voters | None:
         return None
     if stated(component.spec, "replication.mode") != "quorum" and all(member.votes is None for member in members):
         return None
+    return Voters(_count_voting_members(component, members), "replication.members")
+
+
+def _count_voting_members(component: Component, members: list[MemberSpec]) -> int:
+    """Return how many nodes vote, including those that don't set `votes` or aren't listed in `members`."""
     # A quorum only marks its exceptions, such as a learner or an arbiter. Other members vote unless they are async.
     votes_by_default = stated(component.spec, "replication.mode") in (None, "quorum") or not any(
         member.votes for member in members
@@ -77,20 +82,28 @@ def voters_of(component: Component) -> Voters | None:
             voting.append(member)
     # Sentinels and controllers needn't run on every node.
     unlisted = unlisted_members(component) if votes_by_default and not behaves(component, "needs-three-nodes") else 0
-    return Voters(count_of(voting) + unlisted, "replication.members")
+    return count_of(voting) + unlisted
 
 
 def replication_mode(store: Component) -> str | None:
     """Return the replication mode as declared, or as the members, lag or technology imply, or else None."""
     mode: str | None = stated(store.spec, "replication.mode")
-    if mode is not None or voters_of(store) is not None or does(store, "elects-by-majority"):
+    if mode is not None:
         return mode
+    uses_quorum = voters_of(store) is not None or does(store, "elects-by-majority")
+    if uses_quorum:
+        return None  # only primary-standby modes are inferred
     if does(store, "lets-each-node-vote"):
         return None  # a lag is the time to apply writes that a node already has
     modes = {member.mode for member in stated(store.spec, "replication.members") or ()}
     strongest = next((candidate for candidate in ("sync", "semi-sync", "async") if candidate in modes), None)
     if strongest is not None:
         return strongest
+    return _mode_implied_by_configuration(store)
+
+
+def _mode_implied_by_configuration(store: Component) -> str | None:
+    """Return the replication mode that PostgreSQL settings, a declared lag or the technology imply, or None."""
     if stated(store.spec, "replica_of") is None and (
         does(store, "shares-its-storage") or does(store, "replaces-its-leader")
     ):
@@ -128,7 +141,7 @@ def replicas_vote(topic: Topic) -> bool:
     """Return whether the topic, if it is replicated, needs a majority of its replicas."""
     if behaves(topic, "votes-by-queue"):
         return not _is_mirrored(topic) and _queue_type(topic) != "classic"
-    # If the mode is not set, the replicas show that it is the one that replicates, such as JetStream.
+    # `does` gives None if an unset mode decides. Having replicas implies the replicating mode, such as JetStream.
     return does(topic, "commits-by-majority") is not False
 
 
@@ -206,8 +219,12 @@ def write_quorum(store: Component, present: int) -> Known[int] | Unknown:
         return Known(1)
     if stated_quorum:
         return Known(stated_quorum)
-    if mode in ("sync", "semi-sync", "async", NONE):
-        return Known({"sync": max(1, voters), "semi-sync": 2}.get(mode, 1))
+    if mode == "sync":
+        return Known(max(1, voters))
+    if mode == "semi-sync":
+        return Known(2)  # the leader and one standby
+    if mode in ("async", NONE):
+        return Known(1)
     if mode == "quorum" or (mode is None and (commits_by_majority(store) or voters_of(store))):
         return Known(majority(voters))
     return Unknown("replication.mode")

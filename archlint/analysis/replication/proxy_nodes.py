@@ -37,6 +37,7 @@ def _hops_before(proxy: Network) -> Iterator[Component | None]:
 
 
 def _chooses_a_node(hop: Component | None) -> bool:
+    """Return whether the hop is a load balancer, by its declared `kind` or otherwise its technology."""
     if hop is None:
         return False
     kind = stated(hop.spec, "kind") if isinstance(hop, Network) else None

@@ -42,7 +42,7 @@ def failover_time(component: Component) -> RecoveryTime | None:
     automatic = stated(component.spec, "failover.automatic")
     time = _stated_seconds(component.spec, "failover.time")
     if time is not None:
-        return RecoveryTime(time, "failover", "failover.time", automatic is False)
+        return RecoveryTime(time, "failover", "failover.time", manual=automatic is False)
     response = response_time(component.system) if automatic is False else None
     return None if response is None else RecoveryTime(response, "failover", "operations.response", manual=True)
 
@@ -118,7 +118,8 @@ def restore_time(store: Component) -> float | None:
     test = verification_of(store, "restore_test")
     times = [_stated_seconds(restored.spec, "backup.restore_time") for restored in (store, *logical_stores(store))]
     # A test of several stores only shows how long the slowest one takes.
-    if len(stated(test, "on") or store.system.datastores) == 1:
+    tested_stores = stated(test, "on") or store.system.datastores
+    if len(tested_stores) == 1:
         times.append(_stated_seconds(test, "duration"))
     return max((time for time in times if time is not None), default=None)
 

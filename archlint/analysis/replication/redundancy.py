@@ -72,22 +72,31 @@ def redundancy(component: Component) -> Known[Redundancy] | Unknown:
     count = least_instances(component)
     if isinstance(count, Unknown):
         return count
-    if not count.value and stated(component.spec, "replicas.max") == 1:
-        return _known_redundancy(1, 1)  # scales to zero, and runs one instance when it has requests
-    if count.value > 1 and has_standby(component) and stated(component.spec, "failover.scope") in ("instance", "host"):
-        return _known_redundancy(count.value, 1, leader=True)  # this standby doesn't cover the loss of a zone
-    if count.value > 1 and keeps_traffic_at_lost_node(component):
-        return _known_redundancy(count.value, 1, leader=True)
-    if count.value <= 1 or isinstance(component, Service | Network):
-        return _known_redundancy(count.value, min(1, count.value))
+    instances = count.value
+    if not instances and stated(component.spec, "replicas.max") == 1:
+        return _known_redundancy(copies=1, needed=1)  # scales to zero, and runs one instance when it has requests
+    if instances <= 1:
+        return _known_redundancy(instances, needed=min(1, instances))
+
+    # `leader` means that one instance is active, and another has to take over from it.
+    if has_standby(component) and stated(component.spec, "failover.scope") in ("instance", "host"):
+        return _known_redundancy(instances, needed=1, leader=True)  # this standby doesn't cover the loss of a zone
+    if keeps_traffic_at_lost_node(component):
+        return _known_redundancy(instances, needed=1, leader=True)
+    if isinstance(component, Service | Network):
+        return _known_redundancy(instances, needed=1)
+
     if isinstance(component, Broker) and (component.spec.voters or not votes_only_on_failover(component)):
-        voters = _voters_of_broker(component, count.value)
-        if voters or not _has_one_leader(component):
-            return _known_redundancy(voters, majority(voters)) if voters else _known_redundancy(count.value, 1)
-    return _store_redundancy(component, count.value)
+        voters = _voters_of_broker(component, instances)
+        if voters:
+            return _known_redundancy(voters, needed=majority(voters))
+        if not _has_one_leader(component):
+            return _known_redundancy(instances, needed=1)
+    return _store_redundancy(component, instances)
 
 
 def _voters_of_broker(broker: Broker, nodes: int) -> int:
+    """Return the broker's voters: as declared, all nodes with RabbitMQ's `pause_minority`, or else as assumed."""
     return broker.spec.voters or (nodes if pauses_a_minority(broker) else voters_on_nodes(broker, nodes))
 
 
@@ -135,40 +144,43 @@ def _store_redundancy(store: Component, nodes: int) -> Known[Redundancy] | Unkno
     factor = replication_of(store).most_copies or nodes
     # Without replicas, every node holds the only copy of some data.
     if factor == 1:
-        return _known_redundancy(nodes, nodes)
+        return _known_redundancy(nodes, needed=nodes)
     if awaited := _copies_without_a_spare(store):
         # Someone must still promote a standby if the primary stays down.
         is_manual = not is_automatic(store) and not behaves(store, "elects-by-majority")
-        return _known_redundancy(awaited, awaited, leader=is_manual)
+        return _known_redundancy(awaited, needed=awaited, leader=is_manual)
     quorum = _quorum_redundancy(store, nodes, factor, mode)
-    if quorum is not None:
-        if _leaves_leader_to_failover(store):
-            quorum = replace(quorum, leader=True)
-        elif quorum.needed < quorum.copies and mode != "multi-leader" and _fails_over_its_primary(store):
-            quorum = replace(quorum, leader=True, elects=True)
-        return Known(quorum, "derived")
-    return _redundancy_without_quorum(store, nodes, factor)
+    if quorum is None:
+        return _redundancy_without_quorum(store, nodes, factor)
+    if _needs_outside_promotion(store):
+        return Known(replace(quorum, leader=True), "derived")
+    has_spare_copy = quorum.needed < quorum.copies
+    if has_spare_copy and mode != "multi-leader" and _fails_over_its_primary(store):
+        # The remaining copies elect a new leader, so losing it only pauses writes.
+        return Known(replace(quorum, leader=True, elects=True), "derived")
+    return Known(quorum, "derived")
 
 
 def _redundancy_without_quorum(store: Component, nodes: int, factor: int) -> Known[Redundancy] | Unknown:
     """Return the redundancy of a datastore that needs only one replica, or the field that would show that."""
     topology = topology_of(store)
     if behaves(store, "hides-its-replicas"):  # only a second zone shows a replica
-        return _known_redundancy(factor, 1) if zones(store) else Unknown("zones")
+        return _known_redundancy(factor, needed=1) if zones(store) else Unknown("zones")
     if topology is Topology.INDEPENDENT:
-        return _known_redundancy(factor, 1)
+        return _known_redundancy(factor, needed=1)
     if topology is Topology.LEADERLESS:
         copies = replication_of(store).copies
         if isinstance(copies, Unknown):
             return copies
         if behaves(store, "has-consistency-levels") and replication_mode(store) is None:
             return Unknown("replication.write_quorum")
-        return _known_redundancy(factor, 1)
+        return _known_redundancy(factor, needed=1)
     has_standby_mode = replication_mode(store) in ("sync", "semi-sync", "async")
     if has_standby_mode or stated(store.spec, "failover") is not None or behaves(store, "promotes-a-replica"):
         voters = voters_on_nodes(store, nodes)
-        # Fewer voters tolerate no failure, wherever they run.
-        return Known(Redundancy(factor, 1, leader=True, voters=voters if voters >= LEAST_THAT_ELECT else 0), "derived")
+        if voters < LEAST_THAT_ELECT:
+            voters = 0  # so few voters tolerate no failure, wherever they run
+        return Known(Redundancy(factor, needed=1, leader=True, voters=voters), "derived")
     return Unknown("replication.mode")
 
 
@@ -186,7 +198,7 @@ def _fails_over_its_primary(store: Component) -> bool:
     return not stated(failover, "to") or stated(failover, "automatic") is not False
 
 
-def _leaves_leader_to_failover(store: Component) -> bool:
+def _needs_outside_promotion(store: Component) -> bool:
     """Return whether a quorum datastore needs a controller or a person to replace its leader.
 
     PostgreSQL can wait for a quorum of standbys, but none of them becomes the primary without a controller or a person.
@@ -196,7 +208,7 @@ def _leaves_leader_to_failover(store: Component) -> bool:
     failover = stated(store.spec, "failover")
     if failover == NONE or stated(failover, "controller"):
         return True
-    # With `to`, the failover is about the loss of all members.
+    # A failover `to` another component covers the loss of all members, not that of the leader.
     return stated(failover, "automatic") is False and not stated(failover, "to")
 
 
@@ -211,7 +223,8 @@ def _copies_without_a_spare(store: Component) -> int | None:
     # If the setting names no replicas, any of them can acknowledge, so one more than it needs is a spare.
     eligible = awaited.among or awaited.count + 1
     copies = min(replication_of(store).most_copies or 1, eligible)
-    return copies if 1 < copies <= awaited.count else None
+    waits_for_all = copies <= awaited.count
+    return copies if copies > 1 and waits_for_all else None
 
 
 def shortfall_of_nodes(store: Component) -> Shortfall | None:
@@ -232,7 +245,7 @@ def shortfall_of_nodes(store: Component) -> Shortfall | None:
 
 
 def _quorum_redundancy(store: Component, nodes: int, factor: int, mode: str | None) -> Redundancy | None:
-    """Return the store's copies and the quorum of them that must be left.
+    """Return the store's copies and how many must be up: its declared quorum, or otherwise usually a majority.
 
     Return None if one node accepts all writes, or nothing is known.
     """
@@ -248,35 +261,46 @@ def _quorum_redundancy(store: Component, nodes: int, factor: int, mode: str | No
     if writes_ask_a_majority(store) and behaves(store, "writes-on-every-node") and stated(spec, "replication.factor"):
         return Redundancy(factor, majority(factor))
     if mode == "multi-leader":
-        return Redundancy(voters, majority(voters)) if voters else Redundancy(factor, 1)
+        return Redundancy(voters, majority(voters)) if voters else Redundancy(factor, needed=1)
+    group_size = _majority_group_size(store, nodes, factor, mode, voters)
+    return None if group_size is None else Redundancy(group_size, needed=majority(group_size))
+
+
+def _majority_group_size(
+    store: Component, nodes: int, replication_factor: int, mode: str | None, declared_voters: int | None
+) -> int | None:
+    """Return the size of the group of which the store needs a majority, or None if it needs none."""
     if topology_of(store) is Topology.ERASURE_CODED:
-        return Redundancy(nodes, majority(nodes))  # at the highest parity
-    if not votes_only_on_failover(store) and (on_nodes := voters_on_nodes(store, nodes)):
-        return Redundancy(on_nodes, majority(on_nodes))
+        return nodes  # even the highest parity needs a majority of the nodes
+    if not votes_only_on_failover(store):
+        voting_nodes = voters_on_nodes(store, nodes)
+        if voting_nodes:
+            return voting_nodes
     if behaves(store, "votes-by-node"):
-        return Redundancy(voters or nodes, majority(voters or nodes))
-    may_elect = bool(voters) or coordinates(store)
+        return declared_voters or nodes
+    may_elect = bool(declared_voters) or coordinates(store)
     if mode == "quorum" or behaves(store, "elects-by-majority") or (mode is None and may_elect):
-        copies = voters or factor
-        return Redundancy(copies, majority(copies))
+        return declared_voters or replication_factor
     return None
 
 
 def _topic_redundancy(topic: Topic) -> Known[Redundancy] | Unknown:
     """Return the topic's replicas, and how many of them must be up for it to accept messages."""
     factor = stated(topic.spec, "replication_factor")
+    # The broker's factor is the default for its topics, unless it describes standbys of the whole broker.
     if not factor and not _has_one_leader(topic.broker):
         broker_factor = stated(topic.broker.spec, "replication.factor")
-        factor = 1 if NONE in (broker_factor, stated(topic.broker.spec, "replication.mode")) else broker_factor
+        is_unreplicated = NONE in (broker_factor, stated(topic.broker.spec, "replication.mode"))
+        factor = 1 if is_unreplicated else broker_factor
     if is_quorum_queue(topic) and isinstance(nodes := least_instances(topic), Known):
         copies = min(nodes.value, factor or COPIES_OF_A_QUORUM_QUEUE)
         return _known_redundancy(copies, majority(copies))
     if not factor:
         if is_classic_queue(topic):
-            return _known_redundancy(1, 1)
+            return _known_redundancy(copies=1, needed=1)
         nodes = least_instances(topic)
         has_one_node = isinstance(nodes, Known) and nodes.value <= 1
-        return Known(Redundancy(1, 1)) if has_one_node else Unknown("replication_factor")
+        return Known(Redundancy(copies=1, needed=1)) if has_one_node else Unknown("replication_factor")
     if replicas_vote(topic):
         return _known_redundancy(factor, majority(factor))
     # The minimum number of in-sync replicas only applies to publishers that wait for all acknowledgements.

@@ -83,15 +83,16 @@ def _probe_detection_times(component: Component, *, hangs: bool) -> Iterator[flo
     A balancer's defaults fill in what its probe doesn't set. Balancers of providers probe by default.
     """
     for probe in probes_of(component, "readiness", "balancer", "liveness", None):
-        yield _detection_time(probe, {})
-    by_default = []
+        yield _detection_time(probe, defaults={})
+    default_removals = []
     for balancer in balancers_of(component):
+        # The probes of a proxy that is declared as a service test the proxy itself, not its backends.
         probes = [] if isinstance(balancer, Service) else probes_of(balancer, "readiness", "balancer", None)
         yield from (_detection_time(probe, defaults_of(balancer)) for probe in probes)
-        by_default.append(_default_removal(balancer, hangs=hangs))
+        default_removals.append(_default_removal(balancer, hangs=hangs))
     # Default probes only count if every load balancer has one, and then the slowest decides.
-    if by_default and None not in by_default and not probes_of(component, "balancer"):
-        times = [removal.seconds for removal in by_default if removal is not None]
+    if default_removals and None not in default_removals and not probes_of(component, "balancer"):
+        times = [removal.seconds for removal in default_removals if removal is not None]
         yield None if None in times else max(filter(None, times))
 
 
@@ -100,7 +101,8 @@ def _default_removal(balancer: Component, *, hangs: bool) -> Removal | None:
     # A balancer that forwards connections only tests that the port is open, and a hung instance's port is open.
     if stated(balancer.spec, "health_check") is not None or (hangs and behaves(balancer, "forwards-connections")):
         return None
-    seconds = _detection_time(None, defaults_of(balancer))
+    seconds = _detection_time(probe=None, defaults=defaults_of(balancer))
+    # A provider's multi-zone balancer probes by default, even if its timing is unknown.
     return Removal(seconds) if seconds is not None or spreads_itself(balancer) else None
 
 
@@ -124,9 +126,11 @@ def _ejection(arrival: Flow | Call, count: int, lost: int, *, hangs: bool) -> Re
     balancer = balancer_of(arrival)
     if balancer is None or not balancer.ejects_on("timeout" if hangs else "connect"):
         return None
-    if balancer.failing_share(count, lost, hangs=hangs, deadline=time_waited_for(arrival)):
+    share_still_failing = balancer.failing_share(count, lost, hangs=hangs, deadline=time_waited_for(arrival))
+    if share_still_failing:
         return None
-    return Removal(balancer.timeout if hangs else None)
+    # A hang is noticed after one timeout. For a dead instance, the time is unknown.
+    return Removal(seconds=balancer.timeout if hangs else None)
 
 
 def has_no_probe(component: Component) -> bool:

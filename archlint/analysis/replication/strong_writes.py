@@ -52,16 +52,19 @@ class StrongWrites:
     """The writes to one store whose copies are in several regions."""
 
     def __init__(self, store: Datastore, geography: Geography, objectives: Objectives | None = None) -> None:
+        """Find the regions of the store's copies, of its synchronous standbys, and of its possible leaders."""
         self._objectives = objectives
         self._store = store
         self._geography = geography
         copies = copies_of(store)
         self._copies_by_region = copies_by_region(geography, store, copies.value) if isinstance(copies, Known) else {}
         primary = geography.region(stated(store.spec, "primary"))
-        self._standbys = [region for replica in synchronous_replicas(store) for region in geography.regions(replica)]
-        if self._standbys and not self._copies_by_region:
+        self._standby_regions = [
+            region for replica in synchronous_replicas(store) for region in geography.regions(replica)
+        ]
+        if self._standby_regions and not self._copies_by_region:
             self._copies_by_region = dict.fromkeys(geography.regions(store), 1)
-        self._leaders = [primary] if primary is not None else list(self._copies_by_region)
+        self._leader_regions = [primary] if primary is not None else list(self._copies_by_region)
 
     @property
     def has_places(self) -> bool:
@@ -70,27 +73,29 @@ class StrongWrites:
 
     def of(self, call: Call) -> StrongWrite | Unknown | None:
         """Return the network time of a write from the caller's farthest region; None if all is in one region."""
-        origins = self._geography.regions(call.caller)
-        if origins and len({*origins, *self._leaders, *self._copies_by_region, *self._standbys}) == 1:
+        caller_regions = self._geography.regions(call.caller)
+        all_regions = {*caller_regions, *self._leader_regions, *self._copies_by_region, *self._standby_regions}
+        if caller_regions and len(all_regions) == 1:
             return None
         quorum = write_quorum(self._store, sum(self._copies_by_region.values()))
         limit = _tightest_time_limit(call, self._geography, self._objectives)
-        if isinstance(quorum, Unknown) and self._standbys:
-            quorum = Known(1)
+        if isinstance(quorum, Unknown) and self._standby_regions:
+            quorum = Known(1)  # the wait for synchronous standbys is added separately
         missing = [name for value in (quorum, limit) if isinstance(value, Unknown) for name in value.fields]
-        if not self._leaders:
+        if not self._leader_regions:
             missing.append("zones")
         if call.access is None:
             missing.append("access")
         if missing or isinstance(quorum, Unknown) or isinstance(limit, Unknown):
             return Unknown(*missing)
-        if origins:
-            return self._write_from_slowest_origin(call, origins, quorum.value, limit.value)
-        # A caller without zones is at best next to the leader.
-        writes = [
-            self._write_through_leader(call, leader, leader, quorum.value, limit.value) for leader in self._leaders
-        ]
-        # The result is only certain if the write is too slow wherever the leader is.
+        if caller_regions:
+            return self._write_from_slowest_origin(call, caller_regions, quorum.value, limit.value)
+        return self._write_from_unknown_origin(call, quorum.value, limit.value)
+
+    def _write_from_unknown_origin(self, call: Call, quorum: int, limit: _TimeLimit) -> StrongWrite | Unknown:
+        """Return the best-case write of a caller without zones if even that is too slow, and otherwise Unknown."""
+        # At best, the caller is in the leader's region.
+        writes = [self._write_through_leader(call, leader, leader, quorum, limit) for leader in self._leader_regions]
         late = [write for write in writes if write is not None and exceeds(write.time, write.limit)]
         return min(late, key=lambda write: write.time) if len(late) == len(writes) else Unknown("zones")
 
@@ -100,7 +105,9 @@ class StrongWrites:
         """Return the write from the slowest origin. Without a declared primary, each origin gets its best leader."""
         worst: StrongWrite | None = None
         for origin in origins:
-            writes = [self._write_through_leader(call, origin, leader, quorum, limit) for leader in self._leaders]
+            writes = [
+                self._write_through_leader(call, origin, leader, quorum, limit) for leader in self._leader_regions
+            ]
             known_writes = [write for write in writes if write is not None]
             if len(known_writes) < len(writes):
                 return Unknown("topology.links")
@@ -116,14 +123,18 @@ class StrongWrites:
         to_quorum = commit_time(self._geography, leader, self._copies_by_region, quorum)
         if to_leader is None or to_quorum is None:
             return None
-        to_quorum = max([to_quorum, *(self._geography.rtt(leader, region) or 0.0 for region in self._standbys)])
+        to_quorum = max([to_quorum, *(self._geography.rtt(leader, region) or 0.0 for region in self._standby_regions)])
         return StrongWrite(call, origin, leader, to_leader, to_quorum, *limit)
 
 
 def waits_for_regions(path: Path, q: float, geography: Geography, objectives: Objectives) -> Iterator[float]:
     """Yield the seconds that each write on the path waits for copies in other regions, at the quantile `q`."""
     steps = path.steps if geography.spans_regions(path.entry.system) else ()
-    for call in (step.call for step in steps if step.call.writes and share_quantile(q, step.part.share)):
+    for step in steps:
+        call = step.call
+        # `share_quantile` is 0 if too few requests make the call to affect this quantile.
+        if not call.writes or not share_quantile(q, step.part.share):
+            continue
         store = call.target and served_at(call.target)
         if isinstance(store, Datastore) and waits_for_copies(store):
             write = StrongWrites(store, geography, objectives).of(call)
@@ -134,7 +145,10 @@ def waits_for_regions(path: Path, q: float, geography: Geography, objectives: Ob
 def _tightest_time_limit(
     call: Call, geography: Geography, objectives: Objectives | None
 ) -> Known[_TimeLimit] | Unknown:
-    """Return the tightest of the call's timeout and the latency SLOs of its caller."""
+    """Return the tightest of the call's timeout and the latency SLOs of its caller.
+
+    A limit is (seconds, what sets it, quantile name, sequential writes that must fit into it).
+    """
     limits: list[_TimeLimit] = []
     in_a_row = max(1.0, sequential_time(call.spec.per_request, call.spec.parallel, 1.0))
     if call.has_timeout:

@@ -81,7 +81,8 @@ def topology_of(component: Component) -> Topology:
 
 def votes_only_on_failover(component: Component) -> bool:
     """Return whether a majority replaces the primary but takes no part in writes, as with Sentinel."""
-    return behaves(component, "needs-three-nodes") and behaves(component, "has-one-leader")
+    holds_elections = behaves(component, "needs-three-nodes")
+    return holds_elections and behaves(component, "has-one-leader")
 
 
 def is_unverified(component: Component) -> bool:

@@ -27,14 +27,14 @@ class FlowReach:
 
     def using(self, element: Element) -> int:
         """Return the flows that reach the element in any way, including optional calls and fallbacks."""
-        return self._flows_at(_with_parts(element), None)
+        return self._flows_at(_with_parts(element), follows=None)
 
     def sending_work_to(self, element: Element) -> int:
         """Return the flows whose required work reaches the element, now or behind a queue."""
         return self._flows_at(_with_parts(element), self._is_required_work)
 
     def making(self, send: Send) -> int:
-        """Return the flows whose required work makes the call or publish, even if that itself is optional."""
+        """Return the bit mask of the flows that need the sender and make this call or publish, even optionally."""
         return self.sending_work_to(send.owner) & self.using(send)
 
     def accessing(self, store: Component, access: str | None) -> int:
@@ -46,8 +46,9 @@ class FlowReach:
         return self._flows_at(_with_parts(element), self._has_no_alternative)
 
     def needing_reads(self, component: Component) -> int:
-        """Return the flows that need the component for anything but writes."""
-        units = (Unit(part, via) for part in (component, *component.hosted) for via in ("read", "host", None))
+        """Return the bit mask of the flows that need the component, or a store on it, for anything but writes."""
+        uses = ("read", "host", None)  # None is an unknown access
+        units = (Unit(part, via=use) for part in (component, *component.hosted) for use in uses)
         return self._flows_at(units, self._has_no_alternative)
 
     def waiting_for(self, components: Iterable[Component]) -> int:
@@ -55,6 +56,7 @@ class FlowReach:
         return self._flows_at(components, self._fails_request)
 
     def _flows_at(self, places: Iterable[Element | Unit], follows: _Follows | None) -> int:
+        """Return the bit mask of the flows that reach any of the places, over the steps that `follows` accepts."""
         reached = self._walked(follows)
         return reduce(or_, (reached.get(place, 0) for place in places), 0)
 
@@ -74,6 +76,7 @@ class FlowReach:
 
     def _is_required_work(self, step: Step) -> bool:
         """Return whether a flow needs this step's work to be done, either during the request or later."""
+        # A step without a link is a plain dependency, such as a host, a network or a saga step.
         if step.link is None:
             return self._fails_request(step) or is_background_work(step)
         if step.kind == "fallback" or step.link.kind == "shadow":
@@ -86,6 +89,7 @@ class FlowReach:
         """Return whether a flow needs this step's work, and no fallback or other target can do it."""
         call = step.item
         if isinstance(call, Call) and (call.has_fallback or len(call.targets) > 1):
+            # The alternatives may still depend on this target, as a cache depends on its datastore.
             return self._fails_request(step)
         return self._is_required_work(step)
 
@@ -105,10 +109,15 @@ class WriteReach(FlowReach):
     """
 
     def _steps(self, follows: _Follows | None) -> Iterator[tuple[Step, int]]:
-        """Yield the writes that reading requests trigger, then the steps that are reached without a read."""
+        """Yield the steps that may write, each with the bit mask of the flows that take it.
+
+        The walk normally stops at a read. So a first pass finds the writes that happen even behind a read, and the walk
+        also starts from their targets.
+        """
         starts = list(self._starts)
         for step, flows in super()._steps(follows):
-            if readers := flows & self._readers_that_write(step):
+            readers = flows & self._readers_that_write(step)
+            if readers:
                 yield step, readers
                 if self._units.steps_from(step.end):
                     starts += ((flow, step.end) for flow in self._units.flows_in(readers))
@@ -119,12 +128,15 @@ class WriteReach(FlowReach):
         send = step.item
         if not isinstance(send, Send) or _access_of(step) != "write":
             return 0
-        if send in self._made_without_reads or self._units.causes_of(send).origins & NO_FLOW:
+        has_cause_besides_reads = send in self._made_without_reads or self._units.causes_of(send).origins & NO_FLOW
+        if has_cause_besides_reads:
+            # Reads then only count for the flows that the write names explicitly.
             return self._units.origins.of(*flows_named_by(send))
         return step.origins
 
     @cached_property
     def _made_without_reads(self) -> set[Element | None]:
+        """Return the calls, publishes and other elements that some flow reaches without passing through a read."""
         return {step.item for step, _ in self._units.walk(self._starts, _may_write)}
 
 
@@ -133,7 +145,7 @@ def _access_of(step: Step) -> str | None:
 
 
 def _may_write(step: Step) -> bool:
-    # A read also needs the networks that it passes, by steps that have no link.
+    # A step to a network that a call passes has no access of its own, so check the call too.
     return _access_of(step) != "read" and not (isinstance(step.item, Call) and step.item.reads)
 
 
@@ -147,11 +159,13 @@ def _needs_of(component: Component) -> set[tuple[Element | None, Component]]:
 
 
 def _places_of(step: Step) -> Iterator[Element | Unit]:
-    """Yield the components that serve a step, alone and with its access, and its call, publish or consumer."""
+    """Yield the keys under which to record a step's flows: each server, each (server, access), and the step's item."""
     target = step.end.component
-    for server in step.item.served_by(target) if isinstance(step.item, Call) else (target,):
+    servers = step.item.served_by(target) if isinstance(step.item, Call) else (target,)
+    for server in servers:
         yield server
-        yield Unit(server, step.link.access if step.link else step.end.via)
+        access = step.link.access if step.link else step.end.via
+        yield Unit(server, access)
     if step.link is not None and step.item is not None:
         yield step.item
 

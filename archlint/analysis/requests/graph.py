@@ -39,11 +39,12 @@ class SameFlows:
     """Finds flows whose requests take the same edges below a component. Most flows are named by no call there."""
 
     def __init__(self) -> None:
+        """Set up caches in which each edge that only some flows take is one bit of a mask."""
         self._bits = Bits[Dependency]()
-        self._below = Closures[Component](_edges_to_providers, self._flow_specific_edge_bits)
+        self._edge_bits_below = Closures[Component](_edges_to_providers, self._flow_specific_edge_bits)
         self._flow_specific_bits: dict[Component, int] = {}
         self._edge_bits_by_name: dict[str, int] = {}
-        self._first: dict[tuple[Component, System | None, int], Flow] = {}
+        self._representatives: dict[tuple[Component, System | None, int], Flow] = {}
 
     def first(self, flow: Flow, component: Component) -> Flow:
         """Return one flow that represents all flows which take the same edges below the component as `flow`.
@@ -51,11 +52,11 @@ class SameFlows:
         This holds for flows that do not enter at the component.
         """
         if component not in self._flow_specific_bits:
-            self._flow_specific_bits[component] = self._below.of([component])
-        named = self._flow_specific_bits[component] & self._edge_bits_by_name.get(flow.name, 0)
+            self._flow_specific_bits[component] = self._edge_bits_below.of([component])
+        edges_naming_flow = self._flow_specific_bits[component] & self._edge_bits_by_name.get(flow.name, 0)
         # Without flow-specific edges below the component, even flows of different systems are equivalent.
         system = flow.system if self._flow_specific_bits[component] else None
-        return self._first.setdefault((component, system, named), flow)
+        return self._representatives.setdefault((component, system, edges_naming_flow), flow)
 
     def _flow_specific_edge_bits(self, component: Component) -> int:
         """Return the bits of the component's edges that only some flows take, and record which flows these are."""
@@ -70,18 +71,19 @@ class Dependants:
     """Counts what `RequestGraph.dependants` lists. In a ring of systems, each list has all components of the run."""
 
     def __init__(self) -> None:
+        """Set up bit masks of components: those of each system, and those that fail with each component."""
         self._bits = Bits[Component]()
-        self._of_system: dict[System, int] = {}
-        self._above = Closures[Component](_edges_to_dependants, self._register)
+        self._mask_by_system: dict[System, int] = {}
+        self._failing_with = Closures[Component](_edges_to_dependants, self._register)
 
     def count(self, component: Component, system: System) -> int:
         """Return how many components of the system fail with this component, including itself."""
-        return (self._above.of([component]) & self._of_system.get(system, 0)).bit_count()
+        return (self._failing_with.of([component]) & self._mask_by_system.get(system, 0)).bit_count()
 
     def _register(self, component: Component) -> int:
         """Return the component's bit, and add the bit to the mask of its system."""
         bit = self._bits.of(component)
-        self._of_system[component.system] = self._of_system.get(component.system, 0) | bit
+        self._mask_by_system[component.system] = self._mask_by_system.get(component.system, 0) | bit
         return bit
 
 
@@ -108,7 +110,7 @@ class RequestGraph:
         self._asked: dict[Component, list[tuple[float, Component]]] = {}
         self._to_brokers: dict[Publish, Call | None] = {}
         self._positions = cache(_index_edges_by_flow)
-        self._needed = cache(needed_providers)
+        self._needed_providers = cache(needed_providers)
 
     @cached_property
     def same(self) -> SameFlows:
@@ -136,11 +138,12 @@ class RequestGraph:
         `besides`, and only takes edges that `follows` accepts.
         """
         starts = list(entries)
-        providers_of = self._needed
+        providers_of = self._needed_providers
         needed_for: dict[Component, Entry] = {}
         seen: set[tuple[Component, Flow | None]] = set()
         for entry in starts:
             flow = entry if isinstance(entry, Flow) else None
+            # Each item is (component, whether the requests enter there).
             to_visit = [(first, True) for first in _arrival_points(entry)]
             for component, entered in to_visit:
                 # Flows that take the same edges below a component only need to visit it once.
@@ -149,6 +152,7 @@ class RequestGraph:
                     representative = self.same.first(flow, component)
                 if component in besides or (component, representative) in seen:
                     continue
+                # At its entry, a flow only takes its own operation's edges, so a later visit may find more.
                 if flow is None or not entered:
                     seen.add((component, representative))
                 needed_for.setdefault(component, entry)
@@ -166,11 +170,12 @@ class RequestGraph:
         Each is mapped to the nearest given component that it depends on. `with_alternatives` adds components that could
         use an alternative instead.
         """
+        with_timers = False
         causes = {component: component for component in components}
         to_visit = list(causes)
         for needed in to_visit:
             for edge in _edges_leading_to(needed):
-                if edge.source not in causes and needed in self._needed(edge, False, with_alternatives):
+                if edge.source not in causes and needed in self._needed_providers(edge, with_timers, with_alternatives):
                     causes[edge.source] = causes[needed]
                     to_visit.append(edge.source)
         return causes
@@ -197,6 +202,7 @@ class RequestGraph:
         lost = set(components)
         if not any(lost.isdisjoint(_arrival_points(flow)) for flow in flows):
             return flows  # every flow enters at a lost component, so no traversal is needed
+        # Two bounds decide most flows: what fails over any edge, and what fails over the edges that all flows take.
         stopped_for_some = self.stopped_by(components)
         stopped_for_all = self.stopped_by(components, lambda edge: not restriction_of(edge.item))
 
@@ -224,8 +230,11 @@ class RequestGraph:
         if flow is None or self.are_for_all(component):
             return edges
         if flow.system is component.system:
+            # A gateway may have edges for thousands of flows, so narrow them down by index first.
             positions = self._positions(component)
-            edges = [edges[position] for position in sorted(positions.get(None, []) + positions.get(flow.name, []))]
+            shared_positions = positions.get(None, [])
+            flow_positions = positions.get(flow.name, [])
+            edges = [edges[position] for position in sorted(shared_positions + flow_positions)]
         return [edge for edge in edges if is_on_path(edge, flow, entered=entered)]
 
     def awaited_on(self, edge: Dependency) -> Call | None:
@@ -256,8 +265,9 @@ class RequestGraph:
         """Return (share, component) for each component that the flow's requests reach next while all is healthy."""
         if flow is not None and not self.are_for_all(component):
             return self._next(component, flow, entered=entered)
+        # The result is the same for every flow, so cache it.
         if component not in self._asked:
-            self._asked[component] = self._next(component, None, entered=False)
+            self._asked[component] = self._next(component, flow=None, entered=False)
         return self._asked[component]
 
     def needs_of(self, component: Component) -> set[tuple[Element, Component]]:
@@ -266,7 +276,7 @@ class RequestGraph:
 
     def asked_by_all(self, component: Component) -> list[tuple[float, Component]] | None:
         """Return the shares and components that any flow's requests reach next, or None if flows differ."""
-        return self.asked(component, None, entered=False) if self.are_for_all(component) else None
+        return self.asked(component, flow=None, entered=False) if self.are_for_all(component) else None
 
     def _next(self, component: Component, flow: Flow | None, *, entered: bool) -> list[tuple[float, Component]]:
         """Return (share, component) for each target inside the run that the flow's requests reach next."""
@@ -285,7 +295,8 @@ class RequestGraph:
 
     def _is_cut(self, edge: Dependency, lost: set[Component]) -> bool:
         """Return whether the edge is needed, and all its alternatives are lost."""
-        options = self._needed(edge, False, True)
+        with_timers, with_alternatives = False, True  # positional, so that all callers share the cache's entries
+        options = self._needed_providers(edge, with_timers, with_alternatives)
         return bool(options) and lost.issuperset(options)
 
 
@@ -307,7 +318,8 @@ def needed_providers(edge: Dependency, with_timers: bool, with_alternatives: boo
     else:
         provider = only_provider(edge, with_timers=with_timers)
         needed = () if provider is None else (provider,)
-    return needed if needed and share_of(edge, None) else ()
+    is_ever_used = needed and share_of(edge, flow=None)
+    return needed if is_ever_used else ()
 
 
 def _edges_leading_to(component: Component) -> Iterator[Dependency]:
@@ -319,7 +331,10 @@ def _edges_leading_to(component: Component) -> Iterator[Dependency]:
 
 
 def _edges_needing(component: Component) -> Iterator[Dependency]:
-    """Yield the component's incoming edges, and those to networks for which it is the fallback."""
+    """Yield the component's incoming edges, and the network edges of incoming calls that have a fallback.
+
+    Such a call has a separate edge to each network that it passes, where the component may serve as the fallback.
+    """
     for edge in component.incoming:
         yield edge
         if edge.fallbacks and edge.call is not None and edge.call.through:
@@ -366,6 +381,7 @@ def _healthy_targets(edge: Dependency) -> Iterable[Component]:
     """Return the components that requests reach along the edge in normal operation: a cache, not its store."""
     options = alternatives(edge)
     served_by = edge.served_by
+    # Fast path: a single target without replicas, caches or fallbacks.
     if options is served_by:
         return options
     # The store behind a cache is only reached directly once the cache has failed.

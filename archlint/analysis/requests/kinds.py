@@ -67,16 +67,22 @@ def may_ask_for(outer: Call, inner: Send) -> bool:
     operations = causes_of(inner).operations if restriction_of(inner) else ()
     if not operations:
         return True
-    if is_way_in(outer):
+    comes_from_users_of_flow = is_way_in(outer)
+    if comes_from_users_of_flow:
         return any(request_makes(inner, flow) is not False for flow in causes_of(outer).flows)
     if outer.access is None or not isinstance(owner, Caller):
         return True
-    accesses = {name: _accesses(owner, name) for name in owner.operations}
-    opposite = {"read" if outer.writes else "write"}
+    return _access_fits_operations(outer, owner, operations)
+
+
+def _access_fits_operations(call: Call, target: Caller, operations: Sequence[str]) -> bool:
+    """Return whether a read or write call may be for one of these operations, given what they read and write."""
+    accesses = {name: _accesses(target, name) for name in target.operations}
+    opposite = {"read" if call.writes else "write"}
     if any(accesses[name] != opposite for name in operations):
         return True
     # These operations only have the opposite access, which rules them out if another operation fits.
-    return not any(outer.access in operation_accesses for operation_accesses in accesses.values())
+    return not any(call.access in operation_accesses for operation_accesses in accesses.values())
 
 
 @once
@@ -88,6 +94,7 @@ def _accesses(owner: Caller, operation: str) -> set[str | None]:
 
 def flows_allowed(send: Send) -> int:
     """Return the bit mask of the flows whose requests may make the call or publish, if they get to its owner."""
+    # Any flow may ask for an operation, so a restriction to operations rules out none.
     if not restriction_of(send) or causes_of(send).operations:
         return ANY_ORIGIN
     return units_of(send.system).origins.of(*causes_of(send).flows)
@@ -110,34 +117,43 @@ def flows_brought(call: Call, target: Component) -> int:
     """Return the bit mask of all flows that the call brings to the target."""
     causes = causes_of(call)
     units = units_of(call.system)
-    flows = units.origins.of(*causes.flows)
+    flows = units.origins.of(*causes.flows)  # those that the call names explicitly
     if call.trigger == "request":
-        flows |= causes.origins & ~NO_FLOW
-    # A flow from another system may be part of any flow in this one.
-    is_foreign = flows & ~units.flows_of_system[call.system]
-    return ANY_ORIGIN if is_foreign else flows_arriving(flows or NO_FLOW, call, target)
+        flows_from_upstream = causes.origins & ~NO_FLOW
+        flows |= flows_from_upstream
+    flows_of_other_systems = flows & ~units.flows_of_system[call.system]
+    if flows_of_other_systems:
+        return ANY_ORIGIN  # they may be part of any flow in this system
+    return flows_arriving(flows or NO_FLOW, call, target)
 
 
 def may_cause(outer: Call, inner: Send) -> bool:
     """Return whether the requests of `outer` can make its target's call `inner`; not if their flows differ."""
-    allowed = flows_allowed(inner)
-    if allowed == ANY_ORIGIN:
+    allowed_flow_mask = flows_allowed(inner)
+    if allowed_flow_mask == ANY_ORIGIN:
         return may_ask_for(outer, inner)
     if outer.reads and (isinstance(inner, Publish) or (isinstance(inner, Call) and inner.writes)):
         # A read doesn't cause the write in flows that have a separate write call to the same target.
         for sibling in outer.caller.calls:
             if sibling.writes and inner.owner in sibling.targets and restriction_of(sibling):
-                allowed &= ~units_of(outer.system).origins.of(*causes_of(sibling).flows)
-    return bool(flows_brought(outer, inner.owner) & allowed)
+                flows_with_own_write = units_of(outer.system).origins.of(*causes_of(sibling).flows)
+                allowed_flow_mask &= ~flows_with_own_write
+    return bool(flows_brought(outer, inner.owner) & allowed_flow_mask)
 
 
 def may_lead_to(outer: Call, inner: Call, last: Call) -> bool:
-    """Return whether `outer` may cause `inner` for a flow that makes `last`, which is `inner` or a later call."""
+    """Return whether one request can make the whole chain of calls `outer` -> `inner` -> ... -> `last`.
+
+    It can't if `last` is restricted to flows that never make `outer`. `last` may be `inner` itself.
+    """
     if not may_cause(outer, inner):
         return False
     if inner is last or inner.system is not last.system or not restriction_of(last):
         return True
-    return bool(flows_brought(outer, inner.caller) & (flows_allowed(last) | causes_of(last).origins | NO_FLOW))
+    arriving_flows = flows_brought(outer, inner.caller)
+    # These are bit masks. Work that belongs to no flow yet can't be ruled out.
+    flows_making_last = flows_allowed(last) | causes_of(last).origins | NO_FLOW
+    return bool(arriving_flows & flows_making_last)
 
 
 def calls_to_same_targets(call: Call) -> Sequence[Call]:
@@ -160,6 +176,7 @@ def first_with_same_causes(call: Call) -> Call:
 
 @once
 def _first_calls_by_causes(caller: Caller) -> dict[Hashable, Call]:
+    # In reverse order, the first call with each key overwrites the later ones.
     return {_cause_key(call): call for call in reversed(caller.calls)}
 
 
@@ -169,7 +186,7 @@ def _cause_key(call: Call) -> Hashable:
 
 
 def may_follow_a_message(send: Send) -> bool:
-    """Return whether anything but the requests of the flows that enter at its owner may cause the call or publish."""
+    """Return whether a consumed message may cause the call or publish: it isn't restricted to direct user requests."""
     return not restriction_of(send) or not is_only_for_users(send)
 
 

@@ -56,6 +56,7 @@ class Link(NamedTuple):
         """Return which requests of the source the link passes on: "reads", "writes", or the "total"."""
         if self.kind == "miss":
             return "reads"
+        # A store's replicas, streams and projections only get its writes. Shadow traffic mirrors all requests.
         if self.kind != "shadow" and isinstance(self.source, Datastore | Cache):
             return "writes"
         return "total"
@@ -105,17 +106,20 @@ def link_of(send: Call | Publish) -> Link:
 
 def _routes(network: Network) -> Iterator[Link]:
     """Yield the link to the backends, for the requests that no flow or call already takes `through` the network."""
-    backends = tuple(route_to(backend)[1] for backend in network.backends)
+    backends = tuple(destination for _, destination in map(route_to, network.backends))
     if network.only_backend is None:
         if network.entered_by or network.incoming_calls:
-            yield Link("route", network, backends, share=None)
-    elif any(len(call.targets) > 1 for call in network.incoming_calls):  # one of several ways in
-        yield Link("route", network, backends, share=None if _is_passed(network) else 1.0)
-    elif stated(network.spec, "load.peak") is not None and not _is_passed(network):
+            yield Link("route", network, backends, share=None)  # the split between the backends is unknown
+        return
+    is_one_of_several_targets = any(len(call.targets) > 1 for call in network.incoming_calls)
+    if is_one_of_several_targets:
+        # Through traffic is already counted at the backend, and the share of the rest is unknown.
+        yield Link("route", network, backends, share=None if _has_through_traffic(network) else 1.0)
+    elif stated(network.spec, "load.peak") is not None and not _has_through_traffic(network):
         yield Link("route", network, backends)
 
 
-def _is_passed(network: Network) -> bool:
+def _has_through_traffic(network: Network) -> bool:
     """Return whether a call, or a flow with a rate, goes through the network."""
     flows = (flow for flow in network.system.flows.values() if network in flow.through)
     has_flow = any(flow.spec.peak is not None or flow.spec.mean is not None for flow in flows)

@@ -72,14 +72,17 @@ class Objectives:
         flow, the caller's own SLO counts, with the declared share of the operation.
         """
         share = min(1.0, float(call.spec.share))
-        if restriction_of(call):
-            flow_limits = [limit for flow in flows_making(call) for limit in limits_of(flow, SloScope.objective(flow))]
-            yield from (replace(limit, share=share) for limit in flow_limits)
-            if call.operation and not flow_limits and (operation_share := call.caller.operations[call.operation].share):
-                yield from limits_of(call.caller, stated(call.caller.spec, "slo"), share * operation_share)
+        if not restriction_of(call):
+            for limit in self.latency_at(call.caller):
+                yield LatencyLimit(limit.at, limit.field, limit.q, limit.seconds, share)
             return
-        for limit in self.latency_at(call.caller):
-            yield LatencyLimit(limit.at, limit.field, limit.q, limit.seconds, share)
+        flow_limits = [limit for flow in flows_making(call) for limit in limits_of(flow, SloScope.objective(flow))]
+        for limit in flow_limits:
+            yield replace(limit, share=share)
+        if call.operation and not flow_limits:
+            operation_share = call.caller.operations[call.operation].share
+            if operation_share:
+                yield from limits_of(call.caller, stated(call.caller.spec, "slo"), share * operation_share)
 
     def latency_at(self, component: Component) -> tuple[LatencyLimit, ...]:
         """Return the component's own latency SLOs, or else the strictest of the flows that enter it.
@@ -100,15 +103,7 @@ class Objectives:
     @cached_property
     def _inherited_limits(self) -> dict[Component, dict[float, LatencyLimit]]:
         """Return, by component and quantile, the strictest latency SLO among the callers that always wait for it."""
-        services = (service for system in self.promises.systems.values() for service in system.services.values())
-        starts: list[tuple[LatencyLimit, Component]] = []
-        for service in services:
-            starts += [(limit, service) for limit in self.latency_at(service)]
-            if not service.entered_by:
-                continue
-            for call in service.calls:
-                if restriction_of(call) and call.target and call.is_hard and _is_always_made(call):
-                    starts += [(limit, call.target) for limit in self.latency_limits(call) if limit.share == 1]
+        starts = self._direct_limits()
         limits: dict[Component, dict[float, LatencyLimit]] = {}
         # Take the strictest limit first, so that each component is visited once for each quantile.
         for limit, first in sorted(starts, key=lambda pair: (pair[0].seconds, pair[0].at.name)):
@@ -117,6 +112,19 @@ class Objectives:
                 if limit.q not in limits.setdefault(component, {}):
                     limits[component][limit.q] = limit
                     to_visit.extend(_always_awaited(component))
+        return limits
+
+    def _direct_limits(self) -> list[tuple[LatencyLimit, Component]]:
+        """Return each latency SLO with its service, and with the targets of calls that only its flow always makes."""
+        services = (service for system in self.promises.systems.values() for service in system.services.values())
+        limits: list[tuple[LatencyLimit, Component]] = []
+        for service in services:
+            limits += [(limit, service) for limit in self.latency_at(service)]
+            if not service.entered_by:
+                continue
+            for call in service.calls:
+                if restriction_of(call) and call.target and call.is_hard and _is_always_made(call):
+                    limits += [(limit, call.target) for limit in self.latency_limits(call) if limit.share == 1]
         return limits
 
     def availability(self, component: Component) -> Promise | None:
@@ -149,11 +157,14 @@ class Objectives:
         return self._completion.get(component)
 
     def completion_of_messages(self, consume: Consume) -> Promise | None:
-        """Return the shortest `completion` for the messages of a consume. Other jobs of its worker have their own."""
+        """Return the shortest `completion` SLO of the consumed topic, or otherwise of its consumer, or None.
+
+        The consumer's SLO doesn't count if it may come from another topic that the consumer reads.
+        """
         if consume.topic in self._completion:
             return self._completion[given(consume.topic)]
-        has_other_job = any(other.topic in self._completion for other in consume.consumer.consumes)
-        return None if has_other_job else self.completion(consume.consumer)
+        other_topic_has_slo = any(other.topic in self._completion for other in consume.consumer.consumes)
+        return None if other_topic_has_slo else self.completion(consume.consumer)
 
     @cached_property
     def _availability(self) -> dict[Component, Promise]:
@@ -206,9 +217,13 @@ def _strictest_limits(flows: Iterable[Flow]) -> tuple[LatencyLimit, ...]:
 
 
 def flows_making(call: Call) -> Iterator[Flow]:
-    """Yield the flows that enter the caller and are known to make a call that not every request makes."""
+    """Yield the flows that enter at the caller and are known to make the call, or none if every request makes it.
+
+    They are in manifest order if the call is restricted to operations, and otherwise sorted by name.
+    """
     causes = causes_of(call)
-    flows = causes.entering_flows if causes.names else ()
+    is_restricted = bool(causes.names)
+    flows = causes.entering_flows if is_restricted else ()
     return iter(flows if causes.operations else sorted(flows, key=lambda flow: flow.name))
 
 

@@ -77,27 +77,31 @@ def alternatives(edge: Dependency, *, with_timers: bool = False) -> tuple[Compon
     if edge.phase != "runtime" or (edge.is_timer and not with_timers):
         return ()
     if edge.hard:
-        return edge.targets if _is_single_plain_target(edge.targets) else providers(edge, ())
-    return _reliance_at_once(edge).providers
+        return edge.targets if _is_single_plain_target(edge.targets) else providers(edge, fallbacks=())
+    return _reliance_at_outage_start(edge).providers
 
 
 @once
-def _reliance_at_once(edge: Dependency) -> Reliance:
-    """Return what an edge that is not hard needs when an outage starts."""
+def _reliance_at_outage_start(edge: Dependency) -> Reliance:
+    """Return what an optional edge, or one with a fallback or cache, still needs at the start of an outage."""
     covers = covers_of(edge)
     if covers or falls_back_to_store(edge):
         return reliance_on(edge, covers, AT_ONCE)
-    return Reliance(())
+    return Reliance(providers=())
 
 
 def reliance_on(edge: Dependency, covers: Sequence[Cover], outage: Outage) -> Reliance:
-    """Return what the edge needs in this outage, if only these protections stand in for its target."""
+    """Return the components that can serve the edge in this outage, and the share of requests that need one.
+
+    `covers` are the protections that may stand in for the edge's target, such as fallbacks and caches.
+    """
     helping = [cover for cover in covers if not falls_short(cover, outage)]
     # A protection that depends on nothing, such as a default value, always works.
     if any(not cover.needs for cover in helping):
-        return Reliance(())
-    served = max((served_share(cover, outage) for cover in covers), default=0.0)
-    return Reliance(providers(edge, [needed for cover in helping for needed in cover.needs]), 1.0 - served)
+        return Reliance(providers=())
+    share_served_by_cache = max((served_share(cover, outage) for cover in covers), default=0.0)
+    fallbacks = [needed for cover in helping for needed in cover.needs]
+    return Reliance(providers(edge, fallbacks), share=1.0 - share_served_by_cache)
 
 
 def only_provider(edge: Dependency, *, with_timers: bool = False) -> Component | None:
@@ -120,7 +124,11 @@ def store_for_misses(cache: Component) -> Component | None:
 
 
 def full_alternatives(edge: Dependency) -> tuple[Component, ...]:
-    """Return the components that can serve the edge so that the request gets a full response, not a reduced one."""
+    """Return the components that can serve the edge so that the request gets a full response, not a reduced one.
+
+    Only fallbacks that respond as well as the target count, and none replaces a network that the call passes. The
+    result is empty if requests don't need the edge.
+    """
     item = edge.item
     if edge.hard or not isinstance(item, Call | DependsOn) or edge.is_timer:
         return alternatives(edge)
@@ -128,8 +136,8 @@ def full_alternatives(edge: Dependency) -> tuple[Component, ...]:
         return ()
     if edge.kind == "through":
         return edge.targets
-    full = [cover for cover in covers_of(edge) if cover.step and answers_fully(cover.step)]
-    return reliance_on(edge, full, AT_ONCE).providers
+    equivalent_fallbacks = [cover for cover in covers_of(edge) if cover.step and answers_fully(cover.step)]
+    return reliance_on(edge, equivalent_fallbacks, AT_ONCE).providers
 
 
 def providers(edge: Dependency, fallbacks: Iterable[Component | None]) -> tuple[Component, ...]:
@@ -139,8 +147,10 @@ def providers(edge: Dependency, fallbacks: Iterable[Component | None]) -> tuple[
     """
     if not fallbacks and _is_single_plain_target(edge.targets):
         return edge.targets
+    # `served_by` has the read replicas, if the edge reads from those.
     targets = (*edge.served_by, *edge.targets, *filter(None, fallbacks))
     if len(edge.targets) > 1:
+        # Skip alternatives that have no instances, unless that leaves none.
         running = tuple(target for target in targets if not runs_nothing(target))
         targets = running or targets
     candidates: list[Component] = []
@@ -175,9 +185,10 @@ def is_on_path(edge: Dependency, flow: Flow | None, *, entered: bool) -> bool:
 
     The operation that a request asks for is known only at the entry.
     """
-    return (
-        flow is None or not isinstance(edge.item, Send) or request_makes(edge.item, flow, entered=entered) is not False
-    )
+    if flow is None or not isinstance(edge.item, Send):
+        return True
+    # None means that the request may make it.
+    return request_makes(edge.item, flow, entered=entered) is not False
 
 
 def with_callers(
@@ -213,7 +224,7 @@ def needing_share(edge: Dependency, flow: Flow | None, reliance: Reliance | None
     if reliance is None:
         if edge.hard:
             return share_of(edge, flow)
-        reliance = _reliance_at_once(edge)
+        reliance = _reliance_at_outage_start(edge)
     return reliance.share * (edge.item.share(flow) if isinstance(edge.item, Send) else 1.0)
 
 

@@ -27,7 +27,8 @@ def work_started_by(starts: Iterable[tuple[Element, Component]]) -> dict[Element
     start_units: list[tuple[Element, Unit]] = []
     for cause, entry in starts:
         # A component that is its own cause also needs the messages that it consumes.
-        start_units += ((cause, unit) for unit in (units_at(entry) if cause is entry else [first_unit(entry)]))
+        entry_units = units_at(entry) if cause is entry else [first_unit(entry)]
+        start_units += [(cause, unit) for unit in entry_units]
     if not start_units:
         return {}
     _, any_unit = start_units[0]
@@ -37,6 +38,7 @@ def work_started_by(starts: Iterable[tuple[Element, Component]]) -> dict[Element
     work: dict[Element, ReachedWork] = {}
 
     def arrive(unit: Unit, reached: ReachedWork) -> None:
+        """Record that the work reaches the unit's component and, for a consumer, its topic."""
         at_unit[unit] = reached
         work.setdefault(unit.component, reached)
         if isinstance(unit.via, Consume) and unit.via.topic is not None:
@@ -56,7 +58,7 @@ def work_started_by(starts: Iterable[tuple[Element, Component]]) -> dict[Element
             arrive(unit, ReachedWork(cause, is_later=unit.consume is not None))
     for step, origins in units.walk(start_units, is_part_of_work):
         cause, is_later = at_unit[step.source]
-        # If `in` excludes the nearest cause from this step, use one that does take it.
+        # If the step is restricted to other flows than the nearest cause, use one of those (origins are bit masks).
         if step.origins != ANY_ORIGIN and not step.origins & units.origins.of(cause):
             cause = given(units.origins.named(origins)[0])
         reached = ReachedWork(cause, is_later or _is_not_awaited(step.item) or is_background_work(step))

@@ -36,7 +36,11 @@ class Tiers:
         return self._critical_dependants.get(component)
 
     def needs(self, edge: Dependency) -> bool:
-        """Return whether requests to the edge's source need its target; not if an alternative is enough."""
+        """Return whether requests to the edge's source fail without its target.
+
+        They don't if an alternative is enough, or the call is one of several routes. Clients, jobs and topics don't
+        count as sources.
+        """
         has_one_provider = not isinstance(edge.source, (Client, Job, Topic)) and only_provider(edge) is not None
         return has_one_provider and edge.item not in self._routes(edge.source)
 

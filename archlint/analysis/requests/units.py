@@ -72,7 +72,7 @@ class Step(NamedTuple):
     origins: int = ANY_ORIGIN
 
     def is_among(self, needs: Container[tuple[Element | None, Component]]) -> bool:
-        """Return whether its item and target are among these. A call that writes to a topic needs the broker."""
+        """Return whether `needs` has this step's (item, target) pair. A topic's broker counts as a target too."""
         return (self.item, self.end.component) in needs or (self.item, self.end.component.host) in needs
 
 
@@ -81,27 +81,32 @@ def makes(
 ) -> bool | None:
     """Return whether a flow's request, or its message from `consume`, makes this call or publish. None is maybe.
 
-    `is_back`: the owner has itself caused the message. `entered`: the request comes straight from the flow's users.
+    `send.made_for` has the flows, operations and topics that the manifest's `in` field restricts the send to. `is_back`
+    means that the sender itself caused the message. `entered` means that the request comes straight from the flow's
+    users, so its operation is known.
     """
     if not send.made_for or consume in send.in_consumes:
         return True
-    is_foreign = flow is not None and flow.system is not send.system
-    if flow is not None and not is_foreign and flow.name in send.made_for:
-        return not is_back
+    is_from_other_system = flow is not None and flow.system is not send.system
+    if flow is not None and not is_from_other_system and flow.name in send.made_for:
+        return not is_back  # a reply doesn't repeat the send that caused it
     if consume is not None:
         if is_only_for_users(send):
             return False
-        is_foreign = is_foreign or consume.topic is None or consume.topic.system is not send.system
+        is_from_other_system = is_from_other_system or consume.topic is None or consume.topic.system is not send.system
     elif flow is not None and flow.spec.operation and send.in_operations:
         is_at_entry = flow.entry is send.owner if entered is None else entered
         if is_at_entry:
             return flow.spec.operation in send.made_for
-    # What another system sends may be a part of any flow of this one.
-    return None if send.in_operations or (is_foreign and send.in_flows) else False
+    if send.in_operations:
+        return None  # the operation is unknown here
+    if is_from_other_system and send.in_flows:
+        return None  # what another system sends may be a part of any flow of this one
+    return False
 
 
 def is_only_for_users(send: Send) -> bool:
-    """Return whether `in` names only flows that enter at the owner, and the operations that these ask for."""
+    """Return whether the call or publish is restricted to flows that enter at its sender, or to their operations."""
     asked_for = {name for flow in send.owner.entered_by for name in (flow.name, flow.spec.operation)}
     return bool(send.made_for) and asked_for.issuperset(send.made_for)
 
@@ -134,73 +139,94 @@ class Causes:
     """
 
     def __init__(self, send: Send, units: Units) -> None:
+        """Note the flows, operations and topics that the send is restricted to, unless they cover all work anyway."""
         self._send = send
         self._units = units
         self.names = () if self._names_all_work() else send.made_for
         self.operations = send.in_operations if self.names else []
 
     def _names_all_work(self) -> bool:
-        """Return whether `in` covers all of the owner's work, and so restricts nothing."""
+        """Return whether the send's restriction (`made_for`) covers every request and message that its sender gets."""
         send = self._send
         if not send.made_for:
             return True
         # A request's operation is only certain at a flow's entry.
         may_be_sure = send.owner.entered_by or send.in_consumes or send.system.flows.keys() & send.made_for
-        return bool(may_be_sure and self._work) and self.sure == self._work
+        if not may_be_sure or not self._arriving_flows:
+            return False
+        flows_known_to_send = self.sure
+        return flows_known_to_send == self._arriving_flows
 
     @cached_property
-    def _work(self) -> Mapping[Consume | None, int]:
+    def _arriving_flows(self) -> Mapping[Consume | None, int]:
         """Return the bit mask of the origins that reach the owner, by consume, or under None for requests."""
         return {unit.consume: origins for unit in units_at(self._send.owner) if (origins := self._units.work_at(unit))}
 
     @cached_property
     def sure(self) -> Mapping[Consume | None, int]:
-        """Return the origins that surely make the send, by their consume or None for requests."""
+        """Return bit masks of the flows that definitely make the send, by consumed topic or under None for requests."""
         if not self._send.made_for:
-            return self._work
-        return {via: origins & self._units.makers(self._send, via).sure for via, origins in self._work.items()}
+            return self._arriving_flows
+        return {
+            via: origins & self._units.makers(self._send, via).sure for via, origins in self._arriving_flows.items()
+        }
 
     @cached_property
     def possible(self) -> Mapping[Consume | None, int]:
-        """Return the origins that may make the send, by their consume or None for requests."""
-        if not self.names:
-            return self._work
+        """Return bit masks of the flows that may make the send, by consumed topic or under None for requests."""
+        is_restricted = bool(self.names)
+        if not is_restricted:
+            return self._arriving_flows
         possible = {}
-        for via, origins in self._work.items():
-            origins &= self._units.makers(self._send, via).possible
-            if self._missing_flows or (via is not None and _may_start_a_flow(via, self._send)):
-                origins |= NO_FLOW
-            if origins:
-                possible[via] = origins
+        for consume, flow_mask in self._arriving_flows.items():
+            flow_mask &= self._units.makers(self._send, consume).possible
+            # A flow may arrive by a path that the manifest lacks, and would then show up as work without a flow.
+            if self._flows_without_path or (consume is not None and _may_start_a_flow(consume, self._send)):
+                flow_mask |= NO_FLOW
+            if flow_mask:
+                possible[consume] = flow_mask
         return possible
 
     @property
     def origins(self) -> int:
+        """Return the bit mask of all flows that may make the send, for a request or a message."""
         return reduce(or_, self.possible.values(), 0)
 
     @cached_property
     def consumes(self) -> Sequence[Consume]:
-        """Return the consumes whose every message makes the send, because `in` names their topic or all their flows."""
+        """Return the `consumes` entries whose every message makes this restricted send; none if it is unrestricted."""
         consumes = getattr(self._send.owner, "consumes", ()) if self.names else ()
-        return [consume for consume in consumes if consume in self._work and self.sure[consume] == self._work[consume]]
+        return [
+            consume
+            for consume in consumes
+            if consume in self._arriving_flows and self.sure[consume] == self._arriving_flows[consume]
+        ]
 
     @cached_property
     def flows(self) -> Sequence[Flow]:
-        """Return the flows named in `in` that make the send, except those that `consumes` already accounts for."""
+        """Return the flows that the send is restricted to, except those whose messages `consumes` already counts.
+
+        A flow with no declared path to the sender is included.
+        """
         named = self._send.in_flows if self.names else []
         if not named:
             return []
-        other_origins = 0
-        for via, origins in self.sure.items():
-            if via not in self.consumes:
-                other_origins |= origins
-        return [flow for flow in named if flow in self._missing_flows or other_origins & self._units.origins.of(flow)]
+        uncounted_mask = 0
+        for consume, flow_mask in self.sure.items():
+            if consume not in self.consumes:
+                uncounted_mask |= flow_mask
+        return [
+            flow for flow in named if flow in self._flows_without_path or uncounted_mask & self._units.origins.of(flow)
+        ]
 
     @cached_property
     def entering_flows(self) -> Sequence[Flow]:
         """Return the flows that enter at the owner, and surely make the send."""
         owner = self._send.owner
-        flows = self._units.flows_in(self.sure.get(None, 0)) if owner.entered_by else ()
+        if not owner.entered_by:
+            return []
+        mask_for_requests = self.sure.get(None, 0)
+        flows = self._units.flows_in(mask_for_requests)
         return [flow for flow in flows if flow.entry is owner]
 
     @cached_property
@@ -208,7 +234,7 @@ class Causes:
         return bool(self.consumes) and not self.flows and not self.operations
 
     @cached_property
-    def _missing_flows(self) -> set[Flow]:
+    def _flows_without_path(self) -> set[Flow]:
         """Return the named flows that no link brings to the owner."""
         return {flow for flow in self._send.in_flows if not self._units.reaches(flow, self._send.owner)}
 
@@ -224,6 +250,10 @@ class Units:
     """The units of work of a workspace. The steps of a unit are found when a walk first gets to it."""
 
     def __init__(self, systems: Mapping[str, System], *, finds_returns: bool = True) -> None:
+        """Give each flow a bit in `origins`, and set up caches. The flow None stands for work that no flow starts.
+
+        With `finds_returns`, messages that loop back to the component that caused them are detected.
+        """
         self.links = RequestLinks(systems)
         self.origins = Bits[Element | None]()
         self.steps_from = cache(self._steps_from)
@@ -276,7 +306,7 @@ class Units:
         return any(self.work_at(unit) & self.origins.of(flow) for unit in units_at(component))
 
     def _steps_from(self, unit: Unit) -> list[Step]:
-        """Return the steps that some work at the unit takes: its links, each with its fallbacks, then its needs."""
+        """Return the steps out of a unit: the links that pass work on, their fallbacks, then its plain dependencies."""
         steps: list[Step] = []
         for link in links_from(unit.component):
             if origins := self._origins_taking(link.item, unit, link.part):
@@ -285,16 +315,23 @@ class Units:
                 )
                 for fallback in filter(None, getattr(link.item, "fallbacks", ())):
                     steps.append(Step(unit, _end_of(link, fallback), "fallback", link.item, link, origins))
-        if unit.via != "timer":
-            for edge in unit.component.outgoing:
-                if edge.kind == "failover_to":
-                    steps += (Step(unit, Unit(standby), "fallback", edge.item, None) for standby in edge.targets)
-                elif edge.phase == "runtime" and edge.kind not in ("call", "publish", "consume", "dead_letter"):
-                    origins = self._origins_taking(edge.item, unit) if isinstance(edge.item, Send) else ANY_ORIGIN
-                    if origins:
-                        for target in edge.targets:
-                            via = "host" if edge.kind == "runs_on" or isinstance(target, Datastore) else None
-                            steps.append(Step(unit, Unit(target, via), "need", edge.item, None, origins))
+        if unit.via == "timer":
+            return steps
+
+        for edge in unit.component.outgoing:
+            if edge.kind == "failover_to":
+                steps += (Step(unit, Unit(standby), "fallback", edge.item, link=None) for standby in edge.targets)
+                continue
+            is_call_or_message = edge.kind in ("call", "publish", "consume", "dead_letter")
+            if edge.phase != "runtime" or is_call_or_message:
+                continue
+            origins = self._origins_taking(edge.item, unit) if isinstance(edge.item, Send) else ANY_ORIGIN
+            if not origins:
+                continue
+            for target in edge.targets:
+                # A "host" only has to be up, and gets no work to pass on.
+                via = "host" if edge.kind == "runs_on" or isinstance(target, Datastore) else None
+                steps.append(Step(unit, Unit(target, via), "need", edge.item, link=None, origins=origins))
         return steps
 
     def _origins_taking(self, item: Element | None, unit: Unit, part: str = "total") -> int:
@@ -304,7 +341,7 @@ class Units:
         """
         is_self_triggered = isinstance(item, Call) and item.trigger != "request"
         if unit.via == "host":
-            return 0
+            return 0  # a host only has to be up, and gets no work to pass on
         # The timer unit makes exactly the calls that no request triggers.
         if is_self_triggered != (unit.via == "timer"):
             return 0
@@ -317,24 +354,33 @@ class Units:
         """Return two bit masks: the flows that may make the call or publish, and those that certainly do."""
         named = [send.system.flows[name] for name in send.made_for if name in send.system.flows]
         returning = self._returning_flows(consume, named) if consume is not None and named else 0
-        flows_by_operation = self._flows_by_operation(send.owner) if send.in_operations else {}
-        # `makes` is asked once for each group of flows that `in` does not tell apart.
-        groups = [*map(self.origins.of, named), *(flows_by_operation.get(name, 0) for name in send.made_for)]
-        groups += (sum(flows_by_operation.values()), self.flows_of_system[send.system], self._all_flows)
+        groups = self._equivalent_flow_groups(send, named)
         possible = sure = decided = 0
         for group in groups:
             flows = group & ~decided
             if not flows:
                 continue
             decided |= flows
+            # Any flow can represent its group, so take the one with the highest bit.
             representative = self._flows[flows.bit_length() - 1]
             is_made = makes(send, representative, consume, is_back=bool(flows & returning))
             if is_made is not False:
                 possible |= flows
             if is_made:
                 sure |= flows
-        # A component as an origin stands for the work of any flow.
-        return SendOrigins(possible | ~self._all_flows if possible else 0, sure)
+        if possible:
+            # The remaining bits are components, each of which stands for the work of any flow.
+            possible |= ~self._all_flows
+        return SendOrigins(possible, sure)
+
+    def _equivalent_flow_groups(self, send: Send, named_flows: list[Flow]) -> list[int]:
+        """Return bit masks of flows that the send's restriction treats alike. A flow's first group counts."""
+        flows_by_operation = self._flows_by_operation(send.owner) if send.in_operations else {}
+        each_named_flow = map(self.origins.of, named_flows)
+        each_named_operation = [flows_by_operation.get(name, 0) for name in send.made_for]
+        any_operation = sum(flows_by_operation.values())
+        same_system = self.flows_of_system[send.system]
+        return [*each_named_flow, *each_named_operation, any_operation, same_system, self._all_flows]
 
     def _group_by_operation(self, entry: Component) -> dict[str, int]:
         """Return, for each operation, the bit mask of the flows that enter the component with it."""
@@ -359,12 +405,13 @@ class Units:
 
     @cached_property
     def _without_returns(self) -> Units:
+        """Return a copy that doesn't detect looping messages, so that the detection itself can walk the graph."""
         # It reaches the same units, because a returning message only repeats sends that its cause already made.
         return Units(self._systems, finds_returns=False)
 
     @cached_property
     def _all_work(self) -> tuple[dict[Unit, int], dict[Unit, dict[Step, int]]]:
-        """Return the origins at each unit, and the steps into it. The flows go first, then the work of no flow."""
+        """Walk all work once, and return the bit masks of the flows at each unit, and on each step into each unit."""
         work: dict[Unit, int] = defaultdict(int)
         steps: dict[Unit, dict[Step, int]] = defaultdict(dict)
 
@@ -375,21 +422,30 @@ class Units:
                 work[step.end] |= origins
                 steps[step.end][step] = steps[step.end].get(step, 0) | origins
 
-        add(starts_of(filter(None, self._flows)), None)
+        add(starts_of(filter(None, self._flows)), follows=None)
+
+        # Then add the work that no flow starts, such as timers. Its origin is None.
         components = (component for system in self._systems.values() for component in system.components.values())
-        others = [(None, unit) for component in components for unit in self._starts_without_flow(component, work)]
-        # What a client sends to an entry are the requests of its flows.
-        add(others, lambda step: not (isinstance(step.source.component, Client) and step.end.component.entered_by))
+        starts_without_flow = [
+            (None, unit) for component in components for unit in self._starts_without_flow(component, work)
+        ]
+        # Skip a client's calls to an entry, because the entry's flows already cover them.
+        add(
+            starts_without_flow,
+            lambda step: not (isinstance(step.source.component, Client) and step.end.component.entered_by),
+        )
         return work, steps
 
     def _starts_without_flow(self, component: Component, flows_at: Mapping[Unit, int]) -> Iterator[Unit]:
         """Yield the component's units with work that no flow accounts for, such as timers or extra declared load."""
         units = units_at(component)
-        arriving = reduce(or_, (flows_at.get(unit, 0) for unit in units))
+        request_unit, *consumer_units = units
+        arriving_mask = reduce(or_, (flows_at.get(unit, 0) for unit in units))
         peak = stated(component.spec, "load.peak") or stated(component.spec, "load.reads")
-        if peak and exceeds(peak, sum(flow.spec.peak or 0.0 for flow in self.flows_in(arriving))):
-            yield units[0]  # the request unit: the declared load exceeds what the flows bring
-        consumer_units = units[1:]
+        if peak and exceeds(peak, sum(flow.spec.peak or 0.0 for flow in self.flows_in(arriving_mask))):
+            yield request_unit  # the declared load exceeds what the flows bring
+
+        # A sender that no flow reaches still works: on its messages if it consumes any, and otherwise on requests.
         working = consumer_units or units
         if isinstance(component, Caller | Topic):
             yield from (unit for unit in working if not flows_at.get(unit))
@@ -397,8 +453,9 @@ class Units:
             if any(call.trigger != "request" for call in component.calls):
                 yield Unit(component, "timer")
             named = (flow for send in (*component.calls, *component.publishes) for flow in send.in_flows)
-            # A named flow that no link brings here may come in any way.
-            if self.origins.of(*named) & ~arriving:
+            # If a send names a flow that has no declared path here, that flow may arrive in any way.
+            flows_without_path = self.origins.of(*named) & ~arriving_mask
+            if flows_without_path:
                 yield from working
                 yield from (step.end for unit in units for step in self.steps_from(unit) if step.kind == "link")
 
@@ -411,7 +468,10 @@ def _end_of(link: Link, target: Component) -> Unit:
 
 
 def _may_start_a_flow(consume: Consume, send: Send) -> bool:
-    """Return whether the topic has no known publisher, so its messages may be a flow that enters the consumer."""
+    """Return whether messages from an unknown publisher may be the start of a flow that makes the send.
+
+    Such a flow enters at the consumer, and has a `completion` SLO, which marks it as asynchronous.
+    """
     if consume.topic is not None and (consume.topic.publishers or consume.topic.entered_by):
         return False
     return any(present(stated(flow.spec, "slo.completion")) and makes(send, flow) for flow in send.owner.entered_by)
@@ -438,16 +498,22 @@ def restriction_of(item: Element) -> tuple[str, ...]:
 
 def request_makes(send: Send, flow: Flow, *, entered: bool | None = None) -> bool | None:
     """Return whether a request of the flow that gets to the owner makes the send. None means maybe."""
-    if send.made_for and causes_of(send).names:
+    is_restricted = send.made_for and causes_of(send).names
+    if is_restricted:
         return makes(send, flow, entered=entered)
     return True
 
 
 def may_make(item: Element, flow: Flow | None, consume: Consume | None) -> bool:
-    """Return whether `in` lets a message of the consume, or else a request, make the item. Its flow may be None."""
+    """Return whether the flow may make the call or publish: for a message of `consume`, or for a request if None.
+
+    A flow of None is work that no flow starts.
+    """
     if not isinstance(item, Send) or not restriction_of(item):
         return True
-    return bool(causes_of(item).possible.get(consume, 0) & units_of(item.system).origins.of(flow))
+    possible_flows = causes_of(item).possible.get(consume, 0)
+    flow_bit = units_of(item.system).origins.of(flow)
+    return bool(possible_flows & flow_bit)
 
 
 def flows_into(consume: Consume) -> list[Flow]:
@@ -461,11 +527,12 @@ def may_be_for(send: Send, consume: Consume | None) -> bool:
     if not send.made_for:
         return True
     causes = causes_of(send)
-    return not causes.names or consume in causes.possible
+    is_restricted = bool(causes.names)
+    return not is_restricted or consume in causes.possible
 
 
 def is_for_each_message(send: Send, consume: Consume) -> bool:
-    """Return whether `in` lets all messages of the consume make the call or publish, whatever its share is."""
+    """Return whether no restriction keeps any of these messages from making the call or publish, ignoring `share`."""
     return not restriction_of(send) or consume in causes_of(send).consumes
 
 
@@ -477,25 +544,34 @@ def is_always_made(call: Call | Publish) -> bool:
 def accompanies(other: Send, send: Send) -> bool:
     """Return whether every request or message that may make `send` also makes `other`, ignoring their shares."""
     names = restriction_of(send)
-    if not restriction_of(other) or (names and set(names) <= set(other.made_for)):
+    if not restriction_of(other):
         return True
-    sure = causes_of(other).sure
-    possible = causes_of(send).possible
+    if names and set(names) <= set(other.made_for):
+        return True
     # Compare the bit masks of flows, separately for requests and for each consumed topic.
-    return bool(possible) and not any(origins & ~sure.get(via, 0) for via, origins in possible.items())
+    flows_sure_to_make_other = causes_of(other).sure
+    flows_that_may_send = causes_of(send).possible
+    for trigger, flows in flows_that_may_send.items():
+        flows_without_other = flows & ~flows_sure_to_make_other.get(trigger, 0)
+        if flows_without_other:
+            return False
+    return bool(flows_that_may_send)
 
 
 def flows_named_by(send: Send) -> list[Flow]:
-    """Return the flows that `in` names, even if it names all work and so restricts nothing."""
+    """Return the flows that the send's `in` field lists, even if that list covers all of the sender's work."""
     return send.in_flows
 
 
 def are_apart(first: Send, second: Send) -> bool:
     """Return whether no request or message makes both calls or publishes of one owner."""
-    if not restriction_of(first) or not restriction_of(second) or set(first.made_for) & set(second.made_for):
-        return False
+    if not restriction_of(first) or not restriction_of(second):
+        return False  # one of them is made for all work
+    if set(first.made_for) & set(second.made_for):
+        return False  # both name the same flow, operation or topic
     if _name_different_work({*first.made_for, *second.made_for}, first.owner):
         return True
+    # Look for a common flow in the bit masks, separately for requests and for each consumed topic.
     origins_of_second = causes_of(second).possible
     return not any(origins & origins_of_second.get(via, 0) for via, origins in causes_of(first).possible.items())
 
@@ -507,21 +583,22 @@ def _name_different_work(names: set[str], owner: Component) -> bool:
 
 
 def is_made_with(other: Send, send: Send) -> bool:
-    """Return whether `other` is made whenever `send` is, or their `in` lists cover some of the same work."""
+    """Return whether `other` is made whenever `send` is, or both are restricted to some of the same work."""
     if accompanies(other, send):
         return True
     if not restriction_of(send):
         return False
     if not set(send.made_for).isdisjoint(other.made_for):
         return True
+    # Different names can mean the same work, so look for a common flow in the bit masks of each trigger.
     origins_of_other = causes_of(other).sure
     return any(origins & origins_of_other.get(via, 0) for via, origins in causes_of(send).sure.items())
 
 
 def group_by_work(calls: Sequence[Call], certain: Sequence[str] = ()) -> list[list[Call]]:
-    """Return one caller's calls for each kind of work that `in` tells apart. Calls for all work are in each group.
+    """Group one caller's calls by the flow, operation or topic that they are restricted to.
 
-    `certain` has names that are known to apply to the work.
+    Unrestricted calls are in every group. So are calls for a name in `certain`, such as the request's known flow.
     """
     for_all: list[Call] = []
     by_name: dict[str, list[Call]] = defaultdict(list)

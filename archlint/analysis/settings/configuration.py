@@ -90,13 +90,13 @@ def time(value: Value, unit: float = 1.0) -> float | None:
     Azure's forms `PT5M` and `00:05:00` are accepted too.
     """
     if isinstance(value, str) and (value.startswith("P") or ":" in value):
-        form = (
-            r"(?:(\d+)\.)?(\d+):(\d+):(\d+)" if ":" in value else r"P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?"
-        )
-        parts = re.fullmatch(form, value)
+        # Both patterns capture days, hours, minutes and seconds.
+        clock_pattern = r"(?:(\d+)\.)?(\d+):(\d+):(\d+)"
+        iso_8601_pattern = r"P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?"
+        parts = re.fullmatch(clock_pattern if ":" in value else iso_8601_pattern, value)
         if parts is None or not any(parts.groups()):
             return None
-        return sum(float(part) * _TIMES[name] for part, name in zip(parts.groups("0"), "dhms", strict=True))
+        return sum(float(part) * _TIMES[name] for part, name in zip(parts.groups(default="0"), "dhms", strict=True))
     return _parse_amount(value, _TIMES, unit)
 
 
@@ -107,5 +107,6 @@ def _parse_amount(value: Value, factors: Mapping[str, float], unit: float) -> fl
     match = re.fullmatch(_AMOUNT, str(value).strip())
     if match is None:
         return None
-    factor = factors.get(match[2].lower()) if match[2] else unit
-    return None if factor is None else float(match[1]) * factor
+    number, suffix = match.groups()
+    factor = factors.get(suffix.lower()) if suffix else unit
+    return None if factor is None else float(number) * factor

@@ -30,7 +30,9 @@ def settings_for(meaning: Meaning, owner: Component, of: Component | None = None
     for technology in technologies:
         keys = [key for key in technology.settings if key.means == meaning]
         yield from _matching_settings(owner, keys, technology.variables, nested=True)
-    yield from _matching_settings(owner, _keys_of_all(meaning, with_names=not technologies), (), nested=False)
+    # The aliases of other technologies' keys only count if no technology is known.
+    all_keys = _keys_of_all(meaning, with_names=not technologies)
+    yield from _matching_settings(owner, all_keys, variables=(), nested=False)
 
 
 @cache
@@ -94,14 +96,20 @@ def _matching_settings(
     from archlint.knowledge.keys import plain
 
     candidates = [
-        (name, _possible_keys(inner, tuple(variables), nested=nested), value)
-        for name, inner, value in (with_options(stated(owner.spec, "settings")) if keys else ())
+        (name, _possible_keys(option, tuple(variables), nested=nested), value)
+        for name, option, value in (with_options(stated(owner.spec, "settings")) if keys else ())
     ]
     for key in keys:
         key_names = {plain(name) for name in (key.key, *key.names)}
-        for name, forms, value in candidates:
-            if key_names & forms:
-                yield Setting(name, value if key.when is None else str(value).lower() == key.when.lower(), key.unit)
+        for name, spellings, value in candidates:
+            if not key_names & spellings:
+                continue
+            if key.when is None:
+                yield Setting(name, value, key.unit)
+            else:
+                # The key is a switch, which is on if its value is the word in `when`.
+                is_on = str(value).lower() == key.when.lower()
+                yield Setting(name, is_on, key.unit)
 
 
 @lru_cache(maxsize=4096)

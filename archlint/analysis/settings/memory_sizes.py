@@ -34,6 +34,7 @@ class MemoryAdvice(NamedTuple):
 
     @property
     def share(self) -> float:
+        """Return the share of the memory limit to use, from the first row, which covers the highest limits."""
         return self.rows[0].share
 
     @property
@@ -43,8 +44,10 @@ class MemoryAdvice(NamedTuple):
     def size_for(self, limit: float) -> int | None:
         """Return the MiB to configure under a limit in bytes, or None if the limit is too low."""
         for row in self.rows:
-            size = math.floor(limit * row.share / MIB / row.step) * row.step
-            if size and _as_binary(limit) >= row.from_limit * MIB:
+            recommended_mib = limit * row.share / MIB
+            size = math.floor(recommended_mib / row.step) * row.step  # the server allocates whole steps
+            min_limit_of_row = row.from_limit * MIB
+            if size and _as_binary(limit) >= min_limit_of_row:
                 return size
         return None
 
@@ -54,7 +57,9 @@ class MemoryAdvice(NamedTuple):
         for row in self.rows:
             allocated = math.ceil(size / MIB / row.step) * row.step
             limit = max(row.from_limit, math.ceil(allocated / row.share))
-            if (self.size_for(limit * MIB) or 0) >= allocated or not limits:
+            # Another row may apply at this limit, so check the result. The first row is always kept as a fallback.
+            has_room = (self.size_for(limit * MIB) or 0) >= allocated
+            if has_room or not limits:
                 limits.append(limit)
         return min(limits)
 
@@ -65,7 +70,10 @@ class MemoryAdvice(NamedTuple):
 
     def is_above_maximum(self, size: float, limit: float) -> bool:
         """Return whether a size exceeds the vendor's maximum share. `16g` counts as half of `32GB`."""
-        return self.rows[0].is_maximum and size > self.share * _as_binary(limit) + MIB
+        if not self.rows[0].is_maximum:
+            return False  # the share is only a recommendation
+        max_size = self.share * _as_binary(limit)
+        return size > max_size + MIB  # with 1 MiB of tolerance
 
 
 def _as_binary(size: float) -> float:
@@ -77,6 +85,7 @@ def _as_binary(size: float) -> float:
 
 
 def advice_for(component: Component, setting: Setting) -> MemoryAdvice:
+    """Return the rows of memory_advice.tsv on how much of its memory limit this setting should use, or the default."""
     # The key may be one of several options in a variable, such as JAVA_OPTS.
     written = plain(f"{setting.key} {stated(component.spec, 'settings')[setting.key]}")
     rows = []
@@ -92,6 +101,6 @@ def in_notation_of(setting: Setting, mebibytes: int) -> str:
     suffix = str(setting.value).lstrip("0123456789. ")
     if suffix[:1].lower() in ("k", "m", "g", "t"):
         return f"{mebibytes}{'m' if suffix.islower() else 'M'}{suffix[1:]}"
-    unit = bytes_in(setting._replace(value=1)) or 1
-    number = math.floor(100 * mebibytes * MIB / unit) / 100
+    bytes_per_unit = bytes_in(setting._replace(value=1)) or 1
+    number = math.floor(100 * mebibytes * MIB / bytes_per_unit) / 100
     return f"{number:.15g}{suffix}"

@@ -7,6 +7,7 @@ Technologies have many keys that the catalogue does not, and some are close to a
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
 from archlint.analysis.technology import catalogue_of, known_technology, platforms_of, served_at, technology_of
 from archlint.knowledge.keys import plain, spellings
@@ -14,10 +15,13 @@ from archlint.knowledge.known_settings import KEYS
 from archlint.name_words import words_of_name
 from archlint.system.elements import Cache, Component, Datastore, Job, Topic
 
-SHORTEST = 7
+if TYPE_CHECKING:
+    from archlint.knowledge.technology import Technology
+
+MIN_KEY_LENGTH = 7
 """In a key with fewer letters than this, one changed letter makes another word."""
 
-LONG = 24
+LONG_KEY_LENGTH = 24
 
 _SHORT_FORMS = {"conn": "connections", "conns": "connections", "maximum": "max", "minimum": "min", "memory": "mem"}
 
@@ -37,17 +41,7 @@ def _unknown_keys(component: Component) -> Iterator[tuple[str, str | None]]:
     server = component if technology_of(component) else served_at(component)
     technology = known_technology(server)
     common_keys = [row[0] for rows in KEYS.values() for row in rows]
-    related_technologies = [known_technology(served_at(target)) for target in _connected_to(component)]
-    related_technologies += map(known_technology, platforms_of(component))
-    if isinstance(component, Job):  # checks read the keys of a CronJob on any job
-        related_technologies.append(catalogue_of(component).technology("kubernetes"))
-    keys = (
-        key
-        for candidate in (technology, *related_technologies)
-        if candidate is not None
-        for key in (*candidate.settings, *candidate.keys())
-    )
-    valid_names = list(dict.fromkeys(name for key in keys for name in (key.key, *key.names)))
+    valid_names = _setting_names([technology, *_related_technologies(component)])
     if not technology_of(server):  # the keys of a technology that the catalogue does not have may be anything
         valid_names += common_keys
     variables = technology.variables if technology else ()
@@ -57,17 +51,41 @@ def _unknown_keys(component: Component) -> Iterator[tuple[str, str | None]]:
     }
     declared_spellings = {form for forms in spellings_by_key.values() for form in forms}
     for key, forms in spellings_by_key.items():
-        if known_forms.isdisjoint(forms):
-            words = words_of(key)
-            similar_names = (
-                name
-                for name in valid_names
-                if any(_is_typo(form, plain(name)) for form in forms)
-                or (len(name) >= SHORTEST and words_of(name) == words)
-            )
-            intended = next(similar_names, None)
-            # If the similar key is set too, this one isn't a misspelling of it.
-            yield key, None if intended is None or plain(intended) in declared_spellings else intended
+        if not known_forms.isdisjoint(forms):
+            continue
+        intended = _similar_name(key, forms, valid_names)
+        if intended is not None and plain(intended) in declared_spellings:
+            intended = None  # the similar key is set too, so this one isn't a misspelling of it
+        yield key, intended
+
+
+def _related_technologies(component: Component) -> list[Technology | None]:
+    """Return the technologies that the component may configure besides its own: its stores, topics and platforms."""
+    technologies = [known_technology(served_at(target)) for target in _connected_to(component)]
+    technologies += map(known_technology, platforms_of(component))
+    if isinstance(component, Job):  # checks read the keys of a CronJob on any job
+        technologies.append(catalogue_of(component).technology("kubernetes"))
+    return technologies
+
+
+def _setting_names(technologies: list[Technology | None]) -> list[str]:
+    """Return the distinct configuration keys of the technologies, with their aliases."""
+    names: list[str] = []
+    for technology in filter(None, technologies):
+        for key in (*technology.settings, *technology.keys()):
+            names += (key.key, *key.names)
+    return list(dict.fromkeys(names))
+
+
+def _similar_name(key: str, key_spellings: list[str], valid_names: list[str]) -> str | None:
+    """Return the first valid name that differs from the key by a typo, or has the same words, or None."""
+    words = words_of(key)
+    for name in valid_names:
+        if any(_is_typo(spelling, plain(name)) for spelling in key_spellings):
+            return name
+        if len(name) >= MIN_KEY_LENGTH and words_of(name) == words:
+            return name
+    return None
 
 
 def _connected_to(component: Component) -> Iterator[Component]:
@@ -85,11 +103,11 @@ def _is_typo(written: str, known: str) -> bool:
 
     In a long key, two letters may be left out. A difference in digits is no typo.
     """
-    if len(known) >= LONG and len(written) == len(known) - 2:
+    if len(known) >= LONG_KEY_LENGTH and len(written) == len(known) - 2:
         # `in` advances the iterator, so this tests whether `written` is a subsequence of `known`.
         letters = iter(known)
         return all(letter in letters for letter in written)
-    if len(known) < SHORTEST or abs(len(written) - len(known)) > 1:
+    if len(known) < MIN_KEY_LENGTH or abs(len(written) - len(known)) > 1:
         return False
     start = _common_prefix_length(written, known)
     end = _common_prefix_length(written[start:][::-1], known[start:][::-1])

@@ -58,6 +58,7 @@ def _index_settings(stated: Mapping[str, Value], technology: Technology) -> Mapp
     by_key = {name: Setting(name, value) for name, value in stated.items()}
     for name, key, value in with_options(stated):
         catalogue_key = technology.key_named(key)
+        # An alias may count in a different unit than the key that it stands for.
         unit = catalogue_key.unit if catalogue_key is not None and key != catalogue_key.key else None
         setting = Setting(name, value, unit)
         if catalogue_key is not None:

@@ -89,11 +89,8 @@ class Balancer:
             ejected = min(lost, math.floor(self.ejection.max_share * instances + 1e-9))
             instances = instances - ejected
             lost = lost - ejected
-        attempts = (
-            self.tries(instances)
-            if detects_failure and self.changes_instance and self.retries_on(failure, writes)
-            else 1
-        )
+        retries_elsewhere = detects_failure and self.changes_instance and self.retries_on(failure, writes)
+        attempts = self.tries(instances) if retries_elsewhere else 1
         if hangs and attempts > 1 and deadline < math.inf:
             attempts = min(attempts, math.ceil(deadline / self.timeout))
         # A request fails if every attempt, each on a different instance, hits a lost one.
@@ -115,22 +112,13 @@ class Balancer:
         if instances < 2 or wait == math.inf or not failing_rate:
             return 0.0  # no balancer ejects its only instance
         attempts = min(instances, self.tries(instances)) if self.retries_on(failure) else 1
-        failure_rate = failing_rate * attempts
-        # The chance that another failure follows within the window or, without one, on the next request.
-        if ejection.window is not None:
-            repeat_chance = min(1.0, failure_rate / instances * ejection.window / max(1, ejection.failures - 1))
-        else:
-            repeat_chance = min(1.0, failing_rate / (total_rate or failing_rate))
-        ejection_rate = failure_rate / ejection.failures * repeat_chance ** (ejection.failures - 1)
-        time_to_reach_all = max(
-            wait, min(attempts * wait, math.sqrt(2 * instances * ejection.failures * wait / failing_rate))
-        )
+        failed_attempt_rate = failing_rate * attempts
+        ejection_rate = _ejection_rate(ejection, instances, failing_rate, failed_attempt_rate, total_rate)
+        time_for_enough_failures = math.sqrt(2 * instances * ejection.failures * wait / failing_rate)
+        time_to_reach_all = max(wait, min(attempts * wait, time_for_enough_failures))
         time_out_of_service = ejection.time + wait
-        return (
-            erlang_b(instances, ejection_rate * ejection.time)
-            * time_out_of_service
-            / (time_out_of_service + time_to_reach_all)
-        )
+        chance_all_ejected = erlang_b(instances, ejection_rate * ejection.time)
+        return chance_all_ejected * time_out_of_service / (time_out_of_service + time_to_reach_all)
 
 
 @once
@@ -150,10 +138,13 @@ def attempts_through_balancers(call: Call, failures: Container[str]) -> int:
     limit.
     """
     balancer = balancer_of(call)
-    if balancer is None or (balancer.network is call.caller and call.spec.retries is not None):
+    if balancer is None:
         return 1
-    is_stated = not assumed_of(balancer.network, "retries.attempts")
-    attempts = balancer.tries(most_behind(call) or (int(ENDLESS) if is_stated else 1))
+    if balancer.network is call.caller and call.spec.retries is not None:
+        return 1  # the caller is the balancer, so these are the call's own retries
+    uses_default_attempts = assumed_of(balancer.network, "retries.attempts")
+    instances_if_unknown = 1 if uses_default_attempts else int(ENDLESS)
+    attempts = balancer.tries(instances=most_behind(call) or instances_if_unknown)
     if "5xx" in failures and balancer.retries_on("5xx", call.writes):
         return attempts
     if "timeout" not in failures or not balancer.retries_on("timeout", call.writes) or balancer.timeout == math.inf:
@@ -174,7 +165,8 @@ def time_waited_for(way: Flow | Call) -> float:
     """
     if isinstance(way, Flow):
         return PATIENCE
-    if passes_on(way) and not way.through:
+    caller_is_the_balancer = passes_on(way) and not way.through
+    if caller_is_the_balancer:
         return max((call.timeout or PATIENCE for call in way.caller.incoming_calls), default=PATIENCE)
     return way.timeout or PATIENCE
 
@@ -214,16 +206,8 @@ def as_balancer(network: Component, route: Call | None = None) -> Balancer | Non
     if not isinstance(network, Network) and not (isinstance(network, Service) and is_proxy(network)):
         return None
     defaults = defaults_of(network)
-    technology = known_technology(network)
     specs = _balancer_specs(network) if route is None else (route.spec, *_balancer_specs(network))
-    has_balancer_field = any(
-        stated(spec, field) is not None for field in BALANCER_FIELDS for spec in _balancer_specs(network)
-    )
-    catalogue_defaults = () if technology is None else technology.defaults
-    has_balancer_field = has_balancer_field or any(
-        (default.field or "").startswith(BALANCER_FIELDS) for default in catalogue_defaults
-    )
-    if not has_balancer_field and stated(network.spec, "kind") not in _BALANCER_KINDS:
+    if not _has_balancer_field(network) and stated(network.spec, "kind") not in _BALANCER_KINDS:
         return None
     retries = _control_parts(specs, "retries", ("attempts", "on", "writes", "to"), defaults)
     if retries is not None and _first_stated(specs, "retries.attempts") is None:
@@ -231,6 +215,7 @@ def as_balancer(network: Component, route: Call | None = None) -> Balancer | Non
         if retry_counts:
             # The setting counts retries, so add the first attempt.
             retries["attempts"] = retry_counts[0] + 1
+    # Retries without a known count mean at least one more attempt.
     attempts = 1 if retries is None else retries.get("attempts", 2)
     return Balancer(
         network=network,
@@ -242,6 +227,17 @@ def as_balancer(network: Component, route: Call | None = None) -> Balancer | Non
         changes_instance=retries is not None and retries.get("to") != "same",
         ejection=_ejection_rule(network, specs, defaults),
     )
+
+
+def _has_balancer_field(network: Component) -> bool:
+    """Return whether the manifest or the technology's defaults set balancing, retries or outlier ejection."""
+    for spec in _balancer_specs(network):
+        for field in BALANCER_FIELDS:
+            if stated(spec, field) is not None:
+                return True
+    technology = known_technology(network)
+    catalogue_defaults = () if technology is None else technology.defaults
+    return any((default.field or "").startswith(BALANCER_FIELDS) for default in catalogue_defaults)
 
 
 def assumed_of(network: Component, *fields: str) -> str:
@@ -280,6 +276,20 @@ def _ejection_rule(network: Component, specs: Sequence[object], defaults: Mappin
         window=parts.get("interval") if behaves(network, "counts-failures-in-a-window") else None,
         max_share=parts.get("max_ejected", 1.0),
     )
+
+
+def _ejection_rate(
+    ejection: Ejection, instances: int, failed_request_rate: float, failed_attempt_rate: float, total_rate: float | None
+) -> float:
+    """Return the ejections per second, each of which takes a streak of `ejection.failures` failed attempts."""
+    repeats_needed = ejection.failures - 1
+    # The chance that another failure follows within the window or, without one, on the next request.
+    if ejection.window is not None:
+        failures_per_window = failed_attempt_rate / instances * ejection.window
+        repeat_chance = min(1.0, failures_per_window / max(1, repeats_needed))
+    else:
+        repeat_chance = min(1.0, failed_request_rate / (total_rate or failed_request_rate))
+    return failed_attempt_rate / ejection.failures * repeat_chance**repeats_needed
 
 
 def _control_parts(

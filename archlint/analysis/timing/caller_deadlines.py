@@ -30,11 +30,12 @@ class _WidestPaths:
     """Solves deadlines: a component's is the largest, over its callers, of the smallest limit on the path."""
 
     def __init__(self, systems: Mapping[str, System]) -> None:
+        """Collect each call's timeout and each component's own limit, and index the calls that propagate a deadline."""
         self._components = [component for system in systems.values() for component in system.components.values()]
         calls = [call for system in systems.values() for call in system.calls]
-        self._limits = {call: (_work_limit(call), has_deadline(call)) for call in calls}
+        self._limits = {call: (_attempt_timeout(call), has_deadline(call)) for call in calls}
         self._request_limits = {component: request_limit(component) for component in self._components}
-        self._origins = {component: self._base_deadline(component) for component in self._components}
+        self._base_deadlines = {component: self._base_deadline(component) for component in self._components}
         self._propagating_calls: dict[Component, list[tuple[float | None, tuple[Component, ...]]]] = {}
         for call, (limit, propagates) in self._limits.items():
             if propagates:
@@ -43,10 +44,14 @@ class _WidestPaths:
     def solve(self, unstated: float) -> dict[Component, float]:
         """Return each component's deadline in seconds, if every unset timeout is `unstated` seconds."""
         deadlines: dict[Component, float] = {}
-        for component, (longest, is_stated) in self._origins.items():
-            deadlines[component] = min(
-                longest if is_stated else max(longest, unstated), self._request_limits[component]
-            )
+        for component, (longest, is_stated) in self._base_deadlines.items():
+            longest_wait = longest if is_stated else max(longest, unstated)
+            deadlines[component] = min(longest_wait, self._request_limits[component])
+        self._propagate(deadlines, unstated)
+        return deadlines
+
+    def _propagate(self, deadlines: dict[Component, float], unstated: float) -> None:
+        """Extend each deadline to the longest one that a caller passes on. Unset timeouts count as `unstated`."""
         # Dijkstra's algorithm, longest deadline first. Deadlines are negated because `heapq` is a min-heap.
         order = itertools.count()
         heap = [
@@ -70,7 +75,6 @@ class _WidestPaths:
                         deadlines[target] = limit
                         if target in self._propagating_calls:
                             heapq.heappush(heap, (-limit, next(order), target))
-        return deadlines
 
     def _base_deadline(self, component: Component) -> tuple[float, bool]:
         """Return the longest timeout of the callers that propagate no deadline, and whether all of them set one."""
@@ -90,7 +94,7 @@ class _WidestPaths:
         return longest, is_fully_declared
 
 
-def _work_limit(call: Call) -> float | None:
+def _attempt_timeout(call: Call) -> float | None:
     """Return how long one attempt can keep its target busy, in seconds, or None if no timeout is set."""
     if call.spec.asynchronous:
         return math.inf

@@ -50,13 +50,20 @@ class Path:
 
     def least(self, q: float) -> float:
         """Return a lower bound of the path's latency at the quantile q: the time of the slowest step alone."""
-        return self._total_time(("least", q), lambda part: part.least(q), max, min, lambda ways: ways.at_least(1 - q))
+        return self._total_time(
+            cache_key=("least", q),
+            call_time=lambda part: part.least(q),
+            in_sequence=max,
+            across_requests=min,
+            view=lambda calls: calls.at_least(rare=1 - q),
+        )
 
     def if_slow_together(self, q: float, *, with_transit: bool = True) -> float:
         """Return the path's time if every call is at its own declared q-quantile; infinite if one isn't set."""
 
         def part_time(part: LatencyTerm) -> float:
-            return part.stated_most((1 - q) / part.count)
+            # Any one of a call's responses can make the request slow, so they share the tail beyond q.
+            return part.stated_most(tail=(1 - q) / part.count)
 
         def transit_time(step: Step) -> float:
             if with_transit and share_quantile(q, step.part.share):
@@ -66,18 +73,27 @@ class Path:
         negligible_share = (1 - q) / self._largest_fan_out
         cache_key = "stated", q, with_transit, negligible_share
         return self._total_time(
-            cache_key, part_time, math.fsum, max, lambda ways: ways.at_most(negligible_share), transit_time
+            cache_key,
+            call_time=part_time,
+            in_sequence=math.fsum,
+            across_requests=max,
+            view=lambda calls: calls.at_most(rare=negligible_share),
+            transit_time=transit_time,
         )
 
     def unknown_tail(self, q: float) -> UnknownTail | None:
-        """Return the step for which `if_slow_together` counts the longest timeout instead of a latency, or None."""
+        """Return the step with an undeclared q-quantile that has the longest upstream timeout, or None.
+
+        `if_slow_together` counts that timeout in place of the step's latency.
+        """
 
         def step_tails(step: Step, inner: list[UnknownTail] | None) -> list[UnknownTail]:
+            """Return the step if its quantile is unknown, or such steps below it, capped by this call's timeout."""
             if inner is None:
                 is_unknown = step.part.stated_most((1 - q) / step.part.count) == math.inf
                 return [UnknownTail(step, step.call)] if is_unknown else []
-            limit = step.part.latency.longest
-            return [UnknownTail(tail.step, step.call, limit) if limit < tail.seconds else tail for tail in inner]
+            timeout = step.part.latency.longest
+            return [UnknownTail(tail.step, step.call, timeout) if timeout < tail.seconds else tail for tail in inner]
 
         def longest_tail(tails: _StepValues[list[UnknownTail]]) -> list[UnknownTail]:
             return sorted(chain.from_iterable(_all_values(tails)), key=lambda tail: -tail.seconds)[:1]
@@ -101,9 +117,13 @@ class Path:
         return self._fold("widest", step_fan_out, largest, DownstreamCalls.whole)
 
     def if_known_are_slow(self, q: float) -> float:
-        """Return a lower bound of `if_slow_together`, from only the calls and quantiles that are set."""
+        """Return a lower bound on the path's time if every call with a declared latency is at its q-quantile."""
         return self._total_time(
-            ("known", q), lambda part: part.least(q), math.fsum, min, lambda ways: ways.at_least(1 - q)
+            cache_key=("known", q),
+            call_time=lambda part: part.least(q),
+            in_sequence=math.fsum,
+            across_requests=min,
+            view=lambda calls: calls.at_least(rare=1 - q),
         )
 
     @property
@@ -112,14 +132,21 @@ class Path:
 
         def step_mean(step: Step, inner: float | None) -> float:
             part = step.part
-            return max(part.mean, part.share * part.rounds * min(inner or 0.0, part.latency.longest))
+            timeout = part.latency.longest
+            mean_of_nested_calls = part.share * part.rounds * min(inner or 0.0, timeout)
+            return max(part.mean, mean_of_nested_calls)
 
-        return self._fold("mean", step_mean, partial(_combine_times, math.fsum, min), DownstreamCalls.whole)
+        sum_for_fastest_request_kind = partial(_combine_times, math.fsum, min)
+        return self._fold("mean", step_mean, sum_for_fastest_request_kind, view=DownstreamCalls.whole)
 
     def least_by_mean(self, q: float) -> float:
         """Return the lowest q-quantile that the calls' mean and time limits allow, or 0 if they allow any."""
         longest = self._total_time(
-            "longest", lambda part: part.rounds * part.latency.longest, math.fsum, max, DownstreamCalls.whole
+            cache_key="longest",
+            call_time=lambda part: part.rounds * part.latency.longest,
+            in_sequence=math.fsum,
+            across_requests=max,
+            view=DownstreamCalls.whole,
         )
         return quantile_from_mean(self.mean, longest, q)
 
@@ -158,13 +185,17 @@ class Path:
         return self._fold(("slowest", q), innermost_step, slowest_step, lambda ways: ways.at_least(1 - q))
 
     def longest(self, name: Hashable, seconds: Callable[[Step], float], most: int) -> list[Step]:
-        """Return up to `most` of the `steps` with the highest `seconds`, each call once; in a tie the nearest first."""
+        """Return the `most` innermost steps that take the most `seconds`, each call once. `name` is the cache key.
+
+        Steps are ranked as (negated time, depth, step), so the nearest comes first in a tie.
+        """
 
         def timed_steps(step: Step, inner: list[_Timed] | None) -> list[_Timed]:
             """Return the timed steps below this step, one level deeper, or the step itself if it takes any time."""
             if inner is not None:
                 return [(negated_time, depth + 1, inner_step) for negated_time, depth, inner_step in inner]
-            return [(-time, 0, step)] if (time := seconds(step)) else []
+            time = seconds(step)
+            return [(-time, 0, step)] if time else []
 
         def top_steps(timed_lists: _StepValues[list[_Timed]]) -> list[_Timed]:
             first: dict[Call, _Timed] = {}
@@ -173,16 +204,12 @@ class Path:
                 first.setdefault(step.call, timed)
             return list(first.values())[:most]
 
-        return [
-            step
-            for _, _, step in self._fold(
-                ("longest steps", name, most), timed_steps, top_steps, DownstreamCalls.at_least
-            )
-        ]
+        ranked = self._fold(("longest steps", name, most), timed_steps, top_steps, view=DownstreamCalls.at_least)
+        return [step for _, _, step in ranked]
 
     @property
     def steps(self) -> Iterator[Step]:
-        """Yield the steps whose latency counts, without those that are followed further. A shared step comes once."""
+        """Yield the innermost steps, which have no nested calls on the path. A shared step comes once."""
         seen = set[DownstreamCalls]()
         to_visit: list[Iterable[Way]] = [self.ways]
         for ways in to_visit:
@@ -198,33 +225,39 @@ class Path:
         """Return whether the latency of some target on the path is unknown."""
 
         def is_open_end(step: Step, inner: bool | None) -> bool:
-            return bool(step.call.targets and not step.part.latency.points) if inner is None else inner
+            if inner is not None:
+                return inner
+            declared_quantiles = step.part.latency.points
+            return bool(step.call.targets and not declared_quantiles)
 
         return self._fold("open", is_open_end, lambda flags: any(_all_values(flags)), DownstreamCalls.whole)
 
     def _total_time(
         self,
-        name: Hashable,
-        of_part: Callable[[LatencyTerm], float],
-        of_stages: _Fold,
-        of_ways: _Fold,
+        cache_key: Hashable,
+        call_time: Callable[[LatencyTerm], float],
+        in_sequence: _Fold,
+        across_requests: _Fold,
         view: _View,
-        on_the_way: Callable[[Step], float] = lambda _: 0.0,
+        transit_time: Callable[[Step], float] = lambda _: 0.0,
     ) -> float:
-        """Return the time of the path, from each call's time (`of_part`), combined over stages and over ways.
+        """Return the path's time in seconds, computed from the innermost calls outwards and cached.
 
-        Inner steps come first. A step takes no longer than its own call is waited for.
+        `call_time` gives one call's time, and `transit_time` its network time. `in_sequence` combines calls that follow
+        each other. `across_requests` combines the kinds of request: `min` for a lower bound, or `max` for an upper one.
+        `view` rounds the share of requests that reach nested calls.
         """
 
         def step_time(step: Step, inner: float | None) -> float:
-            transit = step.part.rounds * on_the_way(step)
+            transit = step.part.rounds * transit_time(step)
             if inner is None:
-                return of_part(step.part) + transit
-            inner_time = step.part.rounds * min(inner, step.part.latency.longest) + transit
+                return call_time(step.part) + transit
+            timeout = step.part.latency.longest
+            inner_time = step.part.rounds * min(inner, timeout) + transit
             # A lower bound also uses the call's own latency. For an upper bound, that is only its timeout.
-            return max(of_part(step.part), inner_time) if of_ways is min else inner_time
+            return max(call_time(step.part), inner_time) if across_requests is min else inner_time
 
-        return self._fold(name, step_time, partial(_combine_times, of_stages, of_ways), view)
+        return self._fold(cache_key, step_time, partial(_combine_times, in_sequence, across_requests), view)
 
     def _fold(
         self,
@@ -237,6 +270,8 @@ class Path:
 
         `of_step` gives a step's value from the value below it, and `combine` joins the values of all steps. `view`
         chooses the share for which the ways below a step are measured: few different shares keep the work small.
+
+        A way is the list of sequential stages of one kind of request, and a stage is a list of parallel steps.
         """
         cached: dict[int, tuple[object, T]] = self._known.setdefault(name, {})  # type: ignore[assignment]
         # Iterative post-order traversal. The cache also stores the ways, so that their `id` isn't reused.
@@ -250,10 +285,13 @@ class Path:
             if unsolved := [inner for inner in below.values() if id(inner) not in cached]:
                 stack.extend(unsolved)
                 continue
-            values = {step: cached[id(inner)][1] for step, inner in below.items()}
+            values: dict[int, T] = {}
+            for step_id, inner in below.items():
+                _, values[step_id] = cached[id(inner)]
             step_values = [[[of_step(step, values.get(id(step))) for step in stage] for stage in way] for way in ways]
             cached[id(ways)] = ways, combine(step_values)
-        return cached[id(self.ways)][1]
+        _, result = cached[id(self.ways)]
+        return result
 
 
 _View: TypeAlias = Callable[[DownstreamCalls], DownstreamCalls]
@@ -266,9 +304,12 @@ _StepValues: TypeAlias = Sequence[Sequence[Sequence[T]]]
 """A value for each step, by way and stage."""
 
 
-def _combine_times(of_stages: _Fold, of_ways: _Fold, times: _StepValues[float]) -> float:
-    """Return one time from the steps' times: the longest of each stage, joined over stages and then over ways."""
-    return of_ways([of_stages([max(stage) for stage in way]) for way in times]) if times else 0.0
+def _combine_times(combine_stages: _Fold, combine_ways: _Fold, times: _StepValues[float]) -> float:
+    """Return a path's time from its steps' times, which are nested by kind of request (way) and parallel stage."""
+    if not times:
+        return 0.0
+    time_per_way = [combine_stages([max(stage) for stage in way]) for way in times]
+    return combine_ways(time_per_way)
 
 
 def _all_steps(ways: Iterable[Way]) -> Iterator[Step]:
@@ -296,14 +337,14 @@ class Paths:
         transit: Callable[[Call], Transit] = lambda _: DIRECT,
     ) -> None:
         self._starts = [*entries, *components]
-        self._seen = seen_by_caller
+        self._latency_of = seen_by_caller
         self._transit = transit
         self._graph = shared_graph()
-        self._below: dict[_Key, tuple[Way, ...]] = {}
-        self._of_targets: dict[tuple[_Key, ...], DownstreamCalls] = {}
-        self._folded: _MeasureCache = {}
+        self._ways_by_key: dict[_Key, tuple[Way, ...]] = {}
+        self._calls_of_targets: dict[tuple[_Key, ...], DownstreamCalls] = {}
+        self._measure_cache: _MeasureCache = {}
         self._is_followed = cache(self._can_follow)
-        self._leads_on = cache(self._has_more_below)
+        self._has_nested_calls = cache(self._has_more_below)
 
     def of(self, entry: Component, flow: Flow | None) -> Path:
         """Return the critical path of the flow's requests from the entry. A flow of None means any flow."""
@@ -314,20 +355,15 @@ class Paths:
         while stack:
             key = stack[-1]
             if key not in calls:
-                calls[key] = [] if key in self._below else self._calls_by_way(key)
-                stack.extend(
-                    inner
-                    for way in calls[key]
-                    for stage in way
-                    for call in stage
-                    for inner in self._target_keys(key, call)
-                    if inner not in self._below
-                )
+                calls[key] = [] if key in self._ways_by_key else self._calls_by_way(key)
+                stage_calls = [call for way in calls[key] for stage in way for call in stage]
+                for call in stage_calls:
+                    stack += [target for target in self._target_keys(key, call) if target not in self._ways_by_key]
                 continue
             stack.pop()
-            if key not in self._below:
-                self._below[key] = self._build_ways(key, calls[key])
-        return Path(entry, self._below[entry_key], self._folded)
+            if key not in self._ways_by_key:
+                self._ways_by_key[key] = self._build_ways(key, calls[key])
+        return Path(entry, self._ways_by_key[entry_key], self._measure_cache)
 
     def _calls_by_way(self, key: _Key) -> _Calls:
         """Return the calls that the key's component waits for, by kind of request and by stage."""
@@ -343,17 +379,22 @@ class Paths:
         )
 
     def _build_step(self, key: _Key, call: Call) -> Step:
-        """Return the step for a call, with the ways below its targets if the call is followed."""
-        part = LatencyTerm(self._seen(call), min(1.0, call.spec.share), leaves(call), max(1, call.spec.parallel))
+        """Return the step for a call: its own latency, its targets' nested calls (cached), and its network time."""
+        part = LatencyTerm(
+            self._latency_of(call),
+            share=min(1.0, call.spec.share),
+            count=leaves(call),
+            parallel=max(1, call.spec.parallel),
+        )
         target_keys = self._target_keys(key, call)
-        if target_keys not in self._of_targets:
-            ways = tuple(way for inner in target_keys for way in self._below[inner])
+        if target_keys not in self._calls_of_targets:
+            ways = tuple(way for inner in target_keys for way in self._ways_by_key[inner])
             answers = 0
             for target, _, _ in target_keys:
-                _, target_answers = self._ranks_and_answers[target]
+                _, target_answers = self._ranks_and_fan_outs[target]
                 answers += target_answers
-            self._of_targets[target_keys] = DownstreamCalls(ways, answers)
-        below = self._of_targets[target_keys]
+            self._calls_of_targets[target_keys] = DownstreamCalls(ways, answers)
+        below = self._calls_of_targets[target_keys]
         return Step(call, part, below.at(part.share) if below else (), self._transit(call))
 
     def _target_keys(self, key: _Key, call: Call) -> tuple[_Key, ...]:
@@ -373,18 +414,23 @@ class Paths:
         """Return whether all targets of the call make calls, and declare no latency that includes those calls."""
         if not call.targets or not all(isinstance(target, Caller) and target.calls for target in call.targets):
             return False
-        return not self._seen(call).points
+        declared_quantiles = self._latency_of(call).points
+        return not declared_quantiles
 
     def _can_follow(self, caller: Component, call: Call) -> bool:
         """Return whether to follow the path into the call's targets: not into a cycle, or too large a fan-out."""
-        if not self._leads_on(call):
+        if not self._has_nested_calls(call):
             return False
-        rank, _ = self._ranks_and_answers.get(caller, (0, 0))
-        below = [self._ranks_and_answers[target] for target in call.targets]
-        return all(target_rank < rank for target_rank, _ in below) and sum(count for _, count in below) <= MOST_PARTS
+        caller_rank, _ = self._ranks_and_fan_outs.get(caller, (0, 0))
+        below = [self._ranks_and_fan_outs[target] for target in call.targets]
+        # Ranks are topological, so a target ranks below its caller unless the call closes a cycle.
+        if any(target_rank >= caller_rank for target_rank, _ in below):
+            return False
+        fan_out = sum(responses for _, responses in below)
+        return fan_out <= MOST_PARTS
 
     @cached_property
-    def _ranks_and_answers(self) -> dict[Component, tuple[int, int]]:
+    def _ranks_and_fan_outs(self) -> dict[Component, tuple[int, int]]:
         """Return each component's topological rank, and the number of responses that it waits for.
 
         A component ranks after the components that it calls, except in a cycle.
@@ -397,14 +443,17 @@ class Paths:
 
         def followed_targets(component: Component) -> Iterator[Component]:
             return (
-                target for call in request_calls.get(component, ()) if self._leads_on(call) for target in call.targets
+                target
+                for call in request_calls.get(component, ())
+                if self._has_nested_calls(call)
+                for target in call.targets
             )
 
         by_component: dict[Component, tuple[int, int]] = {}
         for rank, component in enumerate(postorder(self._starts, followed_targets)):
             count = 0
             for call in request_calls.get(component, ()):
-                below = [by_component.get(target) for target in call.targets] if self._leads_on(call) else []
+                below = [by_component.get(target) for target in call.targets] if self._has_nested_calls(call) else []
                 answers_below = sum(answers for _, answers in filter(None, below))
                 # A target that has no rank yet closes a cycle.
                 is_followed = below and None not in below and answers_below <= MOST_PARTS
@@ -416,11 +465,12 @@ class Paths:
     def _flow_specific(self) -> set[Component]:
         """Return the components at or below which the requests of different flows wait for different calls."""
         components = set[Component]()
-        for component in self._ranks_and_answers:
+        # Targets come before their callers in this order.
+        for component in self._ranks_and_fan_outs:
             calls = component.calls if isinstance(component, Caller) else ()
-            if not self._graph.are_for_all(component) or any(
-                target in components for call in calls if self._is_followed(component, call) for target in call.targets
-            ):
+            has_flow_specific_call = not self._graph.are_for_all(component)
+            targets = (target for call in calls if self._is_followed(component, call) for target in call.targets)
+            if has_flow_specific_call or not components.isdisjoint(targets):
                 components.add(component)
         return components
 

@@ -83,7 +83,10 @@ class Latencies:
             return 0.0
         if not latency.points and exceeds(latency.mean, limit.value):
             return None
-        return slow_share(math.pow(latency.exceeding(limit.value), attempts.value), leaves(call))
+        chance_one_times_out = latency.exceeding(limit.value)
+        chance_all_time_out = math.pow(chance_one_times_out, attempts.value)
+        responses_per_request = leaves(call)
+        return slow_share(chance_all_time_out, responses_per_request)
 
     def bounds(self, promiser: Flow | Component, q: float, promised: float) -> LatencyBounds:
         return LatencyBounds(self, promiser, q, promised)
@@ -94,7 +97,7 @@ class Latencies:
 
     def path_of(self, component: Component) -> Path:
         """Return the critical path of a request to the component, whatever its flow."""
-        return self._paths.of(component, None)
+        return self._paths.of(component, flow=None)
 
     @cached_property
     def _paths(self) -> Paths:
@@ -149,9 +152,9 @@ class LatencyBounds:
 
     @property
     def slowest_call(self) -> Call | None:
-        """Return the call that is the largest part, or None if that is the entry."""
-        is_call = self.path.least(self._q) > self._entry.least(self._q)
-        step = self.path.slowest(self._q) if is_call else None
+        """Return the slowest call on the path, or None if the entry's own declared latency is at least as high."""
+        exceeds_entry_latency = self.path.least(self._q) > self._entry.least(self._q)
+        step = self.path.slowest(self._q) if exceeds_entry_latency else None
         return None if step is None else step.call
 
     @property
@@ -177,6 +180,7 @@ class LatencyBounds:
     @property
     def least_by_mean(self) -> float:
         """Return the lower bound in seconds that follows from the calls' mean latencies."""
+        # If the entry's declared latency meets the target, it overrides any estimate from its calls.
         return 0.0 if self.is_kept_at_entry else self.path.least_by_mean(self._q)
 
     @property
@@ -192,6 +196,7 @@ class LatencyBounds:
 
     @property
     def least(self) -> float:
+        """Return the lower bound on the latency in seconds: the highest of the individual lower bounds."""
         return max(self.largest_part, self.least_by_mean, *self.least_by_network.values())
 
     @property
@@ -201,9 +206,13 @@ class LatencyBounds:
 
     @property
     def most(self) -> float:
-        """Return the upper bound in seconds, including the networks in front of the entry, or infinity."""
+        """Return the upper bound in seconds, including the networks in front of the entry, or infinity.
+
+        The entry's declared latency counts, or otherwise that of its calls, but never less than the mean.
+        """
         most = self.most_at_entry
-        if most == math.inf and self.path.leaves:
+        entry_latency_is_unknown = most == math.inf
+        if entry_latency_is_unknown and self.path.leaves:
             most = self.most_of_calls
         return max(most, self.mean) + self.in_networks
 
@@ -214,10 +223,10 @@ class _LatenciesAtSlo(Latencies):
         measured = super().quantiles(component)
         if measured.points:
             return measured
-        targets = (
-            (q, present(stated(component.spec, f"slo.latency_{name}")) or stated(component.spec, f"sla.latency_{name}"))
-            for name, q in NAMES.items()
-        )
-        return Quantiles(
-            tuple((q, float(time)) for q, time in targets if isinstance(time, float | int)), mean=measured.mean
-        )
+        points = []
+        for name, q in NAMES.items():
+            slo_target = present(stated(component.spec, f"slo.latency_{name}"))
+            target = slo_target or stated(component.spec, f"sla.latency_{name}")
+            if isinstance(target, float | int):
+                points.append((q, float(target)))
+        return Quantiles(tuple(points), mean=measured.mean)

@@ -76,7 +76,7 @@ def longest_wait(network: Component) -> float:
 def _technology_timeout(network: Component) -> float:
     """Return the seconds that the proxy's technology waits for a response by default, in its slowest mode.
 
-    The result is infinite if a setting that is not understood may have changed that default.
+    The result is infinite if no default applies: `timeout` is declared, or a setting may have changed it.
     """
     technology = known_technology(network)
     if technology is None or stated(network.spec, "timeout") is not None:
@@ -84,13 +84,17 @@ def _technology_timeout(network: Component) -> float:
     limits = limits_in_plan(network, "upstream_wait")
     idle = stated(network.spec, "idle_timeout")
     overrides = stated(network.spec, "limits") or {}
+    # For some load balancers, the idle timeout is what ends the wait for a response.
     if idle is not None and any(limit.id == "idle_timeout" for limit in limits):
         return idle if isinstance(idle, float) else math.inf
     if _configures_a_timeout(network):
         return math.inf
-    return max(
-        (float(overrides.get(limit.id, overrides.get(limit.name, limit.amount))) for limit in limits), default=math.inf
-    )
+    timeouts = []
+    for limit in limits:
+        # The manifest can override a limit by its ID or by its name.
+        seconds = overrides.get(limit.id, overrides.get(limit.name, limit.amount))
+        timeouts.append(float(seconds))
+    return max(timeouts, default=math.inf)
 
 
 def idle_timeout(network: Component) -> float | str | None:

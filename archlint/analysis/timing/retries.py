@@ -54,7 +54,7 @@ class Retries:
             return Known(min(with_backoff.value, limit), "derived", with_backoff.sources)
         # The backoff isn't needed if the attempts alone reach the limit.
         without_backoff = combine(
-            lambda count, time: longest_duration(count, time, 0.0), attempt_count, attempt_timeout
+            lambda count, time: longest_duration(count, time, waits=0.0), attempt_count, attempt_timeout
         )
         if isinstance(without_backoff, Known) and without_backoff.value >= limit:
             return Known(limit, "derived", without_backoff.sources)
@@ -79,7 +79,8 @@ class Retries:
         # An attempt that never ends is not sent again, so only the waits count.
         if _known_or_zero(horizon) == math.inf:
             return combine(
-                lambda attempt_count: longest_duration(attempt_count, 0.0, _known_or_zero(waits(call))), attempts(call)
+                lambda attempt_count: longest_duration(attempt_count, one_try=0.0, waits=_known_or_zero(waits(call))),
+                attempts(call),
             )
         return horizon
 
@@ -99,14 +100,17 @@ class Retries:
         caller = call.caller
         if caller.consumes:  # nobody waits for a message
             return Known(request_limit_on(call), "derived")
-        incoming = caller.incoming_calls if restriction_of(call) else ()
+        if not restriction_of(call):
+            return self.caller_deadline(caller)
+        # Only some flows or operations make the call, so only the incoming calls for those count.
+        incoming = caller.incoming_calls
         limits = [self._attempt_deadline(outer) for outer in incoming if may_cause(outer, call)]
-        # Every incoming call may cause this one, so the caller's overall deadline applies.
         if len(limits) == len(incoming):
             return self.caller_deadline(caller)
         if not limits or any(isinstance(limit, Unknown) for limit in limits):
             return NO_TIMEOUT
-        return Known(min(max(map(_known_or_zero, limits)), request_limit(caller)), "derived")
+        longest_upstream = max(map(_known_or_zero, limits))
+        return Known(min(longest_upstream, request_limit(caller)), "derived")
 
     def _attempt_deadline(self, call: Call) -> Derived[float]:
         """Return how long the caller waits for one attempt: its timeout, or its own deadline if that is propagated."""
@@ -138,7 +142,7 @@ class Retries:
         return self._key_horizons.get(call) or Unknown("idempotency.key")
 
     def least_key_horizon(self, call: Call) -> float:
-        """Return the part of `key_horizon` that the manifest declares, in seconds."""
+        """Return a lower bound on the seconds over which the call can repeat one idempotency key."""
         horizon = self._least_key_horizons.get(call)
         return horizon.value if isinstance(horizon, Known) else 0.0
 
@@ -150,10 +154,12 @@ class Retries:
 
     @cached_property
     def _key_horizons(self) -> dict[object, Derived[float]]:
+        """Return for each call the seconds over which it, or a call upstream, can repeat an idempotency key."""
         return self._propagate_horizons(self._own_horizon)
 
     @cached_property
     def _least_key_horizons(self) -> dict[object, Derived[float]]:
+        """Return for each call a lower bound on the seconds over which its idempotency key can be repeated."""
         return self._propagate_horizons(self._least_own_horizon)
 
     @cached_property
@@ -168,12 +174,14 @@ class Retries:
                 key = key_of(call)
                 if key is None:
                     continue
-                # Edges point upstream. The self-loop only adds a flow-specific call, which is linked to its own callers
-                # below.
-                graph.add_edge(call, call if restriction_of(call) else (call.caller, key))
+                # Edges point upstream, to where the key comes from.
                 if restriction_of(call):
+                    # Only some requests make this call, so link it directly to the upstream calls of those.
+                    graph.add_edge(call, call)  # adds the node, even if there are none
                     for outer in self._calls_passing_key(call):
                         graph.add_edge(call, _CallOnly(outer))
+                else:
+                    graph.add_edge(call, (call.caller, key))
                 for target in call.targets:
                     graph.add_edge((target, key), call)
         return [
@@ -182,10 +190,13 @@ class Retries:
         ]
 
     def _calls_passing_key(self, call: Call) -> Iterable[Call]:
-        """Return the calls that pass the key on to a call with `in`, over any number of hops, for its flows."""
+        """Return the upstream calls that pass the same idempotency key on to this call, over any number of hops.
+
+        Only some flows or operations make the call, so upstream calls that belong to others are left out.
+        """
 
         def direct_callers(inner: Call) -> Iterator[Call]:
-            """Yield the calls with the same key that can cause `inner` for a flow that makes the call."""
+            """Yield the calls one hop before `inner` that have the same key, and whose requests can get to `call`."""
             for outer in inner.caller.incoming_calls:
                 if key_of(outer) == key_of(call) and may_lead_to(outer, inner, call):
                     yield outer
@@ -193,12 +204,14 @@ class Retries:
         return postorder(list(direct_callers(call)), direct_callers)
 
     def _propagate_horizons(self, horizon_of: Callable[[object], Derived[float]]) -> dict[object, Derived[float]]:
-        """Return for each node of the key graph the longest horizon among itself and all its callers."""
+        """Return for each node the longest retry period among itself and all calls that pass its idempotency key on."""
         horizons: dict[object, Derived[float]] = {}
         for members, callers in self._key_graph_order:
             calls = (node.call if isinstance(node, _CallOnly) else node for node in members)
-            parts = [*map(horizon_of, calls), *(horizons[node] for node in callers if node in horizons)]
-            horizons.update(dict.fromkeys(members, combine(lambda *times: max(times), *parts)))
+            own_horizons = list(map(horizon_of, calls))
+            upstream_horizons = [horizons[node] for node in callers if node in horizons]
+            longest = combine(lambda *times: max(times), *own_horizons, *upstream_horizons)
+            horizons.update(dict.fromkeys(members, longest))  # the members of a cycle share one value
         return horizons
 
     def _own_horizon(self, node: object) -> Derived[float]:
@@ -209,7 +222,7 @@ class Retries:
         return combine(lambda horizon, times: horizon + max(times), self._repeat_horizon(node), gather(redeliveries))
 
     def _least_own_horizon(self, node: object) -> Derived[float]:
-        """Return a lower bound of `_own_horizon`, in which the parts that aren't set count as 0."""
+        """Return a call's retry period plus its longest message redelivery, counting unknown times as 0."""
         if not isinstance(node, Call):
             return Known(0.0)
         longest_redelivery = max(

@@ -70,9 +70,8 @@ def _capped_geometric_sum(terms: float, first: float, ratio: float, cap: float) 
     uncapped_terms = min(terms, terms_until_cap)
     if uncapped_terms * math.log(ratio) > 700:  # beyond what a float holds
         return terms * cap
-    return first * (math.pow(ratio, uncapped_terms) - 1) / (ratio - 1) + _sum_of_capped_terms(
-        terms - uncapped_terms, cap
-    )
+    uncapped_sum = first * (math.pow(ratio, uncapped_terms) - 1) / (ratio - 1)
+    return uncapped_sum + _sum_of_capped_terms(terms - uncapped_terms, cap)
 
 
 def _capped_arithmetic_sum(terms: float, step: float, cap: float) -> float:
@@ -115,7 +114,10 @@ def retried_on(call: Call) -> Sequence[str]:
         return ()
     # A policy with one attempt retries nothing itself, so only its lower layers count.
     layers: Sequence[RetriesSpec | RetryLayerSpec] = below if below and policy.attempts == 1 else (policy, *below)
-    return list(dict.fromkeys(kind for layer in layers for kind in (("any",) if layer.on is None else layer.on)))
+    failures: list[str] = []
+    for layer in layers:
+        failures += ("any",) if layer.on is None else layer.on
+    return list(dict.fromkeys(failures))
 
 
 @once
@@ -202,10 +204,9 @@ def longest_try(call: Call) -> Derived[float]:
     balancer = balancer_of(call)
     if balancer is None or per_attempt < balancer.timeout:
         return _cached_known(per_attempt)
-    outer = (longest_wait(network) for network in call.through if network is not balancer.network)
-    return _cached_known(
-        min(per_attempt * attempts_through_balancers(call, ("timeout",)), call.timeout or math.inf, *outer)
-    )
+    all_balancer_attempts = per_attempt * attempts_through_balancers(call, ("timeout",))
+    other_network_timeouts = (longest_wait(network) for network in call.through if network is not balancer.network)
+    return _cached_known(min(all_balancer_attempts, call.timeout or math.inf, *other_network_timeouts))
 
 
 def given_up_after(call: Call) -> tuple[float, Component] | None:
@@ -235,13 +236,15 @@ def escapes_request_limit(send: Send) -> bool:
     if not isinstance(owner, Service) or not owner.consumes or request_limit(owner) == math.inf:
         return False
     # The `timeout` of a worker, a function or a job runner is the time limit of one job.
-    is_server = bool(owner.entered_by or owner.incoming_calls) and not limits_in_plan(owner, "execution_time")
-    return is_server and bool(consumes_causing(send))
+    gets_requests = bool(owner.entered_by or owner.incoming_calls)
+    if not gets_requests or limits_in_plan(owner, "execution_time"):
+        return False
+    return bool(consumes_causing(send))
 
 
 def request_limit_on(send: Send) -> float:
     """Return the `request_limit` of the sender, or infinity if only its background jobs make the call or publish."""
-    if escapes_request_limit(send) and not may_be_for(send, None):
+    if escapes_request_limit(send) and not may_be_for(send, consume=None):
         return math.inf
     return request_limit(send.owner)
 
@@ -252,7 +255,8 @@ def limit_on_call(call: Call) -> float:
     The timeout of a serverless function ends the function, but none of its calls.
     """
     limit = request_limit_on(call)
-    return math.inf if limit < math.inf and does(call.caller, "cuts-off-runs") else limit
+    is_function_timeout = limit < math.inf and does(call.caller, "cuts-off-runs")
+    return math.inf if is_function_timeout else limit
 
 
 def path_limit(call: Call) -> float:

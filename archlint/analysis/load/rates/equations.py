@@ -19,7 +19,11 @@ class LoadEquations:
     """The terms of each component's load, and the order in which they are solved. No multiple changes that order."""
 
     def __init__(self, traffic: TrafficMap, cut: Cut, terms: Mapping[Component, Traffic] | None = None) -> None:
-        """Order the `terms`, which are collected from the map unless they are given."""
+        """Sort the components so that each comes after its senders. A cycle forms one group.
+
+        `terms` are the inputs to each component's load, collected from `traffic` by default. `cut` tells which
+        components declare their own load, and so don't depend on their senders.
+        """
         self._traffic = traffic
         self._terms = terms or traffic.collect()
         self._cut = cut
@@ -35,18 +39,22 @@ class LoadEquations:
 
         `rates` replaces the map of the equations. It may differ only in its factors on flows.
         """
-        reread = (rates or self._traffic).reread
-        propagation = Propagation(LazyMapping(self._terms, lambda target: reread(self._terms[target])), handled)
+        with_current_rates = (rates or self._traffic).reread
+        current_terms = LazyMapping(self._terms, lambda target: with_current_rates(self._terms[target]))
+        propagation = Propagation(current_terms, handled)
 
         def unsolved_senders(target: Component) -> list[Component]:
+            """Return the senders to solve first. One that declares its own load (`_cut`) needs no solving."""
             senders = (sender for sender in self._senders(target) if sender not in propagation.amounts)
             return [sender for sender in senders if not self._cut(sender)]
 
         def arriving(component: Component) -> Amount:
             if component not in propagation.amounts:
-                groups = {self._group_of[member] for member in postorder([component], unsolved_senders)}
-                for number in sorted(groups):
-                    propagation.settle_group(*self._groups[number])
+                upstream = postorder([component], unsolved_senders)
+                # Groups are numbered with senders first.
+                for number in sorted({self._group_of[member] for member in upstream}):
+                    members, is_cycle = self._groups[number]
+                    propagation.settle_group(members, is_cycle)
             return propagation.arriving[component]
 
         arrivals = LazyMapping(self._group_of, arriving)

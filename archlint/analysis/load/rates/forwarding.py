@@ -36,13 +36,15 @@ class Forward(NamedTuple):
         return [] if any(transaction.spec.rate is None for transaction in transactions) else transactions
 
     def add_to(self, traffic: Traffic, *, on_average: bool) -> None:
-        """Add the forwarded load to the terms of the target."""
+        """Add the target's load: its transactions' declared rates, or otherwise a share of the source's load."""
         link = self.link
         transactions = self.paced_transactions
-        for transaction in transactions:
-            traffic.add_constant(None if on_average else transaction.spec.rate, link.access, Sender(transaction))
         if not transactions:
             traffic.inflows.append(Inflow(link.source, link.share, link.access, link.part))
+        for transaction in transactions:
+            # A transaction's `rate` is a peak, so its mean is unknown.
+            rate = None if on_average else transaction.spec.rate
+            traffic.add_constant(rate, link.access, Sender(transaction))
 
 
 def find_forwards(systems: Mapping[str, System]) -> Iterator[Forward]:

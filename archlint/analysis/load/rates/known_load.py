@@ -36,10 +36,13 @@ def open_publishes(load: Load) -> dict[Publish, float]:
 
 
 def _needs_default_share(publish: Publish, load: Load) -> bool:
-    """Return whether a publish declares no rate or share, so that a default per request is assumed."""
+    """Return whether to assume a message count per request, because neither the publish nor its topic has a rate."""
     topic = publish.topic
     service = publish.publisher
-    if topic is None or states_peak(topic) or not (isinstance(service, Service) or is_started_by_requests(service)):
+    if topic is None or states_peak(topic):
+        return False
+    is_driven_by_requests = isinstance(service, Service) or is_started_by_requests(service)
+    if not is_driven_by_requests:
         return False
     if not load.states_no_frequency(publish):
         return False
@@ -125,6 +128,8 @@ class AssumedTraffic(TrafficMap):
             traffic.inflows.append(Inflow(item.owner, calls_per_request(item.spec) / split, access))
 
     def assumes(self, link: Link) -> bool:
+        """Return whether the link's rate is a default, rather than declared in the manifest."""
+        # No call or publish declares an implied link, such as a subscription or a change stream.
         if link.item is None:
             return any(forward.link == link for forward in self._forwards)
         return link.item in self._shares or link.item in self._for_each_message
@@ -194,7 +199,9 @@ class AssumedLoad(Load):
     def assumptions(self, has_load: Callable[[Component], object]) -> Iterator[str]:
         """Yield a description of each assumed default whose sender has any load."""
         for forward in self.forwards:
-            if has_load(forward.target if forward.paced_transactions else forward.source):
+            # Transactions with a declared rate put load on the target, even if the source's load is unknown.
+            loaded_component = forward.target if forward.paced_transactions else forward.source
+            if has_load(loaded_component):
                 yield f"'{forward.target.label}' receives every {forward.unit} from '{forward.source.label}'"
         for publish, share in self.shares.items():
             if has_load(publish.publisher):
@@ -213,10 +220,13 @@ class AssumedLoad(Load):
 
     def even_splits(self, items: Iterable[Call | Publish]) -> Iterator[str]:
         """Yield a description of each upstream link whose traffic is assumed to be split proportionally by flow."""
-        for link in (link for item in items for link in self.open_links[item] if not self.traffic.assumes(link)):
-            yield (
-                f"traffic from '{link.source.label}' to '{link.targets[0].label}' is split proportionally across flows"
-            )
+        for item in items:
+            for link in self.open_links[item]:
+                if self.traffic.assumes(link):
+                    continue  # its whole rate is a default, which `assumptions` describes separately
+                source = link.source.label
+                target = link.targets[0].label
+                yield f"traffic from '{source}' to '{target}' is split proportionally across flows"
 
 
 class KnownLoad(AssumedLoad, LowerBoundLoad):
@@ -240,7 +250,10 @@ class KnownLoad(AssumedLoad, LowerBoundLoad):
         return sorted(known_rates, key=lambda publish: (-known_rates[publish], publish.publisher.name, publish.name))
 
     def forwarded_to(self, components: Iterable[Component]) -> list[Forward]:
-        """Return the forwards whose load reaches any of the components."""
+        """Return the implied links, such as subscriptions, that bring load to any of the components.
+
+        A link carries load if its transactions declare a rate, or its source has a known load.
+        """
         upstream = set(self._upstream(components))
         reaching = (forward for forward in self.forwards if forward.target in upstream)
         return [forward for forward in reaching if forward.paced_transactions or self.at_least(forward.source)]
@@ -259,8 +272,11 @@ class KnownLoad(AssumedLoad, LowerBoundLoad):
     def _upstream(self, components: Iterable[Component]) -> list[Component]:
         """Return the components, their upstream senders, and the targets of links where a flow's share is assumed."""
         upstream = self.peak_equations.upstream_of(components)
-        links = (link for item in self.open_before(upstream) for link in self.open_links[item])
-        return list(dict.fromkeys([*upstream, *(target for link in links for target in link.targets)]))
+        assumed_targets: list[Component] = []
+        for send in self.open_before(upstream):
+            for assumed_link in self.open_links[send]:
+                assumed_targets += assumed_link.targets
+        return list(dict.fromkeys([*upstream, *assumed_targets]))
 
     @cached_property
     def peak_equations(self) -> LoadEquations:

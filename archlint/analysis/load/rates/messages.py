@@ -19,15 +19,19 @@ def inflow_of(consume: Consume, topic: Topic, factor: float = 1.0) -> Inflow:
 
 
 def is_counted_already(topic: Topic, item: Call | Publish, links: RequestLinks) -> bool:
-    """Return whether the topic's messages add nothing to a call or publish of their consumer.
+    """Return whether the topic's messages only loop back to their consumer, and so add no load to its `item`.
 
-    A message that a request caused is part of that request's work, and a reply does not repeat what caused it.
+    For example, a service publishes a command and consumes the reply. The reply is part of the original request's work,
+    and doesn't cause the command again.
     """
     if not links.are_in_one_cycle(topic, item.owner):
         return False
-    if any(links.are_in_one_cycle(topic, target) for target in link_of(item).targets):
+    send_leads_back_to_topic = any(links.are_in_one_cycle(topic, target) for target in link_of(item).targets)
+    if send_leads_back_to_topic:
         return True
-    if topic.spec.load is not None or any(publish.spec.rate is not None for publish in topic.publishers):
+    # Messages with a rate of their own, or from publishers outside the cycle, are new work.
+    has_own_rate = topic.spec.load is not None or any(publish.spec.rate is not None for publish in topic.publishers)
+    if has_own_rate:
         return False
     return all(links.are_in_one_cycle(topic, publish.publisher) for publish in topic.publishers)
 

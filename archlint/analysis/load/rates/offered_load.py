@@ -93,15 +93,16 @@ class Load:
 
         This is its peak. For a service that only consumes, it is the mean, because messages can wait.
         """
-        if self.only_consumes(service):
-            means = (
-                _messages_received(consume, self.mean_of_topic(consume.topic))
-                for consume in service.consumes
-                if consume.topic is not None
-            )
-            known, missing = lower_bound_sum(means)
-            return known.value, missing or known
-        return self.at_least(service), self.requests(service)
+        if not self.only_consumes(service):
+            return self.at_least(service), self.requests(service)
+        means = (
+            _messages_received(consume, self.mean_of_topic(consume.topic))
+            for consume in service.consumes
+            if consume.topic is not None
+        )
+        known_sum, unknown_rest = lower_bound_sum(means)
+        exact_rate = unknown_rest or known_sum
+        return known_sum.value, exact_rate
 
     def reads(self, store: Component) -> Known[float] | Unknown:
         """Return a datastore's or cache's peak reads per second: declared, or derived from calls with known access."""
@@ -163,7 +164,9 @@ class Load:
         if stated_peak is None:
             return False
         consumed = ((consume, consume.topic) for consume in service.consumes if consume.topic is not None)
-        return stated_peak > MORE * sum(self._messages_of(topic) * copies_read(consume) for consume, topic in consumed)
+        message_rate = sum(self._messages_of(topic) * copies_read(consume) for consume, topic in consumed)
+        message_rate_with_margin = MORE * message_rate
+        return stated_peak > message_rate_with_margin
 
     def _messages_of(self, topic: Topic) -> float:
         """Return a topic's known message rate, assuming one message per request for publishers without a rate."""
@@ -189,8 +192,11 @@ class Load:
         if isinstance(exact, Known):
             return exact
         least = self._map.known_flows_rate(item) + self._rate_for_messages(item).value
-        if self._map.constant_rate(item) is None:
-            least += self.at_least(item.owner) * (self._map.factor(item) or 0.0)
+        follows_owner_load = self._map.constant_rate(item) is None
+        if follows_owner_load:
+            requests = self.at_least(item.owner)
+            sends_per_request = self._map.factor(item) or 0.0
+            least += requests * sends_per_request
         return Known(least, "derived") if least else exact
 
     def of_publish(self, publish: Publish) -> Known[float] | Unknown:
@@ -203,22 +209,25 @@ class Load:
     def _of_item(self, item: Call | Publish) -> Known[float] | Unknown:
         """Return the rate per second of a call or publish at peak: constant, or from its owner's load."""
         constant = self._map.constant_rate(item)
+        # For an item restricted to certain flows and topics, the constant only covers the flows.
         if isinstance(constant, Known) and restriction_of(item):
-            of_topics = self._rate_for_messages(item)
-            rate = Known(constant.value + of_topics.value, "derived")
-            return rate if of_topics.complete else Unknown("services.*.publishes.rate")
+            rate_for_topics = self._rate_for_messages(item)
+            rate = Known(constant.value + rate_for_topics.value, "derived")
+            return rate if rate_for_topics.complete else Unknown("services.*.publishes.rate")
         if constant is not None:
             return constant
-        factor = self._map.factor(item)
+        sends_per_request = self._map.factor(item)
         requests = self._handled(item.owner).part("total").derived
-        if factor is None:
+        if sends_per_request is None:
             return Unknown("share" if isinstance(item, Call) else "rate")
         if requests is None:
             return Unknown("services.*.load.peak")
         messages = self._rate_for_messages(item)
         if not messages.complete:
             return Unknown("services.*.publishes.rate")
-        return Known(requests.value * factor + messages.value + self._map.known_flows_rate(item), "derived")
+        rate_for_requests = requests.value * sends_per_request
+        extra_rate_of_flows = self._map.known_flows_rate(item)
+        return Known(rate_for_requests + messages.value + extra_rate_of_flows, "derived")
 
     def _rate_for_messages(self, item: Call | Publish) -> RunningSum:
         """Return how often per second the owner makes this call or publish for the messages that it consumes."""
@@ -323,6 +332,7 @@ class Load:
         return stated_requests(component)
 
     def _handle(self, component: Component, arriving: Amount) -> Amount:
+        """Return the peak load that the component handles, given what arrives. Subclasses may override this."""
         return handled(component, arriving)
 
     def _handle_on_average(self, component: Component, arriving: Amount) -> Amount:
@@ -402,11 +412,13 @@ def handled(component: Component, arriving: Amount) -> Amount:
     load = getattr(component.spec, "load", None)
     if not isinstance(component, STORES):
         if load is not None and load.peak is not None:
-            return Amount(RunningSum(given(stated_requests(component))), MISSING, MISSING, sources=1)
+            declared_peak = given(stated_requests(component))
+            return Amount(total=RunningSum(declared_peak), reads=MISSING, writes=MISSING, sources=1)
         limit = admitted(component)
         if arriving.total.value <= limit:
             return arriving
-        return Amount(RunningSum(limit), MISSING, MISSING, sources=1)
+        return Amount(total=RunningSum(limit), reads=MISSING, writes=MISSING, sources=1)
+    # A datastore or cache declares reads and writes separately, and each overrides only its own part.
     if load is None or (load.reads is None and load.writes is None):
         return arriving
     amount = Amount(
@@ -424,7 +436,9 @@ def handled_on_average(component: Component, arriving: Amount) -> Amount:
     mean = stated(component.spec, "load.mean")
     if mean is None and arriving.total.value > admitted(component):
         mean = admitted(component)
-    return arriving if mean is None else Amount(RunningSum(float(mean)), MISSING, MISSING, sources=1)
+    if mean is None:
+        return arriving
+    return Amount(total=RunningSum(float(mean)), reads=MISSING, writes=MISSING, sources=1)
 
 
 def _messages_received(consume: Consume, messages: Known[float] | Unknown) -> Known[float] | Unknown:

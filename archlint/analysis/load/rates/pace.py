@@ -46,11 +46,16 @@ def gets_requests(service: Component) -> bool:
 
 def is_started_by_requests(owner: Component) -> bool:
     """Return whether a client, or a job without a schedule, works once for each request that is sent to it."""
-    has_rate = any(flow.spec.peak is not None or flow.spec.mean is not None for flow in owner.entered_by)
+    is_entered_by_flow_with_rate = any(
+        flow.spec.peak is not None or flow.spec.mean is not None for flow in owner.entered_by
+    )
     if not isinstance(owner, Job):
-        return has_rate and isinstance(owner, Client)
+        return is_entered_by_flow_with_rate and isinstance(owner, Client)
     has_schedule = owner.spec.every is not None or owner.spec.at is not None
-    return not has_schedule and (has_rate or not all(map(is_off_peak, owner.incoming_calls)))
+    if has_schedule:
+        return False
+    # Calls at start-up, in a recovery or in a deploy don't count as requests.
+    return is_entered_by_flow_with_rate or not all(map(is_off_peak, owner.incoming_calls))
 
 
 def is_for_requests_alone(call: Call) -> bool:
@@ -138,14 +143,18 @@ def periodic_rate(item: Call | Publish) -> Known[float] | Unknown | None:
 
 
 def mean_of_periodic(item: Call | Publish, periodic: Known[float] | Unknown) -> Known[float] | Unknown:
-    """Return a periodic rate as a mean; Unknown for a `rate` of a publish or a client, which is a peak."""
+    """Convert the peak rate of a timer, job or declared `rate` to its long-term mean."""
     if item.spec.rate is not None:
-        return Unknown("load.mean") if isinstance(item, Publish) or isinstance(item.owner, Client) else periodic
+        is_only_a_peak = isinstance(item, Publish) or isinstance(item.owner, Client)
+        return Unknown("load.mean") if is_only_a_peak else periodic
     has_own_timer = isinstance(item, Call) and item.is_periodic
-    schedule = schedule_of(item.owner) if isinstance(item.owner, Job) and not has_own_timer else None
+    if has_own_timer or not isinstance(item.owner, Job):
+        return periodic
+    schedule = schedule_of(item.owner)
     if schedule is None or schedule.usual == schedule.mean or isinstance(periodic, Unknown):
         return periodic
-    return Known(periodic.value * schedule.usual / schedule.mean, "derived")  # it pauses, such as at weekends
+    # A job that pauses, such as at weekends, has a longer mean interval between runs than its usual one.
+    return Known(periodic.value * schedule.usual / schedule.mean, "derived")
 
 
 def part_for_one_target(rate: _Rate, call: Call) -> _Rate | Known[float]:
@@ -188,15 +197,19 @@ def run_of(item: Call | Publish) -> JobBurst | None:
     call = item if isinstance(item, Call) else item.call
     if call is not None and (call.is_periodic or call.spec.phase == "control"):
         return None
-    per_run = stated_per_request(item.spec)
-    limits = [limit for limit in (job.spec.duration_max, job.spec.timeout) if isinstance(limit, float) and limit]
-    if per_run is None or not limits:
+    sends_per_run = stated_per_request(item.spec)
+    duration_limits = [
+        limit for limit in (job.spec.duration_max, job.spec.timeout) if isinstance(limit, float) and limit
+    ]
+    if sends_per_run is None or not duration_limits:
         return None
     instances = job.spec.replicas or 1
     # Jitter spreads the starts of several instances. One instance only starts later.
     spread = job.spec.jitter if instances > 1 and isinstance(job.spec.jitter, float) else 0.0
-    seconds = min(min(limits) + spread, usual_gap(job) or math.inf)
-    return JobBurst(instances * per_run / seconds, seconds) if seconds < math.inf else None
+    run_duration = min(duration_limits) + spread
+    time_until_next_run = usual_gap(job) or math.inf
+    seconds = min(run_duration, time_until_next_run)
+    return JobBurst(rate=instances * sends_per_run / seconds, seconds=seconds) if seconds < math.inf else None
 
 
 def _instances_with_timer(owner: Component) -> Known[float] | Unknown:

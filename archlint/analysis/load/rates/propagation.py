@@ -146,13 +146,22 @@ def solve(traffic: Mapping[Component, Traffic], handled: Handled, cut: Cut) -> S
 
 
 def solve_sums(terms: Terms[N]) -> dict[N, RunningSum]:
-    """Solve node = constants + sum(factor x source) for nodes of any type, and return each node's value."""
+    """Solve node = constants + sum(factor x source) for nodes of any type, and return each node's value.
+
+    Each term is (source, factor). A term without a source is a constant.
+    """
     # The solver only compares its components, so it takes any node in their place.
-    traffic = {cast(Component, node): Traffic([(0.0, None)]) for node in terms}
-    for arriving, node_terms in zip(traffic.values(), terms.values(), strict=True):
-        arriving.constant += ((factor, None) for source, factor in node_terms if source is None)
-        arriving.inflows += (Inflow(cast(Component, source), factor, None) for source, factor in node_terms if source)
-    solved = solve(traffic, lambda _, arriving: arriving, lambda _: False).arriving
+    traffic: dict[Component, Traffic] = {}
+    for node, node_terms in terms.items():
+        # Start with a constant of 0, because the solver treats a sum without terms as unknown.
+        equation = Traffic(constant=[(0.0, None)])
+        for source, factor in node_terms:
+            if source is None:
+                equation.constant.append((factor, None))
+            elif source:
+                equation.inflows.append(Inflow(cast(Component, source), factor, access=None))
+        traffic[cast(Component, node)] = equation
+    solved = solve(traffic, handled=lambda _, arriving: arriving, cut=lambda _: False).arriving
     return {node: solved[cast(Component, node)].total for node in terms}
 
 
@@ -167,14 +176,18 @@ def solve_cycle(traffic: Mapping[Component, Traffic], handled: Handled) -> Solut
 
 
 def sources_first(traffic: Mapping[Component, Traffic], cut: Cut) -> Iterator[tuple[list[Component], bool]]:
-    """Yield single components and cycles, each after all that send it load, and with whether it is a cycle."""
+    """Yield single components and cycles, each after all that send it load, and with whether it is a cycle.
+
+    `cut` tells which components declare their own load. Their receivers needn't wait for them to be solved.
+    """
     graph: Graph[Component] = Graph(traffic)
     for target, arriving in traffic.items():
         for inflow in arriving.inflows:
             if inflow.source in traffic and not cut(inflow.source):
                 graph.add_edge(target, inflow.source)
     for members in strongly_connected_components(graph):
-        yield members, len(members) > 1 or members[0] in graph.successors(members[0])
+        is_cycle = len(members) > 1 or members[0] in graph.successors(members[0])
+        yield members, is_cycle
 
 
 class Propagation:
@@ -207,37 +220,43 @@ class Propagation:
         What goes around once is then its lower bound.
         """
         for member in members:
-            self.amounts[member] = self.handled(member, Amount(sources=1))
-        if not self._iterate_to_fixed_point(members) or not self._is_entered(members):
-            unsettled = set(members)
-            for member in self._from_entrances(members):
-                amount = self._sum_arriving(member, without=unsettled)
-                amount.add(MISSING, None)
-                self.arriving[member] = amount
-                self.amounts[member] = self.handled(member, amount)
-                unsettled.remove(member)
+            known_zero = Amount(sources=1)
+            self.amounts[member] = self.handled(member, known_zero)
+        if self._iterate_to_fixed_point(members) and self._is_entered(members):
+            return
+        # Go around once, and mark each load as having an unknown rest.
+        unsettled = set(members)
+        for member in self._from_entrances(members):
+            amount = self._sum_arriving(member, without=unsettled)
+            amount.add(MISSING, access=None)
+            self.arriving[member] = amount
+            self.amounts[member] = self.handled(member, amount)
+            unsettled.remove(member)
 
     def _from_entrances(self, members: list[Component]) -> list[Component]:
         """Return the members of a cycle in the order in which load reaches them, from where most of it enters."""
         in_cycle = set(members)
         edges = ((inflow.source, member) for member in members for inflow in self.traffic[member].inflows)
         graph = Graph(members, ((source, target) for source, target in edges if source in in_cycle))
-        first = max(members, key=lambda member: self._sum_arriving(member, without=in_cycle).total.value)
-        return list(dict.fromkeys([*reversed(postorder([first], graph.successors)), *members]))
+        busiest_entrance = max(members, key=lambda member: self._sum_arriving(member, without=in_cycle).total.value)
+        in_flow_order = reversed(postorder([busiest_entrance], graph.successors))
+        return list(dict.fromkeys([*in_flow_order, *members]))
 
     def _iterate_to_fixed_point(self, members: list[Component]) -> bool:
         """Recompute the members' loads until they stop changing, and return whether they did."""
+        # A snapshot lists (value, whether all its terms are known) for each load.
         before = self._snapshot(members)
         last_steps = None
-        for _ in range(max(ROUNDS, BUDGET // len(members))):
+        # A small cycle gets more rounds out of the same budget of work.
+        max_rounds = max(ROUNDS, BUDGET // len(members))
+        for _ in range(max_rounds):
             for member in members:
                 self.settle(member)
             after = self._snapshot(members)
             steps = [new - old for (new, _), (old, _) in zip(after, before, strict=True)]
             same_completeness = all(new == old for (_, new), (_, old) in zip(after, before, strict=True))
-            if same_completeness and all(
-                step <= SETTLED * value for step, (value, _) in zip(steps, after, strict=True)
-            ):
+            negligible_steps = (step <= SETTLED * load for step, (load, _) in zip(steps, after, strict=True))
+            if same_completeness and all(negligible_steps):
                 return True
             # A step that is nowhere smaller than the one before shows that the spectral radius is at least 1 (Collatz
             # 1942), so no further round can converge.

@@ -25,15 +25,16 @@ def amounts_of(sends: Iterable[Send]) -> dict[Send, float]:
 
 
 def pace_of(send: Send) -> Hashable:
-    """Return a key that is equal for sends whose amounts have the same unit."""
+    """Return a key that is equal for sends counted in the same unit: per second, request or timer interval."""
     return send.spec.rate is None, stated(send.spec, "every")
 
 
 def comparable_totals(old: Mapping[_Send, float], new: Mapping[_Send, float]) -> tuple[float, float]:
     """Return the totals of two versions of the sends to one target, given the count of each send."""
-    # Replacing an unrestricted send with several that use `in` only splits it, so compare per request. If both
-    # versions already use `in`, a send for other work is extra load.
-    if any(counts and not any(map(restriction_of, counts)) for counts in (old, new)):
+    # Replacing one send for all requests with one for each flow or operation only splits it, so compare per request.
+    # If both versions are already split, a send for another flow is extra load.
+    has_unsplit_version = any(counts and not any(map(restriction_of, counts)) for counts in (old, new))
+    if has_unsplit_version:
         return _most_per_request(old), _most_per_request(new)
     return sum(old.values()), sum(new.values())
 
@@ -45,5 +46,9 @@ def _most_per_request(counts: Mapping[_Send, float]) -> float:
         by_owner[send.owner].append(send)
     total = 0.0
     for sends in by_owner.values():
-        total += max(sum(counts[other] for other in sends if not are_apart(send, other)) for send in sends)
+        totals_per_request = []
+        for send in sends:
+            made_together = [other for other in sends if not are_apart(send, other)]
+            totals_per_request.append(sum(counts[other] for other in made_together))
+        total += max(totals_per_request)
     return total

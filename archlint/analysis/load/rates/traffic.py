@@ -95,6 +95,7 @@ class TrafficMap:
         return Traffic(constant, traffic.inflows, traffic.senders)
 
     def _rate_of(self, sender: Sender) -> float | None:
+        """Return the constant rate per second that one target gets from a flow, transaction, call or publish."""
         if isinstance(sender.element, Flow):
             return self._of_flow(sender.element)
         if isinstance(sender.element, Transaction):
@@ -121,15 +122,20 @@ class TrafficMap:
         """Add the load of a call to the terms of its targets and of the networks that it passes."""
         if is_off_peak(call):
             return
-        kinds = _accesses_passed_by_pooler(call)
+        pooled_accesses = _accesses_passed_by_pooler(call)
         access = call.access
         for target, split in self.reached(call):
-            if kinds:
-                traffic[target].inflows.extend(Inflow(call.caller, 1 / split, kind, f"{kind}s") for kind in kinds)
+            if pooled_accesses:
+                # A connection pooler passes on its own reads as reads, and its writes as writes.
+                for kind in pooled_accesses:
+                    inflow = Inflow(call.caller, factor=1 / split, access=kind, part=f"{kind}s")
+                    traffic[target].inflows.append(inflow)
             else:
                 self._add(call, traffic[target], split, access)
         for network in call.through:
-            self._add(call, traffic[network], 1 / self.sent(call), access)
+            passes_per_request = self.sent(call)
+            divisor = 1 / passes_per_request
+            self._add(call, traffic[network], divisor, access)
 
     def sent(self, call: Call) -> float:
         """Return how often one request passes the call's networks. Subclasses may override the default of 1."""
@@ -139,9 +145,12 @@ class TrafficMap:
         """Return each component that receives the call, with the divisor that gives its part of the call's rate."""
         servers: list[tuple[Component, float]] = []
         for target in call.targets:
-            if group := self.answering(call, target):
-                split = len(call.targets) * len(group) / beyond_misses(call)
-                servers += zip(group, repeat(split))
+            group = self.answering(call, target)
+            if group:
+                # The rate is divided evenly among the targets, and then among the servers of each.
+                share_not_counted_as_cache_misses = beyond_misses(call)
+                divisor = len(call.targets) * len(group) / share_not_counted_as_cache_misses
+                servers += zip(group, repeat(divisor))
         return servers
 
     def answering(self, call: Call, target: Component) -> list[Component]:
@@ -151,13 +160,22 @@ class TrafficMap:
         """
         if _accesses_passed_by_pooler(call):
             return [target]
-        is_counted_by_flows = target in self._entering and is_rate_of_clients(call) and self._flows_count(target)
-        if is_counted_by_flows or not beyond_misses(call):
+        is_counted_by_flows = target in self._entering and is_rate_of_clients(call) and self._has_flow_with_rate(target)
+        if is_counted_by_flows:
             return []
-        return [call.receiver(target)] if call.publishes else list(call.served_by(target))
+        is_counted_as_cache_misses = not beyond_misses(call)
+        if is_counted_as_cache_misses:
+            return []
+        if call.publishes:
+            return [call.receiver(target)]  # the topic that gets a write to a broker
+        return list(call.served_by(target))
 
     def _add(self, item: Call | Publish, traffic: Traffic, split: float, access: str | None) -> None:
-        """Add the load of a call or publish, divided by `split`, to the terms of one target."""
+        """Add the load of a call or publish, divided by `split`, to the terms of one target.
+
+        There are up to three parts: a constant rate or a share of the sender's load, the extra rate of flows that the
+        item is restricted to, and the messages that the sender consumes.
+        """
         if isinstance(item, Call) and is_for_requests_alone(item):  # fast path for the common case
             traffic.inflows.append(Inflow(item.owner, calls_per_request(item.spec) / split, access))
             return
@@ -174,29 +192,37 @@ class TrafficMap:
             traffic.inflows.append(replace(inflow, factor=factor, access=access))
 
     def known_flows_rate(self, item: Call | Publish) -> float:
-        """Return the extra rate that flows cause for a call or publish with `in`, beyond its other load terms."""
+        """Return the part of a flow-specific call's or publish's rate that no other load term counts.
+
+        This is the rate that its flows are known to cause, minus what its share of the sender's requests already
+        covers.
+        """
         if not restriction_of(item) or periodic_rate(item) is not None:
             return 0.0
         by_flows = self._rate_of_own_flows(item)
         if not by_flows:
             return 0.0
-        total = self.constant_rate(item)
-        if isinstance(total, Known):
-            return 0.0
-        factor = self.factor(item) if total is None else None
+        constant_rate = self.constant_rate(item)
+        if isinstance(constant_rate, Known):
+            return 0.0  # that rate already includes the flows
+        sends_per_request = self.factor(item) if constant_rate is None else None
         # A flow that names its operation sends its whole rate there, whatever the `share` of that operation is.
-        by_share = factor * self._entering_rate(item.owner) if factor else 0.0
+        by_share = sends_per_request * self._entering_rate(item.owner) if sends_per_request else 0.0
         return by_flows - by_share if exceeds(by_flows, by_share) else 0.0
 
     def known_rate_of_requests(self, item: Call | Publish, requests: float) -> float:
         """Return the item's minimum rate when its owner gets `requests` per second, ignoring its declared `rate`."""
         if not restriction_of(item):
             return requests * (self.factor(item) or 0.0)
-        by_share = requests * (self.factor(item) or 0.0) if causes_of(item).operations else 0.0
-        return max(by_share, self._rate_of_own_flows(item))
+        # Only some flows or operations make the item. Each of the two gives a lower bound.
+        rate_by_operation_share = requests * (self.factor(item) or 0.0) if causes_of(item).operations else 0.0
+        return max(rate_by_operation_share, self._rate_of_own_flows(item))
 
     def _rate_of_own_flows(self, item: Call | Publish) -> float:
-        """Return the known rate of a call or publish with `in` that is caused by the flows it applies to."""
+        """Return the known rate of a call or publish that only certain flows make, summed over those flows.
+
+        Each flow adds its request rate x its visits to the sender per request x the sends per visit.
+        """
         causes = causes_of(item)
         flows = dict.fromkeys((*causes.flows, *causes.entering_flows))
         rates = ((self._of_flow(flow) or 0.0) * self.visits(flow, item).value for flow in flows)
@@ -210,11 +236,15 @@ class TrafficMap:
         return float(rate) * self.serving(entry)
 
     def for_messages(self, item: Call | Publish) -> list[Inflow]:
-        """Return the load that consumed messages add to a call or publish, beyond its `factor` on its owner's load."""
+        """Return the extra load terms of a call or publish for the messages that its sender consumes.
+
+        There are none if the sender's own load, or a constant rate, already accounts for those messages.
+        """
         service = item.owner
         if not isinstance(service, Service) or not service.consumes:
             return []
-        if restriction_of(item) and causes_of(item).consumes:
+        is_restricted_to_topics = restriction_of(item) and causes_of(item).consumes
+        if is_restricted_to_topics:
             return self._for_named_topics(item, service)
         # A service's declared load already includes its messages.
         states_load = stated(service.spec, "load.peak") is not None or (self.on_average and service.spec.load)
@@ -223,14 +253,19 @@ class TrafficMap:
             if not self.may_be_for_batch(item):
                 return []
             if states_load:
-                return [Inflow(service, 1 / max(map(messages_in_batch, service.consumes)), None)]
+                largest_batch = max(map(messages_in_batch, service.consumes))
+                return [Inflow(service, factor=1 / largest_batch, access=None)]
         per_message = self.per_message(item)
-        if states_load or per_message is None or restriction_of(item) or self.constant_rate(item) is not None:
+        if states_load or per_message is None:
+            return []
+        if restriction_of(item):
+            return []  # it is restricted to flows or operations, which are counted separately
+        if self.constant_rate(item) is not None:
             return []
         return list(self._inflows_of_messages(item, service, per_message * self.serving(service)))
 
     def _for_named_topics(self, item: Call | Publish, service: Service) -> list[Inflow]:
-        """Return the load of the topics that the `in` of a call or publish names, unless it has a rate of its own."""
+        """Return the load terms of a call or publish that only certain topics cause; none if it has its own rate."""
         has_own_mean = self.on_average and isinstance(item, Publish) and item.spec.mean is not None
         per_message = self.per_request(item)
         if per_message is None or has_own_mean or periodic_rate(item) is not None:
@@ -247,7 +282,7 @@ class TrafficMap:
             batch = self.batch_of(item, consume)
             yield inflow_of(consume, topic, per_message / batch)
             if batch > 1:  # once per batch is a lower bound, so add an unknown term
-                yield Inflow(topic, None, None)
+                yield Inflow(topic, factor=None, access=None)
 
     def may_be_for_batch(self, item: Call | Publish) -> bool:
         """Return whether the manifest leaves open if the item runs per message or once per batch."""
@@ -267,22 +302,27 @@ class TrafficMap:
     def _add_flows(self, traffic: dict[Component, Traffic]) -> None:
         """Add the rate of each flow to its entry and its networks, unless their callers count for it."""
         for entry, flows in self._entering.items():
-            if self._flows_count(entry) or not traffic[entry] or not self._callers_represent_flows(entry):
+            is_counted_by_callers = (
+                not self._has_flow_with_rate(entry) and traffic[entry] and self._callers_represent_flows(entry)
+            )
+            if not is_counted_by_callers:
                 for flow in flows:
                     traffic[entry].add_constant(self.arriving(flow), access_at(entry), Sender(flow))
             for flow in flows:
                 for network in flow.through:
                     if not traffic[network].inflows:  # otherwise its callers already count this load
-                        traffic[network].add_constant(self._of_flow(flow), None, Sender(flow))
+                        traffic[network].add_constant(self._of_flow(flow), access=None, sender=Sender(flow))
 
     def _callers_represent_flows(self, entry: Component) -> bool:
         """Return whether the calls to an entry already account for its flows, when those have no rate."""
         calls = entry.incoming_calls
-        if not calls or any(map(is_rate_of_clients, calls)):
+        if not calls:
             return True
+        if any(map(is_rate_of_clients, calls)):
+            return True  # clients and flows describe the same requests
         if any(flow.spec.peak is not None for flow in self._entering[entry]):
             return False  # only their mean is missing
-        # A job or a timer is other load.
+        # Calls from jobs and timers are no requests of a flow.
         return any(periodic_rate(call) is None for call in calls)
 
     def arriving(self, flow: Flow) -> float | None:
@@ -297,7 +337,7 @@ class TrafficMap:
                     continue
                 for consume in service.consumes:
                     if consume.topic is None:
-                        traffic[service].add_constant(None, None)
+                        traffic[service].add_constant(rate=None, access=None)
                     else:
                         traffic[service].inflows.append(inflow_of(consume, consume.topic))
 
@@ -315,7 +355,7 @@ class TrafficMap:
         """Return whether a flow enters the component."""
         return component in self._entering
 
-    def _flows_count(self, component: Component) -> bool:
+    def _has_flow_with_rate(self, component: Component) -> bool:
         """Return whether a flow with a declared rate enters the component."""
         return any(self._of_flow(flow) is not None for flow in self._entering.get(component, ()))
 
@@ -329,34 +369,47 @@ class TrafficMap:
         flows = self._flows_of(item)
         if flows is None:
             return None
-        rates_and_visits = [(self._of_flow(flow), self.visits(flow, item)) for flow in flows]
-        rates = [rate * visits.value for rate, visits in rates_and_visits if rate is not None and visits.complete]
-        factor = self.per_request(item)
-        if factor is None or len(rates) < len(flows) or not any(visits.value for _, visits in rates_and_visits):
+        return self._summed_rate_of_flows(item, flows)
+
+    def _summed_rate_of_flows(self, item: Call | Publish, flows: Sequence[Flow]) -> Known[float] | Unknown:
+        """Return the sum of request rate x visits to the sender x sends per visit, over the flows."""
+        known_rates: list[float] = []
+        is_sender_reached = False
+        for flow in flows:
+            rate = self._of_flow(flow)
+            visits = self.visits(flow, item)
+            if visits.value:
+                is_sender_reached = True
+            if rate is not None and visits.complete:
+                known_rates.append(rate * visits.value)
+        sends_per_visit = self.per_request(item)
+        if sends_per_visit is None or len(known_rates) < len(flows) or not is_sender_reached:
             return Unknown("rate" if isinstance(item, Publish) else "share")
-        return Known(sum(rates) * factor, "derived")
+        return Known(sum(known_rates) * sends_per_visit, "derived")
 
     def own_rate(self, item: Call | Publish) -> Known[float] | Unknown | None:
         """Return the rate from the item's own fields, timer or job schedule, or None if requests drive it."""
         periodic = periodic_rate(item)
-        if self.on_average and isinstance(item, Publish) and item.spec.mean is not None:
-            return Known(float(item.spec.mean))
-        if self.on_average and has_rate_and_share(item):
-            periodic = None
+        if self.on_average:
+            if isinstance(item, Publish) and item.spec.mean is not None:
+                return Known(float(item.spec.mean))
+            if has_rate_and_share(item):
+                return None  # `rate` is only its peak, and its mean follows from its share of requests
+            return None if periodic is None else mean_of_periodic(item, periodic)
         if periodic is None:
             return None
-        if self.on_average:
-            return mean_of_periodic(item, periodic)
+        # A job peaks during a run, while `periodic` is averaged over the time between runs.
         job_run = run_of(item)
         return periodic if job_run is None else Known(job_run.rate, "derived")
 
     def factor(self, item: Call | Publish) -> float | None:
         """Return the calls or messages per request of the owner; None if that or an operation's share is unknown."""
+        # `causes` has the operations and topics that the item is restricted to, if any.
         causes = causes_of(item) if restriction_of(item) else None
         if causes is not None and causes.are_only_messages:
             return 0.0
         if self.may_be_for_batch(item) and not gets_requests(item.owner):
-            return None
+            return None  # a pure consumer may send it per message or per batch
         factor = self.per_request(item)
         if factor is None or causes is None or not causes.operations:
             return factor
@@ -368,18 +421,20 @@ class TrafficMap:
         return None if any(share is None for share in shares) else factor * sum(map(given, shares))
 
     def _flows_of(self, item: Call | Publish) -> Sequence[Flow] | None:
-        """Return the flows that are the item's only cause.
+        """Return the flows whose rates add up to the rate of a call or publish that only some requests make.
 
-        The result is empty if they are unknown, and None if the item follows its owner's whole load.
+        Return None to derive its rate from its sender's total load instead, and an empty list if neither works.
         """
         if not restriction_of(item):
             return None
         causes = causes_of(item)
         if causes.flows and not causes.operations:
             return causes.flows
+        # A request's operation is only known where its flow enters.
         if any(flow.entry is not item.owner for flow in causes.flows):
             return []
-        if self.factor(item) is not None or not self._only_flows_enter(item.owner):
+        has_known_share_of_requests = self.factor(item) is not None
+        if has_known_share_of_requests or not self._only_flows_enter(item.owner):
             return None
         return causes.entering_flows or None
 
@@ -395,14 +450,18 @@ class TrafficMap:
         causes = causes_of(item)
         units = units_of(item.system)
         total = RunningSum()
-        for via, origins in causes.sure.items():
-            unit = Unit(item.owner, via)
-            if via in causes.consumes or not origins & units.origins.of(flow):
+        # The flow can reach the sender as a request (None), or as a message of each topic that it consumes.
+        for consume, flow_mask in causes.sure.items():
+            unit = Unit(item.owner, consume)
+            if consume in causes.consumes:
+                continue  # `for_messages` counts this whole topic
+            if not flow_mask & units.origins.of(flow):
                 continue
             visits, open_links = self._visits_of_unit(flow, unit)
-            batch = self.batch_of(item, via)
+            batch = self.batch_of(item, consume)
             total.add(visits, 1 / batch)
             total.complete &= batch == 1  # once per batch is only a lower bound
+            # Record the links whose rate needs a default, so that reports can list the assumptions.
             if open_links:
                 self.open_links[item] |= dict.fromkeys(open_links)
         if not units.reaches(flow, item.owner) and getattr(item.owner, "consumes", None):
@@ -433,16 +492,20 @@ class TrafficMap:
 
     def is_counted_with_request(self, item: Call | Publish, consume: Consume | None) -> bool:
         """Return whether a message adds nothing to the item, because a request to its owner has caused it."""
-        if consume is None or consume.topic is None or restriction_of(item) or not gets_requests(item.owner):
+        if consume is None or consume.topic is None:
             return False
-        return is_counted_already(consume.topic, item, self.links)
+        is_made_for_every_request = not restriction_of(item) and gets_requests(item.owner)
+        return is_made_for_every_request and is_counted_already(consume.topic, item, self.links)
 
     def batch_of(self, item: Call | Publish, consume: Consume | None) -> float:
         """Return how many consumed messages may share one call or publish: the batch size, or 1."""
         return messages_in_batch(consume) if consume is not None and self.may_be_for_batch(item) else 1
 
     def _only_flows_enter(self, component: Component) -> bool:
-        """Return whether all requests to the component come from flows that name their operation."""
+        """Return whether all requests to the component come from flows that name their operation.
+
+        Calls from clients are allowed, because they describe the same requests as the flows.
+        """
         flows = self._entering.get(component, ())
         return (
             bool(flows)
@@ -454,7 +517,7 @@ class TrafficMap:
 def _add_logical_store(store: Component, of_store: Traffic, of_server: Traffic) -> None:
     """Add the load of a logical store to its server: as the store declares it, else what arrives at the store."""
     if stated(store.spec, "load") is not None:
-        of_server.inflows.extend(Inflow(store, 1.0, kind, f"{kind}s") for kind in (READ, WRITE))
+        of_server.inflows.extend(Inflow(store, factor=1.0, access=kind, part=f"{kind}s") for kind in (READ, WRITE))
     else:
         of_server.constant.extend(of_store.constant)
         of_server.senders.extend(of_store.senders)
@@ -495,21 +558,26 @@ def beyond_misses(call: Call) -> float:
     if not _is_read_by_same_requests(call, call):
         return 1.0
     calls = call.caller.calls
-    misses_per_read = []
-    for read in calls:
-        cache = read.target
-        if not isinstance(cache, Cache) or cache.backed_by is not store or not _is_read_by_same_requests(read, call):
-            continue
-        if cache.spec.hit_ratio is not None and cache.spec.strategy in (None, "aside"):
-            misses_per_read.append(calls_per_request(read.spec) * (1 - cache.spec.hit_ratio))
-    misses = math.fsum(misses_per_read)
+    misses = _cache_misses_per_request(call, store)
     if not misses:
         return 1.0
     reads = (
         read for read in calls if read.target is store and read.spec.share < 1 and _is_read_by_same_requests(read, call)
     )
-    direct = math.fsum(calls_per_request(read.spec) for read in reads)
-    return 1 - misses / direct if exceeds(direct, misses) else 0.0
+    direct_reads = math.fsum(calls_per_request(read.spec) for read in reads)
+    return 1 - misses / direct_reads if exceeds(direct_reads, misses) else 0.0
+
+
+def _cache_misses_per_request(call: Call, store: Component) -> float:
+    """Return how often a request that makes the call misses a cache-aside cache of the store."""
+    misses_per_read = []
+    for read in call.caller.calls:
+        cache = read.target
+        if not isinstance(cache, Cache) or cache.backed_by is not store or not _is_read_by_same_requests(read, call):
+            continue
+        if cache.spec.hit_ratio is not None and cache.spec.strategy in (None, "aside"):
+            misses_per_read.append(calls_per_request(read.spec) * (1 - cache.spec.hit_ratio))
+    return math.fsum(misses_per_read)
 
 
 def _is_read_by_same_requests(read: Call, call: Call) -> bool:

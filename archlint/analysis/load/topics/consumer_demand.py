@@ -27,6 +27,7 @@ def must_handle(consume: Consume, load: Load) -> float:
     lag = seconds_of_allowed_lag(consume)
     mean = load.mean_of_topic(topic)
     if not isinstance(mean, Known):
+        # Nothing shows that the load ever drops, so consumers must keep up with the peak.
         return max(peak_for_consumer(topic, load, lag), load.mean_of_topic_at_least(topic))
     return mean.value if lag is None else max(mean.value, rate_within_lag(topic, load, lag))
 
@@ -48,7 +49,7 @@ def rate_within_length(topic: Topic, load: Load, length: float) -> float:
 
 def _peaks(topic: Topic, load: Load) -> Iterator[tuple[float, float]]:
     """Yield the duration in seconds and the message count of the busy hour, and of each job run."""
-    runs = _runs_into(topic)
+    runs = _job_bursts_into(topic)
     without_jobs = max(0.0, load.at_least(topic) - sum(run.rate for run in runs))
     for seconds in (BUSY_HOUR, *(run.seconds for run in runs)):
         yield seconds, without_jobs * seconds + sum(run.rate * min(seconds, run.seconds) for run in runs)
@@ -57,7 +58,7 @@ def _peaks(topic: Topic, load: Load) -> Iterator[tuple[float, float]]:
 def peak_for_consumer(topic: Topic, load: Load, lag: float | None) -> float:
     """Return the topic's peak rate with job bursts smoothed over `lag` seconds, or until the job's next run."""
     peak = load.at_least(topic)
-    runs = _runs_into(topic)
+    runs = _job_bursts_into(topic)
     if not runs:
         return peak
     job_means = (periodic_rate(publish) for publish in topic.publishers if run_of(publish) is not None)
@@ -67,5 +68,5 @@ def peak_for_consumer(topic: Topic, load: Load, lag: float | None) -> float:
 
 
 @once
-def _runs_into(topic: Topic) -> list[JobBurst]:
+def _job_bursts_into(topic: Topic) -> list[JobBurst]:
     return [run for publish in topic.publishers if (run := run_of(publish)) is not None]

@@ -23,16 +23,20 @@ class TopicInflow:
     __slots__ = ("bytes", "certain", "lacks_bytes", "lacks_messages", "messages")
 
     def __init__(self, load: Load, topic: Topic) -> None:
-        parts = _rates_and_sizes(topic, load)
-        largest = topic.spec.message_size
-        known = [(rate.value, largest if size is None else size) for rate, size in parts if isinstance(rate, Known)]
-        has_all_sizes = all(size is not None for _, size in parts)
+        """Sum the publishers' known messages and bytes per second, and list the fields that each sum lacks."""
+        publishers = _rates_and_sizes(topic, load)
+        max_size = topic.spec.message_size
+        known = [
+            (rate.value, max_size if size is None else size) for rate, size in publishers if isinstance(rate, Known)
+        ]
+        has_all_sizes = all(size is not None for _, size in publishers)
         self.messages: float = sum((rate for rate, _ in known), 0.0)
         self.bytes: float = sum((rate * (size or 0.0) for rate, size in known), 0.0)
-        self.certain = has_all_sizes or largest is None
-        self.lacks_messages: tuple[str, ...] = (_RATE,) if len(known) < len(parts) else ()
+        # Using the maximum size for a publisher that declares none may overestimate the bytes.
+        self.certain = has_all_sizes or max_size is None
+        self.lacks_messages: tuple[str, ...] = (_RATE,) if len(known) < len(publishers) else ()
         self.lacks_bytes: tuple[str, ...] = self.lacks_messages
-        if not has_all_sizes and largest is None:
+        if not has_all_sizes and max_size is None:
             self.lacks_bytes += (_SIZE,)
 
 
@@ -48,9 +52,10 @@ def _rates_and_sizes(topic: Topic, load: Load) -> list[_RateAndSize]:
     all_rates_known = bool(parts) and len(known) == len(parts)
     if all_rates_known and not exceeds(load.at_least(topic), known_rate):
         return parts
-    sizes = [size for rate, size in parts if all_rates_known or isinstance(rate, Unknown)]
-    size = None if None in sizes else min(filter(None, sizes), default=None)
-    remainder = Known(max(0.0, load.at_least(topic) - known_rate))
+    possible_sizes = [size for rate, size in parts if all_rates_known or isinstance(rate, Unknown)]
+    remainder_size = None if None in possible_sizes else min(filter(None, possible_sizes), default=None)
+    remainder_rate = Known(max(0.0, load.at_least(topic) - known_rate))
     if all_rates_known or stated(topic.spec, "load.peak") is not None:
-        return [*known, (remainder, size)]
-    return [*known, (remainder, size), (Unknown("rate"), size)]
+        return [*known, (remainder_rate, remainder_size)]
+    # Without a declared peak, the remainder is only a lower bound.
+    return [*known, (remainder_rate, remainder_size), (Unknown("rate"), remainder_size)]
