@@ -69,6 +69,7 @@ class UncountedRisks:
     """The risks of the flows of related systems."""
 
     def __init__(self, analyses: Analyses, flows: Sequence[Flow], fates: SharedFate) -> None:
+        """Collect, once for all flows, the risks that the availability estimate leaves out."""
         components = analyses.outages.losses.components
         components_and_topics = (
             component for system in analyses.systems.values() for component in system.components.values()
@@ -86,6 +87,7 @@ class UncountedRisks:
         self._exhausted = [usage for usage in request_resources if usage.is_overloaded]
         caches = (cache for system in analyses.systems.values() for cache in system.caches.values())
         self._caches_without_expiry = list(filter(_has_open_expiry, caches))
+        # For each flow: (lost element, share of requests that then fail, label of the overloaded component).
         self._overloads: dict[object, list[tuple[Element, float, str]]] = {}
         for lost, stop in overloading(analyses.outages, flows, fates):
             if stop.by is not None:
@@ -113,16 +115,16 @@ class UncountedRisks:
 
     def worst_cost_of_overloads(self, flow: Flow, needed: Needs) -> float:
         """Return the flow's unavailability if every failure that overloads a component takes the flow down."""
-        costs = [self._worst_downtime(lost) for lost, _ in self._moving_losses(flow, needed)]
+        costs = [self._worst_downtime(lost) for lost, _ in self._losses_that_overload(flow, needed)]
         costs += (self._worst_time_with_one_lost(component) for component in self._without_spare if component in needed)
         return min(1.0, sum(costs))
 
     def _worst_time_with_one_lost(self, component: Component) -> float:
         """Return the largest share of time in which one of the instances may be down; 1 if that is not known."""
-        count = greatest(component)
-        instance = self._analyses.outages.parts.figure_of_whole(Instance(component))
-        if isinstance(count, Known) and instance is not None:
-            return count.value * (1 - instance.low)
+        max_instances = greatest(component)
+        instance_availability = self._analyses.outages.parts.figure_of_whole(Instance(component))
+        if isinstance(max_instances, Known) and instance_availability is not None:
+            return max_instances.value * (1 - instance_availability.low)
         return 1.0
 
     def _worst_downtime(self, lost: Element) -> float:
@@ -133,10 +135,14 @@ class UncountedRisks:
         downtime = self._times.together((lost,))
         return 1.0 if downtime is None else downtime.high
 
-    def _moving_losses(self, flow: Flow, needed: Needs) -> list[tuple[Element, str]]:
+    def _losses_that_overload(self, flow: Flow, needed: Needs) -> list[tuple[Element, str]]:
         """Return each loss that harms the flow only by the load that it moves, with what it overloads."""
-        overloads = self._overloads.get(flow, ())
-        return [(lost, overloaded) for lost, share, overloaded in overloads if exceeds(share, needed.get(lost, 0.0))]
+        losses = []
+        for lost, failing_with_overload, overloaded in self._overloads.get(flow, ()):
+            failing_without_overload = needed.get(lost, 0.0)
+            if exceeds(failing_with_overload, failing_without_overload):
+                losses.append((lost, overloaded))
+        return losses
 
     def cost_if_caches_expire(self, flow: Flow, needed: Needs) -> dict[str, float]:
         """Return each unset `ttl` or `max_stale` field, with the added unavailability if entries expired at once."""
@@ -147,6 +153,7 @@ class UncountedRisks:
             cost = 0.0
             for component in graph.needed_by([given(cache.backed_by)]):
                 downtime = self._times.together((component,))
+                # Requests that already fail with this component are in the estimate, so only the rest are added.
                 share_served_by_cache = reached[cache].share - needed.get(component, 0.0)
                 cost += 0.0 if downtime is None else downtime.low * max(0.0, share_served_by_cache)
             costs[f"{key_route(*cache.path)}.{expiry_field(cache)}"] = cost
@@ -156,7 +163,7 @@ class UncountedRisks:
         """Return the failures that only affect the flow because their redirected load overloads a component."""
         redirected = [
             Overloading(lost.label, overloaded, label_parts(lost))
-            for lost, overloaded in self._moving_losses(flow, needed)
+            for lost, overloaded in self._losses_that_overload(flow, needed)
         ]
         without_spare = (component.label for component in self._without_spare if component in needed)
         return (
@@ -189,7 +196,8 @@ def _saturated_use(component: Component, analyses: Analyses) -> Use | None:
     use = use_at_peak(component, analyses.load)
     if use is None or use.share < 1:
         return None
-    if not isinstance(component, Service | Network) or use.capacity != rate_limit(component):
+    is_capped_by_rate_limit = isinstance(component, Service | Network) and use.capacity == rate_limit(component)
+    if not is_capped_by_rate_limit:
         return use
     # The load that a component handles leaves out what its rate limit rejects.
     received = max(use.load, analyses.load.solution.arriving[component].total.value)
@@ -224,9 +232,12 @@ def _late_calls(analyses: Analyses) -> dict[Call, float]:
 
 def _share_making(call: Call, flow: Flow, needed: Needs) -> float:
     """Return the share of the flow's requests that make a call."""
-    # A call on the way to the entry has no caller that the flow needs.
-    reached = 1.0 if call.through and flow.name in restriction_of(call) else needed.get(call.caller, 0.0)
-    return reached * call.share(flow) if request_makes(call, flow) is not False else 0.0
+    # All requests pass the networks in front of the flow's entry, although `needed` doesn't list their caller.
+    is_on_way_to_entry = call.through and flow.name in restriction_of(call)
+    share_at_caller = 1.0 if is_on_way_to_entry else needed.get(call.caller, 0.0)
+    if request_makes(call, flow) is False:  # None means that it may
+        return 0.0
+    return share_at_caller * call.share(flow)
 
 
 def _components_without_spare(analyses: Analyses) -> list[Component]:
@@ -234,8 +245,10 @@ def _components_without_spare(analyses: Analyses) -> list[Component]:
     components = analyses.outages.losses.components
     single_zone = [part for part in filter(may_lack_spare_instance, components) if needs_every_instance(analyses, part)]
     multi_zone = [component for component in without_spare_instance(analyses) if not may_lack_spare_instance(component)]
-    max_cascades = WORK_BESIDE // max(1, len(components))
-    return [*single_zone, *(component for component, _ in instance_overloads(analyses, multi_zone[:max_cascades]))]
+    # The others need a simulation of the whole system each, so check only as many as the work budget allows.
+    max_simulations = WORK_BESIDE // max(1, len(components))
+    overloads = instance_overloads(analyses, multi_zone[:max_simulations])
+    return [*single_zone, *(component for component, _ in overloads)]
 
 
 def _may_hang_unnoticed(component: Component) -> bool:

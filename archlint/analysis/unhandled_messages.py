@@ -89,14 +89,17 @@ def unhandled_in(analyses: Analyses, course: Timeline) -> list[Unhandled]:
     A consumer that recovers automatically counts only if a deadline comes before that.
     """
     recovery_time = next((moment.after for moment in reversed(course.moments) if moment.by == "automatic"), None)
-    before_recovery = _unhandled_by_consume(analyses, course.moments[0].end.answers) if recovery_time else {}
-    too_late = {
+    before_recovery = {}
+    if recovery_time:
+        initial_failure_rates = course.moments[0].end.answers
+        before_recovery = _unhandled_by_consume(analyses, initial_failure_rates)
+    recovered_too_late = {
         consume: messages
         for consume, messages in before_recovery.items()
-        if _first_time(messages) < given(recovery_time)
+        if _seconds_until_first_deadline(messages) < given(recovery_time)
     }
-    lasting = _unhandled_by_consume(analyses, course.lasting.answers)
-    return sorted((too_late | lasting).values(), key=_urgency)
+    never_recovered = _unhandled_by_consume(analyses, course.lasting.answers)
+    return sorted((recovered_too_late | never_recovered).values(), key=_urgency)
 
 
 def _unhandled_by_consume(analyses: Analyses, answers: FailureRates) -> dict[Consume, Unhandled]:
@@ -116,6 +119,7 @@ def unhandled_after(analyses: Analyses, answers: FailureRates, consume: Consume)
         return None
     is_running = _is_running(consume.consumer, answers)
     messages = unhandled(analyses, consume, topic, share, is_running=is_running)
+    # In an ordered partition, a few failing messages block the rest, so all of them count as unhandled.
     if share < 1 and messages.waiting and _blocks_partitions(consume, topic, answers):
         return unhandled(analyses, consume, topic, is_running=is_running)
     return messages
@@ -126,8 +130,12 @@ def _blocks_partitions(consume: Consume, topic: Topic, answers: FailureRates) ->
     if not partitions_of(topic) or not keeps_order(topic, consume.consumer):
         return False
     paths = FailingPaths(answers)
-    causes = (paths.below(answers.message_root(consume, flow))[-1] for flow in (None, *flows_into(consume)))
-    return any(answers.is_down(cause) or answers.has_no_leader(cause) for cause in causes)
+    for flow in (None, *flows_into(consume)):  # None stands for messages of no particular flow
+        failure_path = paths.below(answers.message_root(consume, flow))
+        root_cause = failure_path[-1]
+        if answers.is_down(root_cause) or answers.has_no_leader(root_cause):
+            return True
+    return False
 
 
 def unhandled(
@@ -139,23 +147,25 @@ def unhandled(
     """
     peak = analyses.load.of_topic(topic)
     rate = peak.value * share if isinstance(peak, Known) and peak.value else None
-    delivery_deadline = (
-        end_of_deliveries(analyses, consume, topic) if is_running or behaves(topic, "passes-on") else None
-    )
+
+    # A broker that forwards without queueing uses up deliveries even while the consumer is down.
+    uses_deliveries = is_running or behaves(topic, "passes-on")
+    delivery_deadline = end_of_deliveries(analyses, consume, topic) if uses_deliveries else None
     has_backlog = delivery_deadline is None or _blocks_the_others(consume, topic, delivery_deadline, rate)
     queue_deadline = min(_limits_of_waiting(analyses, consume, topic, share, rate), key=_seconds_until, default=None)
     # A message may be too old before its deliveries are used up.
-    if (
-        not has_backlog
-        and delivery_deadline is not None
-        and queue_deadline is not None
-        and _seconds_until(queue_deadline) < (delivery_deadline.after or 0)
-    ):
-        delivery_deadline, has_backlog = None, True
-    deadlines = sorted(filter(None, (delivery_deadline, queue_deadline if has_backlog else None)), key=_seconds_until)
+    if not has_backlog and _expires_first(queue_deadline, delivery_deadline):
+        delivery_deadline = None
+        has_backlog = True
+    deadlines = [] if delivery_deadline is None else [delivery_deadline]
+    if has_backlog and queue_deadline is not None:
+        deadlines.append(queue_deadline)
+    deadlines.sort(key=_seconds_until)
+
     dead_letters = _dead_letters_of(consume, topic)
     group = consumer_usage(consume, analyses.load)
     lag = allowed_lag(consume, analyses.objectives)
+    # Catching up is only estimated for a complete stop, and if the throughput of the consumers is reliably known.
     keeps_up = catch_up = limited_by = None
     if has_backlog and rate and share >= 1 and group is not None and group.basis.proves_room:
         drain = drain_of(consume, analyses, at_peak=True)
@@ -179,13 +189,22 @@ def unhandled(
     )
 
 
+def _expires_first(queue_deadline: Deadline | None, delivery_deadline: Deadline | None) -> bool:
+    """Return whether a message reaches a limit of its queue before it runs out of deliveries."""
+    if queue_deadline is None or delivery_deadline is None:
+        return False
+    return _seconds_until(queue_deadline) < (delivery_deadline.after or 0)
+
+
 def _missing_for_deadline(topic: Topic, end_of_wait: Deadline | None, rate: float | None) -> str | None:
     """Describe the fields needed to compute how long messages can wait, or return None if that is known."""
     if end_of_wait is None:
         return f"`memory` on '{topic.broker.label}'" if waits_in_memory(topic) else "its `retention` or `max_length`"
     if end_of_wait.after is not None:
         return None
-    return f"`{'size' if rate else 'rate'}` on each of its publishers"
+    # The time until the queue is full depends on the inflow. If its rate is known, the message size is what's missing.
+    field = "size" if rate else "rate"
+    return f"`{field}` on each of its publishers"
 
 
 def _time_kept(analyses: Analyses, dead_letters: Topic, rate: float | None) -> float | None:
@@ -208,18 +227,24 @@ def _seconds_until(deadline: Deadline) -> float:
     return deadline.after
 
 
-def _first_time(messages: Unhandled) -> float:
+def _seconds_until_first_deadline(messages: Unhandled) -> float:
     return min(map(_seconds_until, messages.deadlines), default=math.inf)
 
 
 def _urgency(messages: Unhandled) -> tuple[float, str, str]:
-    return _first_time(messages), messages.topic, messages.consumer
+    return _seconds_until_first_deadline(messages), messages.topic, messages.consumer
 
 
 def _is_running(consumer: Component, answers: FailureRates) -> bool:
     """Return whether neither the consumer nor what it runs on is down, so that it still takes messages."""
-    hosts = (edge.targets for edge in consumer.outgoing if edge.kind == "runs_on" and edge.targets)
-    return not answers.is_down(consumer) and all(answers.none_of(targets) < 1 for targets in hosts)
+    if answers.is_down(consumer):
+        return False
+    for edge in consumer.outgoing:
+        if edge.kind == "runs_on" and edge.targets:
+            has_working_host = answers.none_of(edge.targets) < 1
+            if not has_working_host:
+                return False
+    return True
 
 
 def _dead_letters_of(consume: Consume, topic: Topic) -> Topic | None:
@@ -233,20 +258,27 @@ def end_of_deliveries(analyses: Analyses, consume: Consume, topic: Topic) -> Dea
     if max_deliveries is None and _is_taken_once(analyses, consume, topic):
         return Deadline(0.0, "dead letters" if fate == "dead letters" else "dropped", "deliveries", 1)
     if max_deliveries is None and (retry_period := default_retry_period(consume.consumer)):
-        return Deadline(retry_period[0], fate, "deliveries", None)
+        retry_seconds, _ = retry_period
+        return Deadline(retry_seconds, fate, "deliveries", amount=None)
     max_deliveries = max_deliveries or usual_deliveries(consume, analyses.measures)
     if max_deliveries == math.inf:
         return None
     if max_deliveries is None:
+        # A dead-letter queue implies some limit, and so does a broker that forwards without queueing.
         has_an_end = fate == "dead letters" or behaves(topic, "passes-on")
         return Deadline(None, fate, "deliveries", None) if has_an_end else None
+    seconds = _time_of_all_deliveries(analyses, consume, topic, max_deliveries)
+    return Deadline(seconds, fate, "deliveries", max_deliveries)
+
+
+def _time_of_all_deliveries(analyses: Analyses, consume: Consume, topic: Topic, max_deliveries: float) -> float | None:
+    """Return the seconds that this many failed deliveries take, or None if the time between them is unknown."""
     lease = lease_of(consume) or usual(consume, "lease", analyses.measures)
     if worker_default(consume.consumer, "commit") is not None or behaves(topic, "delivers-again-at-once"):
         lease = None  # the failure is reported, and the library or the broker sends the message again
     # Without a lease, the consumer reports the failure, and only a declared delay lies between the deliveries.
     is_timed = lease is not None or consume.spec.retry_delay is not None or max_deliveries == 1
-    seconds = time_of_deliveries(consume, int(max_deliveries), lease or 0.0) if is_timed else None
-    return Deadline(seconds, fate, "deliveries", max_deliveries)
+    return time_of_deliveries(consume, int(max_deliveries), lease or 0.0) if is_timed else None
 
 
 def _is_taken_once(analyses: Analyses, consume: Consume, topic: Topic) -> bool:
@@ -258,12 +290,19 @@ def _is_taken_once(analyses: Analyses, consume: Consume, topic: Topic) -> bool:
     acknowledges_after_work = acknowledges_late(consume)
     if acknowledges_after_work is not None:
         return not acknowledges_after_work
-    commit = worker_default(consume.consumer, "commit")
-    return delivery_of(topic, analyses) == "at-most-once" or (commit is not None and commit.setting is None)
+    commit_default = worker_default(consume.consumer, "commit")
+    if delivery_of(topic, analyses) == "at-most-once":
+        return True
+    # The job library's default for `commit` applies unless a setting overrides it.
+    return commit_default is not None and commit_default.setting is None
 
 
 def _fate_when_given_up(consume: Consume, topic: Topic) -> Fate:
-    """Return what happens to a message after its last delivery fails."""
+    """Return what happens to a message after its last delivery fails.
+
+    It is "dropped" with `dead_letter: none`, or by a broker that forwards without queueing. "given up" means that it is
+    known neither to be dropped nor to reach a dead-letter queue.
+    """
     declared_targets = {consume.spec.dead_letter, topic.spec.dead_letter} - {None}
     broker_policy = dead_letters_at(topic)
     broker_target = None if broker_policy is None else broker_policy.to

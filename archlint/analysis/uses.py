@@ -53,9 +53,9 @@ class Uses:
 
     def _is_use(self, edge: Dependency, component: Component) -> bool:
         """Return whether an incoming edge counts as a use: not from itself, nor from a replica that nothing uses."""
-        replica = edge.source
         if edge.kind != "replica_of":
-            return replica is not component
+            return edge.source is not component
+        replica = edge.source
         is_replica_used = any(replica_edge.source is not component for replica_edge in replica.incoming)
         return is_replica_used or bool(replica.entered_by) or replica in self._mentioned_components
 

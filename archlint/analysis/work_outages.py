@@ -18,7 +18,9 @@ from archlint.system.elements import Component, Consume, Flow, Topic, given, sta
 def stopping_failure(component: Component, lost: Instance | Domain, analyses: Analyses) -> Failure | None:
     """Return the rate and recovery time of a loss that alone takes the component down; None if it doesn't."""
     failures = analyses.single_failures
-    if Group((lost,)) not in failures.losses.groups.get(component, ()):
+    fatal_combinations = failures.losses.groups.get(component, ())
+    lost_alone = Group((lost,))
+    if lost_alone not in fatal_combinations:
         return None
     return failures.failures.of_domain(lost) if isinstance(lost, Domain) else failures.failure_of(component)
 

@@ -92,6 +92,7 @@ class Alignment:
 
     def _is_edit_of_neighbour(self, new_line: int, old_line: int, hunk: Hunk) -> bool:
         """Return whether another old line of the hunk is more like the new line."""
+        # A much longer line may be several old lines joined by a formatter, so they can all share it.
         is_joined = len(self.new.tokens(new_line)) > 2 * len(self.old.tokens(old_line))
         rivals = self.old.code_lines(hunk.old)[:_MAX_COMPARED_LINES]
         similarity = self._similarity(old_line, new_line)

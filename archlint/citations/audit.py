@@ -53,15 +53,16 @@ class Audit:
         return Locator(manifest, path_from_root(self._tree.real(manifest.name), root), self._timeline(root))
 
     def _timeline_in(self, root: str) -> Timeline:
+        """Return the files below `root` with their git history, or without one if git can't provide it."""
         files = snapshot_of(self._tree, root)
         if not os.path.exists(os.path.join(root, GIT)):
-            return Timeline(files, None, (), lambda _: ())
+            return Timeline(files, commits=None, tips=(), changed_since=lambda _: ())
         try:
             checkout = Checkout(repository_around(Path(root)))
             tips = [checkout.head, *checkout.merge_heads] if checkout.head else []
         except UsageError as error:  # git is missing, or doesn't trust the folder. The citations are reported so.
             debug("the history of %s can't be read: %s", root, error)
-            return Timeline(files, None, (), lambda _: (), is_committed=True)
+            return Timeline(files, commits=None, tips=(), changed_since=lambda _: (), is_committed=True)
 
         def changed_since(commit: str) -> list[str]:
             return checkout.changed_since(commit) if commit else sorted(checkout.status)
@@ -70,6 +71,7 @@ class Audit:
 
 
 def audited_citations(locator: Locator) -> Iterator[AuditedCitation]:
+    """Yield where each citation's code is now, and whether its manifest value was updated along with it."""
     for value in locator.values:
         result = locator.locate(value)
         has_changed = isinstance(result, FollowedSpan) and not result.is_same and result.new is not None
@@ -78,20 +80,22 @@ def audited_citations(locator: Locator) -> Iterator[AuditedCitation]:
 
 def _changed_with_value(locator: Locator, value: CitedValue) -> bool:
     """Return whether the value was updated since it was cited, and its code hasn't changed after that."""
-    anchor = locator.anchors.get(value)
-    written = locator.written(value)
-    if anchor is None or not isinstance(written, OriginalCode) or not written.commit:
+    history = locator.anchors.get(value)
+    original_code = locator.written(value)
+    if history is None or not isinstance(original_code, OriginalCode) or not original_code.commit:
         return False
     declared = [value_at(locator.data, path) for path in value.paths]
     updated_in = ""
     # Go back from the newest version to find the commit that set the current value.
-    for version in anchor.versions:
-        if _declared_in(version, value) not in (declared, []):  # a renamed component has none
-            if not updated_in:  # the update isn't committed yet
-                return True
-            span = locator.follow_to(written, updated_in).new
-            return span is not None and locator.follow(OriginalCode(span, updated_in)).is_same
-        updated_in = version.commit
+    for version in history.versions:
+        old_values = _declared_in(version, value)  # empty if the component had another name
+        if not old_values or old_values == declared:
+            updated_in = version.commit
+            continue
+        if not updated_in:  # the update isn't committed yet
+            return True
+        code_at_update = locator.follow_to(original_code, updated_in).new
+        return code_at_update is not None and locator.follow(OriginalCode(code_at_update, updated_in)).is_same
     return False
 
 

@@ -73,6 +73,7 @@ class CodeChange:
         tips = []
         if self._revision:
             head = self._revision.head
+            # Uncommitted files descend from HEAD, and from the other parents of a merge in progress.
             tips = [head.commit] if head.commit else [head.checkout.head, *head.checkout.merge_heads]
         timeline = Timeline(self.after, self._commits, tips, lambda _: self.changed)
         return Locator(manifest, self.path_of(manifest.name), timeline)
@@ -81,7 +82,10 @@ class CodeChange:
         return path_from_root(os.path.realpath(name), self.root)
 
     def touched(self, base: Locator) -> Iterator[EditedCitation | UnlocatedCitation]:
-        """Yield the cited code that the change edits or removes."""
+        """Yield each citation whose code the change edits or removes.
+
+        If it is unknown which lines a citation means, any change to its file's code yields an `UnlocatedCitation`.
+        """
         follower = Follower(self.before, self.after, lambda: (path for path in self.changed if path in base.served))
         # Code only moves between files of one known language, and not into tests.
         languages = {file.language for file in self._edited if file.path in base.served and file.language.suffixes}
@@ -90,13 +94,15 @@ class CodeChange:
             may_be_edited = file in self._edited or file.language in languages
             if not may_be_edited or not self._may_touch(file, value, base):
                 continue
-            written = base.written(value)
-            if isinstance(written, LostReason) or file.path in self._filtered:
-                why = written if isinstance(written, LostReason) else LostReason.NOT_IN_HISTORY
-                if why is not LostReason.NO_CODE and self._changes_code_of(file):
-                    yield UnlocatedCitation(value, file, why)
-            elif span := base.follow(written).new:
-                yield from self._edits_of(base, value, written.span, span, follower)
+            original = base.written(value)
+            if isinstance(original, LostReason):
+                if original is not LostReason.NO_CODE and self._changes_code_of(file):
+                    yield UnlocatedCitation(value, file, why=original)
+            elif file.path in self._unreadable_in_base:
+                if self._changes_code_of(file):
+                    yield UnlocatedCitation(value, file, why=LostReason.NOT_IN_HISTORY)
+            elif span_in_base := base.follow(original).new:
+                yield from self._edits_of(base, value, original.span, span_in_base, follower)
 
     def written_spans(self, head: Locator, value: CitedValue) -> Iterator[CodeSpan]:
         """Yield the code behind a citation in the head that the change adds or edits. Moving it doesn't count."""
@@ -114,7 +120,11 @@ class CodeChange:
         """Return whether the change edits the file's code. If the file can't be read, any edit counts."""
         if file not in self._edited:
             return False
-        return bool(file.problem) or file.path in self._filtered or _code_of(file) != _code_of(self.after(file.path))
+        return (
+            bool(file.problem)
+            or file.path in self._unreadable_in_base
+            or _code_of(file) != _code_of(self.after(file.path))
+        )
 
     def _edits_of(
         self, base: Locator, value: CitedValue, cited: CodeSpan, span: CodeSpan, follower: Follower
@@ -163,12 +173,15 @@ class CodeChange:
         return [file for file in files if file.problem not in (Unreadable.MISSING, Unreadable.OUTSIDE)]
 
     @cached_property
-    def _filtered(self) -> set[str]:
+    def _unreadable_in_base(self) -> set[str]:
         """Return the changed files whose base version can't be read without running a git filter."""
         return {path_from_root(path, self.root) for path in self._revision.filtered} if self._revision else set()
 
     def new_work(self, head: Locator, manifests: Sequence[str], exclude: Sequence[Rules]) -> list[WorkInCode]:
-        """Return the work that the change adds to the code of a manifest. `manifests` are the names of all."""
+        """Return the jobs, retries, writes and payments that the change adds to one manifest's production code.
+
+        `head` has that manifest's citations, and `manifests` are the file names of all manifests.
+        """
         cited = [head.file_of(value) for value in head.values]
         cited = [file for file in cited if file.problem is not Unreadable.OUTSIDE]
         # Only the cited languages count, which leaves out a browser's retries beside a Ruby server.

@@ -14,6 +14,7 @@ def citation_for(span: CodeSpan, value: CitedValue, locator: Locator) -> CodeCit
     file = value.citation.file
     if locator.file_of(value).path != span.file.path:
         file = path_from_manifest(span.file.path, locator)
+    # One line number is enough, unless a range was cited or the code is longer than one line implies.
     is_range = value.citation.last > value.citation.first or len(span.lines) > MAX_EXTENT
     first = span.lines.start + 1
     return CodeCitation(file, first, span.lines.stop if is_range else first, span_of(span.file, span.lines).fingerprint)

@@ -82,6 +82,7 @@ class Follower:
         return max(added, key=shared.__getitem__, default=file)
 
     def _files_like(self, old: CodeFile) -> Iterator[CodeFile]:
+        """Yield the readable files in the same language that code may have moved to."""
         paths = (path for path in self._destinations() if language_of(path) == old.language)
         return (file for file in map(self._new, paths) if not file.problem)
 
@@ -95,25 +96,40 @@ class Follower:
         files = [file, *(other for other in others if any(word in other.text for word in words))]
         files = [other for other in files if not other.problem]
         for other in files:
-            for lines in self._arrivals(span, span.file if other is file else self._old(other.path), other):
+            old_version = span.file if other is file else self._old(other.path)
+            for lines in self._new_occurrences(span, old_version, other):
                 if not _needs_parent_line(span) or _parents(other, lines.start)[:1] == parent:
                     return _unchanged_at(span, other, lines)
-        if definition is None or (not file.problem and _in_place(definition, self._align(span.file, file))):
+        if definition is None:
             return None
-        # The code was edited on the way, so compare the two versions of its definition.
-        for other in files:
-            for lines in self._arrivals(definition, span.file if other is file else self._old(other.path), other):
-                blocks = span.file.block(definition.lines.start), other.block(lines.start)
-                alignment = Alignment(span.file, other, *blocks)
+        if not file.problem and _in_place(definition, self._align(span.file, file)):
+            return None
+        return self._moved_with_definition(span, definition, file, files)
+
+    def _moved_with_definition(
+        self, span: CodeSpan, definition: CodeSpan, file: CodeFile, candidates: list[CodeFile]
+    ) -> FollowedSpan | None:
+        """Find where the span's enclosing definition has moved, and return what became of the span in it, or None.
+
+        `file` is the new version of the span's own file.
+        """
+        for other in candidates:
+            old_version = span.file if other is file else self._old(other.path)
+            for lines in self._new_occurrences(definition, old_version, other):
+                old_block = span.file.block(definition.lines.start)
+                new_block = other.block(lines.start)
+                alignment = Alignment(span.file, other, old_block, new_block)
                 return _in_place(span, alignment) or _edited(span, alignment)
         return None
 
-    def _arrivals(self, span: CodeSpan, before: CodeFile, file: CodeFile) -> Iterator[range]:
+    def _new_occurrences(self, span: CodeSpan, before: CodeFile, file: CodeFile) -> Iterator[range]:
         """Yield each occurrence of the span's code that `file` has gained since `before`, ignoring existing copies."""
         places = list(file.find(span.signature))
-        existing_copies = sum(
-            before is not span.file or not overlap(lines, span.lines) for lines in before.find(span.signature)
-        )
+        existing_copies = 0
+        for old_lines in before.find(span.signature):
+            is_span_itself = before is span.file and overlap(old_lines, span.lines)
+            if not is_span_itself:
+                existing_copies += 1
         if len(places) > existing_copies:
             added = set(self._align(before, file).added)
             yield from (lines for lines in places if not added.isdisjoint(lines))
@@ -156,14 +172,15 @@ def _in_place(span: CodeSpan, alignment: Alignment) -> FollowedSpan | None:
 def _edited(span: CodeSpan, alignment: Alignment) -> FollowedSpan:
     """Return the lines that an edited span has become. The result has no new span if they were all deleted."""
     file = alignment.new
-    ends = {*span.code_lines[:MAX_EXTENT], *span.code_lines[-MAX_EXTENT:]}
-    lines = [new for new in map(alignment.counterpart, ends) if new is not None]
-    lines += (alignment.unchanged[line] for line in span.code_lines if line in alignment.unchanged)
+    first_and_last_lines = {*span.code_lines[:MAX_EXTENT], *span.code_lines[-MAX_EXTENT:]}
+    new_lines = [new for new in map(alignment.counterpart, first_and_last_lines) if new is not None]
+    new_lines += (alignment.unchanged[line] for line in span.code_lines if line in alignment.unchanged)
+    # A hunk that lies wholly inside the span counts even if its new lines don't resemble the old ones.
     for hunk in alignment.hunks_in(span.lines):
         replaced = span.file.code_lines(hunk.old)
         if replaced and span.lines.start <= replaced[0] and replaced[-1] < span.lines.stop:
-            lines += _replacing(replaced, file.code_lines(hunk.new), alignment)
-    new = extent_of(file, range(min(lines), max(lines) + 1)) if lines else None
+            new_lines += _replacing(replaced, file.code_lines(hunk.new), alignment)
+    new = extent_of(file, range(min(new_lines), max(new_lines) + 1)) if new_lines else None
     # Formatters also add and remove brackets.
     is_same = new is not None and new.signature.translate(_BRACKETS) == span.signature.translate(_BRACKETS)
     return FollowedSpan(span, file, new, alignment, is_same)

@@ -53,9 +53,10 @@ def mentions_of(values: Iterable[CitedValue], manifest: str) -> dict[CitedValue,
     places = _places_by_key(manifest)
     mentions = {}
     for value in values:
+        # The scan of the raw text only sees the part of a key after its last space, quote or separator.
         key = _COMMENT if value.comment_line else re.split(r"""[\s{,"':]""", value.route)[-1]
         place = _comparable(value.citation)
-        if place not in places.get(key, ()):  # a YAML alias repeats it
+        if place not in places.get(key, ()):  # with a YAML alias, the text is under another key
             key = next((other for other in places if place in places[other]), key)
         mentions[value] = Mention(key, place)
     return mentions
@@ -121,6 +122,8 @@ class ManifestHistory:
 
     @cached_property
     def _parents(self) -> dict[str, list[str]]:
+        """Map each commit that changed the manifest to its parents in that history, newest first."""
+        # Git reads one name per line, so a path with control characters can't be looked up.
         return self._repository.file_history(self._commit, self._path) if self._path.isprintable() else {}
 
     @cached_property
@@ -136,11 +139,12 @@ class ManifestHistory:
         places = self._places_in(commit)
         if mention.key in places:
             return mention.place in places[mention.key]
-        # Renaming the target of a call changes the key, but not its field.
+        # After a rename, `calls[db].timeout` may be `calls[store].timeout`, so compare only `.timeout`.
         field = mention.key.rpartition("]")[2]
         return any(mention.place in places[key] for key in places if key.endswith(field))
 
     def _find_places(self, commit: str) -> dict[str, set[str]]:
+        """Return the cited locations in a commit's version of the manifest, by their key under `origins`."""
         return _places_by_key(decode(self._versions[commit].content)[0]) if commit in self._versions else {}
 
     def _find_former_files(self, commit: str) -> list[ManifestHistory] | None:
@@ -176,5 +180,7 @@ def _places_by_key(manifest: str) -> dict[str, set[str]]:
 
 def _comparable(citation: CodeCitation) -> str:
     """Return the part of a citation that is the same in a manifest's text and in its parsed value."""
-    file = re.split(r"""[\s;"'(]""", citation.file.replace("\\", "/").replace("//", "/"))[-1]
+    # In raw YAML, a backslash may be doubled, and quotes or other words may precede the file name.
+    with_slashes = citation.file.replace("\\", "/").replace("//", "/")
+    file = re.split(r"""[\s;"'(]""", with_slashes)[-1]
     return f"{file}:{citation.first}-{citation.last} {citation.fingerprint}"

@@ -95,12 +95,15 @@ class Locator:
         return [number for path in value.paths for number in declared_numbers(path, value_at(self.data, path))]
 
     def lacks_number(self, value: CitedValue, span: CodeSpan) -> bool:
-        """Return whether a plain `read` origin declares numbers, and its code has none of them."""
+        """Return whether a value cited as just `read app.py:12` has numbers, and the cited code has none of them.
+
+        An origin with further words and a cron schedule are exempt, because the value may be derived from the code.
+        """
         # In a plain origin, the citation comes straight after `read` or `read from`.
         is_plain_read = value.is_read and not value.has_remark and value.start <= len("read from ")
         if not is_plain_read or has_schedule(span):
             return False
-        # A number beside a safeguard, such as the lifetime of a key, is often not in the safeguard's own line.
+        # Nested numbers other than `attempts`, such as `idempotency.ttl`, are often set on another line.
         numbers = [
             number for number in self.numbers_of(value) if number.path in value.paths or "attempts" in number.path
         ]
@@ -127,6 +130,7 @@ class Locator:
         return Follower(commits.snapshot(written.commit), commits.snapshot(commit), destinations).follow(written.span)
 
     def _follower_from(self, commit: str) -> Follower:
+        """Return a tracker of code from a commit to today's files. Without a commit, it starts at today's files."""
         timeline = self._timeline
         old = timeline.commits.snapshot(commit) if timeline.commits and commit else timeline.files
         return Follower(old, timeline.files, lambda: self._destinations(commit))
@@ -147,13 +151,15 @@ class Locator:
             for value, mention in mentions_of(self.values, self.document.text).items():
                 if anchor := next(filter(None, (history.anchor(mention) for history in histories)), None):
                     anchors[value] = anchor
-            commits.load(name for value, anchor in anchors.items() for name in self._old_names(value, anchor))
+            commits.load(
+                name for value, anchor in anchors.items() for name in self._original_commit_and_paths(value, anchor)
+            )
         except UsageError as error:  # a partial clone that can't fetch. Its citations are reported as without history.
             debug("the history of %s can't be read: %s", self.path, error)
             return dict.fromkeys(self.values, Anchor((), is_complete=False))
         return anchors
 
-    def _old_names(self, value: CitedValue, anchor: Anchor) -> list[tuple[str, str]]:
+    def _original_commit_and_paths(self, value: CitedValue, anchor: Anchor) -> list[tuple[str, str]]:
         """Return the commit that wrote a citation, with each path that its file may have there."""
         version = anchor.versions[-1]
         files = map(self._timeline.files, dict.fromkeys(possible_paths(value.citation.file, version.path)))
@@ -166,7 +172,7 @@ class Locator:
         commits = self._timeline.commits
         if commits is None or anchor is None or not anchor.versions:
             return None
-        files = (commits.file(*name) for name in self._old_names(value, anchor))
+        files = (commits.file(*name) for name in self._original_commit_and_paths(value, anchor))
         return next((file for file in files if file.problem is not Unreadable.MISSING), None)
 
     def has_history(self, value: CitedValue) -> bool:
@@ -175,22 +181,27 @@ class Locator:
 
     def _find_written(self, value: CitedValue) -> OriginalCode | LostReason:
         """Return the code that a citation meant when it was written, or the reason why that is unknown."""
-        anchor = self.anchors.get(value)
-        old = self.cited_file(value)
+        history = self.anchors.get(value)  # the manifest versions with this citation; the last one introduced it
+        original_file = self.cited_file(value)
         if value.citation.fingerprint:
-            if anchor and old and (span := cited_span(old, value.citation)):
-                return OriginalCode(span, anchor.versions[-1].commit)
+            if history and original_file and (span := cited_span(original_file, value.citation)):
+                return OriginalCode(span, history.versions[-1].commit)
             return self._by_fingerprint(value)
-        if anchor and anchor.is_complete and old and not old.problem:
-            commit, file = self._version_cited(anchor.versions[-1].commit, old)
+
+        # Without a fingerprint, the line numbers only make sense in the file that they were written for.
+        if history and history.is_complete and original_file and not original_file.problem:
+            commit, file = self._version_cited(history.versions[-1].commit, original_file)
             span = cited_span(file, value.citation)
             return OriginalCode(span, commit) if span else LostReason.NO_CODE
+        return self._without_original_file(value, history)
+
+    def _without_original_file(self, value: CitedValue, history: Anchor | None) -> OriginalCode | LostReason:
+        """Return today's code at the cited lines if the citation is uncommitted, or else why it can't be located."""
         file = self.file_of(value)
         if file.problem:
             return LostReason.UNREADABLE
-        if anchor:
-            return LostReason.NOT_IN_HISTORY if anchor.is_complete else LostReason.NO_HISTORY
-        # Only an uncommitted citation can be taken to mean the current code.
+        if history:
+            return LostReason.NOT_IN_HISTORY if history.is_complete else LostReason.NO_HISTORY
         if self._timeline.is_committed:
             return LostReason.NOT_IN_HISTORY
         span = cited_span(file, value.citation)
@@ -226,19 +237,19 @@ class Locator:
         commits = self._timeline.commits
         assert commits is not None
         values = self._without_fingerprint[file]
-        if all(self._fits(value, file) is not False for value in values):
+        if all(self._shows_value(value, file) is not False for value in values):
             return commit, file
         ancestors = commits.repository.first_parents(commit, _MOST_COMMITS_BEHIND)
         commits.load((ancestor, file.path) for ancestor in ancestors)
         # Try each distinct content of the file once, at its newest commit.
         versions = {commits.file(ancestor, file.path).content: ancestor for ancestor in reversed(ancestors)}
         for ancestor in sorted(versions.values(), key=ancestors.index):
-            fits = [self._fits(value, commits.file(ancestor, file.path)) for value in values]
+            fits = [self._shows_value(value, commits.file(ancestor, file.path)) for value in values]
             if any(fits) and False not in fits:
                 return ancestor, commits.file(ancestor, file.path)
         return commit, file
 
-    def _fits(self, value: CitedValue, file: CodeFile) -> bool | None:
+    def _shows_value(self, value: CitedValue, file: CodeFile) -> bool | None:
         """Return whether the cited lines in this version of the file show the value's number or typical name.
 
         Return None if they don't, but the value gives no reason to expect either.
@@ -247,9 +258,9 @@ class Locator:
         if span is None:
             return False
         declared = [path for path in value.paths if value_at(self.data, path) != "none"]
-        signs = [sign for path in declared for sign in signs_of(path)]
-        if has_sign(span.signature, signs) or any(shows(span, number) for number in self.numbers_of(value)):
+        typical_names = [sign for path in declared for sign in signs_of(path)]
+        if has_sign(span.signature, typical_names) or any(shows(span, number) for number in self.numbers_of(value)):
             return True
-        if value.is_read and (signs or self.lacks_number(value, span)):
+        if value.is_read and (typical_names or self.lacks_number(value, span)):
             return False
         return None

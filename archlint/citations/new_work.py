@@ -67,6 +67,7 @@ def added_work(changes: Sequence[tuple[CodeFile, CodeFile]]) -> list[WorkInCode]
     with_known_jobs = {work.file for work in added if work.kind in (WorkKind.JOB, WorkKind.SCHEDULE)}
     for key in keys:
         added, removed = _unpaired(added, removed, key)
+    # A new file that is named like a job counts as one, even if no pattern matches its code.
     for file in new_jobs:
         if file not in with_known_jobs and not _is_moved(file, changes):
             added.append(_whole_file_as_job(file))
@@ -96,12 +97,16 @@ def _unpaired(
 
 
 def work_in(file: CodeFile) -> list[WorkInCode]:
-    """Return all work in a file, at most one of each kind per line."""
-    rows = _rows_for(file)
-    found = dict.fromkeys(islice(_matches(rows, file.lines), _MAX_MATCHES) if rows else ())
-    works = [WorkInCode(kind, file, line, _covering_lines(kind, file, line)) for kind, line in found]
+    """Return the jobs, schedules, retries, writes and payments in a file, at most one of each kind per line.
+
+    A payment that may be repeated without an idempotency key is also listed as `UNSAFE_PAYMENT`.
+    """
+    patterns = _patterns_for_file(file)
+    matches = dict.fromkeys(islice(_matches(patterns, file.lines), _MAX_MATCHES) if patterns else ())
+    works = [WorkInCode(kind, file, line, _covering_lines(kind, file, line)) for kind, line in matches]
     unsafe = _unsafe_payments(file, works)
     works += (work._replace(kind=WorkKind.UNSAFE_PAYMENT) for work in unsafe)
+    # `NO_RETRY` only served to decide which payments are repeated.
     return [work for work in works if work.kind is not WorkKind.NO_RETRY]
 
 
@@ -114,11 +119,11 @@ class _WorkPattern(NamedTuple):
 
 def _may_add_work(old: CodeFile, new: CodeFile) -> bool:
     """Return whether a file may gain work. This is cheap: only False is certain."""
-    rows = _rows_for(new)
-    added = Counter(new.text.split("\n")) - Counter(old.text.split("\n"))
+    patterns = _patterns_for_file(new)
+    added_lines = Counter(new.text.split("\n")) - Counter(old.text.split("\n"))
     # Any edit may put a payment into a job, or take its key.
-    payments = [row for row in rows if row.kind is WorkKind.PAYMENT]
-    return any(_matches(rows, list(added))) or any(_matches(payments, new.text.split("\n")))
+    payments = [row for row in patterns if row.kind is WorkKind.PAYMENT]
+    return any(_matches(patterns, list(added_lines))) or any(_matches(payments, new.text.split("\n")))
 
 
 def _matches(rows: Sequence[_WorkPattern], lines: Sequence[str]) -> Iterator[tuple[WorkKind, int]]:
@@ -133,14 +138,15 @@ def _matches(rows: Sequence[_WorkPattern], lines: Sequence[str]) -> Iterator[tup
                 yield row.kind, index
 
 
-def _rows_for(file: CodeFile) -> list[_WorkPattern]:
+def _patterns_for_file(file: CodeFile) -> list[_WorkPattern]:
     """Return the patterns for the file's language, without those whose `file_words` it doesn't contain."""
     lowered = file.text.lower()
-    return [row for row in _rows_of(file.language) if any(word in lowered for word in row.file_words)]
+    return [row for row in _patterns_for_language(file.language) if any(word in lowered for word in row.file_words)]
 
 
 @cache
-def _rows_of(language: Language) -> list[_WorkPattern]:
+def _patterns_for_language(language: Language) -> list[_WorkPattern]:
+    """Parse the rows of `work_in_code.tsv` for a language. There, "*" is all source code, and "-" is any file."""
     names = {language.name, "*"} if language.is_source else {language.name}
     return [
         _WorkPattern(WorkKind(kind), tuple(line_words.split("|")), tuple(file_words.strip("-").split("|")), pattern)
@@ -157,7 +163,10 @@ def _covering_lines(kind: WorkKind, file: CodeFile, line: int) -> range:
     block = file.block(line)
     around = _definitions_around(file, line)
     # `include Sidekiq::Job` and `self.retry()` are about the class or function that they are in.
-    return around[0] if len(file.code_lines(block)) == 1 and around and kind is not WorkKind.SCHEDULE else block
+    is_one_line = len(file.code_lines(block)) == 1
+    if is_one_line and around and kind is not WorkKind.SCHEDULE:
+        return around[0]
+    return block
 
 
 def _definitions_around(file: CodeFile, line: int) -> list[range]:
@@ -214,6 +223,7 @@ def _function_name(file: CodeFile, line: int) -> str:
 
 
 def _is_named_as_job(file: CodeFile) -> bool:
+    """Return whether a source file's own folder or the last word of its name marks it as a background job."""
     *folders, name = file.path.split("/")
     words = words_of_name(name.rpartition(".")[0], digits="drop")
     if not file.language.is_source or not words or name.startswith("__") or not any(file.signatures):

@@ -66,7 +66,7 @@ def declared_numbers(path: Path, value: object) -> list[DeclaredNumber]:
 
 def shows(span: CodeSpan, declared: DeclaredNumber) -> bool:
     """Return whether the span has the declared number, in any unit."""
-    return any(_reading(literal, declared) for literal in _literals(span, signs_of(declared.path)))
+    return any(_conversion(literal, declared) for literal in _literals(span, signs_of(declared.path)))
 
 
 def is_declared_as(replaced: Replacement, declared: DeclaredNumber) -> bool:
@@ -85,15 +85,20 @@ def has_schedule(span: CodeSpan) -> bool:
 
 
 def replacement(declared: DeclaredNumber, cited: CodeSpan, old: CodeSpan, new: CodeSpan) -> Replacement | None:
-    """Return the one number that takes the place of the declared one, if nothing else about that argument changes.
+    """Return how an edit from `old` to `new` changes the declared number, as in `timeout=5` to `timeout=9`.
 
-    `cited` is the code as it was cited. An earlier change may already have replaced its number.
+    Return None if the number is ambiguous or unchanged, or if more of its argument changes. `cited` is the code as it
+    was cited, which still has the number if an earlier change replaced it in `old`.
     """
     source = old if shows(old, declared) else cited
-    matching = [literal for literal in _literals(source, signs_of(declared.path)) if _reading(literal, declared)]
-    if len(matching) != 1 or not _time_units(source) == _time_units(old) == _time_units(new):
+    matching = [literal for literal in _literals(source, signs_of(declared.path)) if _conversion(literal, declared)]
+    if len(matching) != 1:
         return None
+    if not _time_units(source) == _time_units(old) == _time_units(new):
+        return None
+
     (original,) = matching
+    # `identity` is the argument with its numbers masked, so it finds the same argument in both versions.
     before = next((literal for literal in _literals(old) if literal.identity == original.identity), None)
     after = next((literal for literal in _literals(new) if literal.identity == original.identity), None)
     if before is None or after is None or (before.number, before.unit) == (after.number, after.unit):
@@ -103,15 +108,16 @@ def replacement(declared: DeclaredNumber, cited: CodeSpan, old: CodeSpan, new: C
     return None if value is None else Replacement(before.text, after.text, value, after.line, words)
 
 
-def _reading(literal: _Literal, declared: DeclaredNumber) -> tuple[float, int] | None:
+def _conversion(literal: _Literal, declared: DeclaredNumber) -> tuple[float, int] | None:
     """Return the factor and offset that turn a number in code into the declared one, or None if there are none."""
-    readings: list[tuple[float, int]] = [(1, 0)]
+    conversions: list[tuple[float, int]] = [(1, 0)]
     if declared.unit in DURATIONS:
         scales = [DURATIONS[literal.unit]] if literal.unit in DURATIONS else _TIME_SCALES
-        readings = [(scale / DURATIONS[declared.unit], 0) for scale in scales]
+        conversions = [(scale / DURATIONS[declared.unit], 0) for scale in scales]
     elif declared.path[-1] in _COUNTS_FIRST_ATTEMPT:
-        readings.append((1, 1))
-    for factor, offset in readings:
+        # 3 retries in code may be declared as 4 attempts.
+        conversions.append((1, 1))
+    for factor, offset in conversions:
         if math.isclose(literal.number * factor + offset, declared.number):
             return factor, offset
     return None
@@ -119,12 +125,12 @@ def _reading(literal: _Literal, declared: DeclaredNumber) -> tuple[float, int] |
 
 def _value_for(after: _Literal, original: _Literal, declared: DeclaredNumber) -> int | float | str | None:
     """Convert the code's new number to a manifest value as `original` was, or return None if its unit is unclear."""
-    reading = _reading(original, declared)
-    assert reading is not None
+    conversion = _conversion(original, declared)
+    assert conversion is not None
     if after.unit != original.unit:
         are_times = {after.unit, original.unit, declared.unit} <= DURATIONS.keys()
         return after.text if are_times else None
-    factor, offset = reading
+    factor, offset = conversion
     number = round(after.number * factor + offset, 9)
     if not declared.unit:
         return int(number) if number.is_integer() else number
@@ -145,7 +151,8 @@ def _literals(span: CodeSpan, signs: Sequence[str] = ()) -> list[_Literal]:
     line_of_token = [line for line in span.code_lines for _ in range(len(span.file.tokens(line)) + 1)]
     literals = []
     seen: Counter[tuple[str, ...]] = Counter()
-    for item in _items(tokens):
+    for item in _argument_indexes(tokens):
+        # A number is identified across edits by its masked argument, such as `timeout = #`, and its occurrence.
         masked = tuple(_MASK if _NUMBER.fullmatch(tokens[index]) else tokens[index] for index in item)
         for index in item:
             if match := _NUMBER.fullmatch(tokens[index]):
@@ -160,7 +167,7 @@ def _number_in(match: re.Match[str]) -> float:
     return float(match[1].replace("_", ""))
 
 
-def _items(tokens: Sequence[str]) -> Iterator[list[int]]:
+def _argument_indexes(tokens: Sequence[str]) -> Iterator[list[int]]:
     """Yield the token indexes of each argument, splitting at commas and line breaks and skipping closing brackets."""
     item: list[int] = []
     for index, token in enumerate(tokens):

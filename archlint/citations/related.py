@@ -22,7 +22,10 @@ _IMPORT = re.compile(r"\s*(?:import|from|use|using|export\s*\{)\b")
 
 
 def uses_of(span: CodeSpan, signs: Sequence[str], files: Iterable[CodeFile]) -> Iterator[CodeSpan]:
-    """Yield the lines of these files that use the constant or variable which the span sets."""
+    """Yield the lines of these files that use the constant or variable which the span sets.
+
+    A variable only counts if its name contains one of `signs`, such as `timeout`, or it holds a mapping or list.
+    """
     assignment = _ASSIGNMENT.match(span.file.lines[span.lines.start]) if span.file.language.is_source else None
     if assignment is None or _is_keyword_argument(span):
         return
@@ -30,8 +33,11 @@ def uses_of(span: CodeSpan, signs: Sequence[str], files: Iterable[CodeFile]) -> 
     if _is_constant(assignment, span.file.indent(span.lines.start)):
         for file in files:
             is_own = file.path == span.file.path
-            if file.language == span.file.language and name in file.text and (is_own or not _definitions(name, file)):
-                yield from (use for use in _lines_with(name, file, range(len(file.lines))) if not use.overlaps(span))
+            if file.language != span.file.language or name not in file.text:
+                continue
+            if not is_own and _definitions(name, file):  # that file has its own constant of this name
+                continue
+            yield from (use for use in _lines_with(name, file, range(len(file.lines))) if not use.overlaps(span))
     elif has_sign(name, signs) or assignment["first"] in ("{", "["):
         # A local variable can only be used in the rest of its block.
         parent = span.file.parent(span.lines.start)
@@ -90,6 +96,7 @@ def _is_constant(assignment: re.Match[str], indent: int) -> bool:
 
 
 def _is_keyword_argument(span: CodeSpan) -> bool:
+    """Return whether an apparent assignment ends with a comma, as the argument `timeout=5,` does."""
     return span.file.lines[span.lines.stop - 1].rstrip().endswith(",")
 
 

@@ -23,6 +23,7 @@ def cut_of(followed: FollowedSpan, path: Path, value: object, *, is_on_call: boo
     With `is_on_call`, the safeguard belongs to a call or publish, whose own statement may be what is cited.
     """
     signs = signs_of(path)
+    # If the code never used the field's usual names, such as `timeout`, their absence proves nothing.
     if not has_sign(followed.old.signature, signs):
         signs = ()
     if followed.alignment is None or _is_removed_with_its_work(
@@ -33,6 +34,7 @@ def cut_of(followed: FollowedSpan, path: Path, value: object, *, is_on_call: boo
         return None
     if followed.new is None:
         return "removed"
+    # The safeguard holds as long as its declared number is still in the code.
     numbers = [
         number for number in declared_numbers(path, value) if number.path == path and shows(followed.old, number)
     ]
@@ -48,31 +50,37 @@ def cut_of(followed: FollowedSpan, path: Path, value: object, *, is_on_call: boo
 def _is_removed_with_its_work(
     followed: FollowedSpan, alignment: Alignment, signs: Sequence[str], *, is_on_call: bool
 ) -> bool:
-    """Return whether the call or function that the safeguard protects is gone too."""
+    """Return whether the code that a safeguard protects is gone too.
+
+    That is its enclosing call or function, the call on its own line, or else the statements after it. `signs` are the
+    safeguard's usual names in code, such as `timeout`.
+    """
     old = followed.old
     parent = old.file.parent(old.lines.start)
     is_dropped = followed.new is None or (bool(signs) and not has_sign(followed.new.signature, signs))
-    if is_dropped and parent is not None and _is_protected(old, parent) and alignment.counterpart(parent) is None:
+    if is_dropped and parent is not None and _protects_parent(old, parent) and alignment.counterpart(parent) is None:
         return True
     if is_argument(old):
         return False
     callee = _protected_callee(old.tokens, signs) if signs or is_on_call else ""
     if callee:
         return followed.new is None or callee not in followed.new.tokens
-    if followed.new is not None:
+    return followed.new is None and _are_guarded_lines_deleted(old, parent, alignment)
+
+
+def _are_guarded_lines_deleted(guard: CodeSpan, parent: int | None, alignment: Alignment) -> bool:
+    """Return whether the next few statements in a guard's block, which it protects, were all deleted."""
+    file = guard.file
+    block_end = len(file.lines) if parent is None else file.block(parent).stop
+    following = file.code_lines(range(guard.lines.stop, block_end))
+    # Lines with only brackets or `end` aren't statements.
+    statements = [line for line in following if _words(file.tokens(line)) - {"end"}][:_FOLLOWING_LINES]
+    if not statements or _is_top_level_setting(guard):
         return False
-    # A guard protects the statements after it, so check whether those were deleted too.
-    block_end = len(old.file.lines) if parent is None else old.file.block(parent).stop
-    following = old.file.code_lines(range(old.lines.stop, block_end))
-    following = [line for line in following if _words(old.file.tokens(line)) - {"end"}][:_FOLLOWING_LINES]
-    return (
-        bool(following)
-        and not _is_top_level_setting(old)
-        and all(alignment.counterpart(line) is None for line in following)
-    )
+    return all(alignment.counterpart(line) is None for line in statements)
 
 
-def _is_protected(span: CodeSpan, parent: int) -> bool:
+def _protects_parent(span: CodeSpan, parent: int) -> bool:
     """Return whether the parent line is a call, function or mapping that the span protects, not just an `if`."""
     return span.file.tokens(parent)[0] not in word_set("code that tests")
 
@@ -102,17 +110,19 @@ def _is_set_elsewhere(followed: FollowedSpan, alignment: Alignment, signs: Seque
     new = followed.new
     if new is not None and has_sign(new.signature, signs):
         return False
-    calls_more = new is not None and bool(_words(new.tokens) - _words(followed.old.tokens))
+    uses_new_names = new is not None and bool(_words(new.tokens) - _words(followed.old.tokens))
     # What follows deleted code may be blank, or belong to the next function.
     place = new.lines.start if new else max(alignment.new.code_lines(range(followed.line - 1)), default=0)
     function = _outermost_parent(alignment, place)
     statement = alignment.new.block(place) if new else range(0)
+    # Look for an added line that enables the setting: nearby in the same function, at the top level, or anywhere if the
+    # span now uses new names, which may be a helper.
     for line in alignment.added:
         is_near = line in statement or abs(line - place) <= MAX_EXTENT
         is_near = is_near and _outermost_parent(alignment, line) == function
         is_top_level = alignment.new.indent(line) == 0
         tokens = span_of(alignment.new, range(line, line + 1)).tokens
-        if (calls_more or is_near or is_top_level) and _enabled_arguments(tokens, signs):
+        if (uses_new_names or is_near or is_top_level) and _enabled_arguments(tokens, signs):
             return True
     return False
 
@@ -125,8 +135,10 @@ def _cut_of_arguments(old: CodeSpan, new: CodeSpan, signs: Sequence[str], *, has
     """Return "weakened" or "removed" if an edit disables an argument that sets the safeguard, or None."""
     before = _enabled_arguments(old.tokens, signs)
     after = _enabled_arguments(new.tokens, signs)
-    # Of a connect timeout and a read timeout, only the one with the declared number counts.
-    if len(after) >= len(before) or (after and not has_number):
+    # If one of several timeouts remains, it may be the declared one, unless the edit dropped the declared number.
+    if after and not has_number:
+        return None
+    if len(after) >= len(before):
         return None
     return "weakened" if has_sign(new.signature, signs) else "removed"
 
@@ -160,7 +172,7 @@ def _becomes_random(old: CodeSpan, new: CodeSpan, signs: Sequence[str]) -> bool:
         receivers = {"SecureRandom", "Time", "Random"}.intersection(tokens)
         called = (name for name, after in pairwise(tokens) if after == "(")
         names = {word.lower() for word in (*receivers, *called)}
-        if "".join(tokens).lower().count("uuid.new("):
+        if "uuid.new(" in "".join(tokens).lower():  # Go's `uuid.New()`
             names.add("uuid")
         return names & word_set("code that changes each time")
 
@@ -177,14 +189,18 @@ def _loses_its_effect(old: CodeSpan, new: CodeSpan) -> bool:
     before = _words(old.tokens)
     after = _words(new.tokens)
     if before & exits and not after & exits:
+        # `if seen: return` may have become `if not seen: ...`, which guards the same work.
         is_inverted = negations.intersection(old.tokens) != negations.intersection(new.tokens)
         return not is_inverted
     if before & exits and old.tokens[0] in word_set("code that tests"):
         # What else a guard does before it leaves doesn't protect anything.
         before = _words(_condition(old))
         after = _words(_condition(new))
+
+    lost = before - after
+    # A bare constant such as `None` or `true` doesn't replace what was lost.
     gained = after - before - word_set("code without a value") - {"true", "True"}
-    if not before - after:
+    if not lost:
         return False
     if not gained:
         return True

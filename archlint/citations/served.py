@@ -34,10 +34,12 @@ class ServedCode:
         self._cited_folders = {folder for path in cited_paths for folder in _folders(path)}
 
     def __contains__(self, path: str) -> bool:
+        """Return whether a path is production code. A folder with cited code counts even if it's named `example`."""
         folders = _folders(path) - self._cited_folders
         return folders.isdisjoint(_unserved_folders()) and not _TEST_OR_GENERATED.search(path.rpartition("/")[2])
 
     def is_front_end(self, path: str) -> bool:
+        """Return whether a JavaScript file is browser code, by its suffix or by a folder without cited code."""
         if language_of(path).name != "javascript":
             return False
         folders = _folders(path) - self._cited_folders

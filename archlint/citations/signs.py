@@ -24,6 +24,7 @@ def _signs_by_field() -> dict[str, tuple[str, ...]]:
 
 
 def has_sign(text: str, signs: Sequence[str]) -> bool:
+    """Return whether the text contains one of these lower-case name fragments, such as `timeout`."""
     return any(sign in text.lower() for sign in signs)
 
 

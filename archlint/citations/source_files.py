@@ -120,7 +120,9 @@ class CodeFile:
             signature = self.signatures[below]
             if not signature:
                 continue
-            if self.indent(below) <= self.indent(line) and signature[0] not in "{)":
+            # A brace on its own line, or the end of a long parameter list, needn't be indented.
+            is_inside = self.indent(below) > self.indent(line) or signature[0] in "{)"
+            if not is_inside:
                 if not follows_decorator:
                     break
                 follows_decorator = _is_decorator(signature)
@@ -129,24 +131,29 @@ class CodeFile:
 
     def find(self, signature: str) -> Iterator[range]:
         """Yield the lines of each statement or argument with this signature, however it is wrapped."""
-        start = self._stream.find(signature)
+        start = self._joined_signatures.find(signature)
         while start >= 0:
             end = start + len(signature)
-            first = bisect_right(self._offsets, start) - 1
-            last = bisect_right(self._offsets, end - 1) - 1
-            if start - self._offsets[first] in self._breaks(first) and end - self._offsets[last] in self._breaks(last):
+            first = bisect_right(self._line_starts, start) - 1
+            last = bisect_right(self._line_starts, end - 1) - 1
+            # A match must be a whole statement or argument: `timeout=5` must not match in `read_timeout=50`.
+            start_column = start - self._line_starts[first]
+            end_column = end - self._line_starts[last]
+            if start_column in self._wrap_positions(first) and end_column in self._wrap_positions(last):
                 yield range(first, last + 1)
-            start = self._stream.find(signature, end)
+            start = self._joined_signatures.find(signature, end)
 
     @cached_property
-    def _stream(self) -> str:
+    def _joined_signatures(self) -> str:
+        """Return the normalised code of all lines as one string, so that a search ignores line breaks."""
         return "".join(self.signatures)
 
     @cached_property
-    def _offsets(self) -> list[int]:
+    def _line_starts(self) -> list[int]:
+        """Return the offset at which each line starts in the file's joined, normalised code."""
         return [0, *accumulate(map(len, self.signatures))]
 
-    def _breaks(self, line: int) -> set[int]:
+    def _wrap_positions(self, line: int) -> set[int]:
         """Return the positions in a line's signature at which a formatter may break the line."""
         breaks = {0, len(self.signatures[line])}
         position = 0
@@ -168,6 +175,7 @@ def _shortened(line: str) -> str:
 
 
 def _without_layout(code: str) -> str:
+    """Remove the spaces, quotes and backslashes that formatters change, and treat semicolons as commas."""
     # Bytes are translated many times faster than a text with any character beyond ASCII.
     return code.encode().translate(None, _LAYOUT).decode().replace("\xa0", "").replace(";", ",")
 
@@ -184,7 +192,11 @@ def decorators_start(file: CodeFile, line: int) -> int:
         signature = file.signatures[above]
         if _is_decorator(signature) and file.indent(above) == file.indent(line):
             start = above
-        elif not signature or (file.indent(above) <= file.indent(line) and signature not in (")", "})")):
+            continue
+        if not signature:
+            break
+        may_be_decorator_arguments = file.indent(above) > file.indent(line) or signature in (")", "})")
+        if not may_be_decorator_arguments:
             break
     return start
 
@@ -217,13 +229,20 @@ def _code_until_comment(language: Language) -> re.Pattern[str]:
     marks = [mark for mark in language.comment_marks if mark in _COMMENTS]
     ends = "|".join((_LONG_STRING, *(_COMMENTS[mark] for mark in marks)))
     starts = re.escape("".join(mark[0] for mark in marks))
-    return re.compile(rf"""((?:[^"'`{starts}]+|(?!{ends})(?:{_STRING}|.))*)({ends}|\Z)""")
+    plain_code = rf"""[^"'`{starts}]+"""
+    short_string_or_character = rf"(?!{ends})(?:{_STRING}|.)"
+    return re.compile(rf"((?:{plain_code}|{short_string_or_character})*)({ends}|\Z)")
 
 
 def _starts_statement(match: re.Match[str]) -> bool:
     """Return whether a long string is a statement of its own, like a docstring, and not a value such as a query."""
-    before = match.string[max(0, match.start(2) - 200) : match.start(2)]
-    return not before.rpartition("\n")[2].strip() and not before.rstrip().endswith(tuple(_BEFORE_A_VALUE))
+    string_start = match.start(2)
+    before = match.string[max(0, string_start - 200) : string_start]
+    _, _, same_line = before.rpartition("\n")
+    if same_line.strip():
+        return False
+    continues_expression = before.rstrip().endswith(tuple(_BEFORE_A_VALUE))
+    return not continues_expression
 
 
 def _without_logging(code: str) -> str:
@@ -240,12 +259,13 @@ def _without_logging(code: str) -> str:
 
 @cache
 def _logging_call() -> re.Pattern[str]:
+    """Return a pattern for a line that starts with a logging call, such as `self.logger.info`."""
     loggers = "|".join(word_list("logger in code"))
     methods = "|".join(word_list("logging method"))
     step = r"(?:\.|->|::)"
-    return re.compile(
-        rf"\n[ \t]*+(?:[\w$@]++{step}){{0,3}}?[$@_]?(?i:(?:{loggers}){step}(?:\w++{step})?(?:{methods}))\b"
-    )
+    receivers = rf"(?:[\w$@]++{step}){{0,3}}?"
+    logger_and_method = rf"[$@_]?(?i:(?:{loggers}){step}(?:\w++{step})?(?:{methods}))"
+    return re.compile(rf"\n[ \t]*+{receivers}{logger_and_method}\b")
 
 
 def _end_of_logging(code: str, start: int) -> int | None:

@@ -66,7 +66,8 @@ def extent_of(file: CodeFile, lines: range) -> CodeSpan | None:
     has_head_only = is_definition(file, start)
     for line in file.code_lines(range(end, start + MAX_EXTENT)):
         is_inside = file.indent(line) > file.indent(start) or file.signatures[line][0] in "{."
-        if not _is_open(file, range(start, end)) and (has_head_only or not is_inside):
+        continues_block = is_inside and not has_head_only
+        if not _has_unclosed_bracket(file, range(start, end)) and not continues_block:
             break
         end = line + 1
     return span_of(file, range(decorators_start(file, start) if has_head_only else start, end))
@@ -81,7 +82,7 @@ def definition_around(file: CodeFile, line: int) -> int | None:
     return next((parent for parent in file.parents(line) if is_definition(file, parent)), None)
 
 
-def _is_open(file: CodeFile, lines: range) -> bool:
+def _has_unclosed_bracket(file: CodeFile, lines: range) -> bool:
     """Return whether the lines leave a parenthesis or square bracket unclosed."""
     code = "".join(file.signatures[lines.start : lines.stop])
     return code.count("(") + code.count("[") > code.count(")") + code.count("]")
@@ -95,6 +96,7 @@ def cited_span(file: CodeFile, citation: CodeCitation) -> CodeSpan | None:
     # A formatter may have wrapped the code since, so this doesn't rely on its extent.
     most_lines = min(citation.last - citation.first + 2 * MAX_EXTENT, len(file.signatures))
     starts = sorted(file.code_lines(range(len(file.signatures))), key=lambda line: abs(line + 1 - citation.first))
+    # From each start, nearest first, add lines to a running checksum until it matches. The total work is capped.
     for start in starts[: _MAX_COMPARED_RUNS // most_lines]:
         checksum = 0
         for end, signature in enumerate(file.signatures[start : start + most_lines], start + 1):

@@ -81,6 +81,7 @@ class _CheckCommand(ReportingCommand):
 
 
 def _as_path_if_manifest(argument: str) -> str:
+    """Prefix `./` to a manifest whose name starts with a dash, so that it isn't parsed as an option."""
     from archlint.files.discovery import is_manifest
 
     is_file = argument.startswith("-") and is_manifest(os.path.basename(argument)) and os.path.lexists(argument)
@@ -372,6 +373,7 @@ def _run_checks(request: Request) -> Report:
 
 def _suggest_from_option(report: Report, request: Request) -> None:
     """Print how to read a path with `--from`, if it is another tool's file and was read as a manifest."""
+    # A schema error (MAN002) at the top level suggests that the file isn't a manifest at all.
     if any(finding.code == "MAN002" and not route_below(finding.path, 1) for finding in report.findings):
         from archlint.cli.hints import source_of
         from archlint.files.shell import shell_words
@@ -460,8 +462,9 @@ def _write_reports(
     # A plain `--output FILE` replaces standard output, whereas `FORMAT=FILE` only adds a report.
     on_stdout = stdout_output is not None or all(output.format is not None for output in outputs)
     format = format if stdout_output is None else stdout_output.format or format
-    has_open_points = report.not_judged or (report.since and report.since.code_notes)
-    if has_open_points and (file_options.quiet or not on_stdout or format not in TEXT_FORMATS):
+    # Unchecked files and notes on cited code go to standard error, unless a full text report shows them.
+    has_change_notes = report.not_judged or (report.since and report.since.code_notes)
+    if has_change_notes and (file_options.quiet or not on_stdout or format not in TEXT_FORMATS):
         from archlint.report.findings.changed_files import unchecked_file_lines
         from archlint.report.findings.code_notes import change_note_lines
 

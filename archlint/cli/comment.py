@@ -189,7 +189,9 @@ def _post_report(arguments: list[str], environment: Mapping[str, str]) -> str:
         host = host_of(environment)
         if host is None:
             return "comment not posted: no pull request or no token"
-        return upsert_comment(host, _read_report(arguments[0]), *arguments[1:2])
+        report_file = arguments[0]
+        folder = arguments[1] if len(arguments) > 1 else "."
+        return upsert_comment(host, _read_report(report_file), folder)
     except HTTPError as error:
         return f"comment not posted: the server returned HTTP {error.code}{_cause(error)}"
     except KeyError as error:

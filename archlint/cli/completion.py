@@ -35,6 +35,7 @@ def topics(context: click.Context, parameter: click.Parameter, typed: str) -> li
     from archlint.knowledge.catalogue import Catalogue
     from archlint.knowledge.guides.reading import GUIDES, recipes
 
+    # Three characters or fewer are a family of checks, such as `LAW`, and not a code.
     codes = [item for item in checks(context, parameter, typed) if len(item.value) > 3]
     names = sorted([*Catalogue().slugs(), *GUIDES, *(recipe.topic for recipe in recipes())])
     return codes + [CompletionItem(name) for name in names if name.startswith(typed)]

@@ -110,6 +110,7 @@ def delete_old_report(path: str) -> None:
         return
     with _write_errors_as_usage(path):
         if os.path.getsize(target) or repository_of(os.path.dirname(target)):
+            # Remember the permissions, so that the new report gets them too.
             _MODES_OF_DELETED[target] = stat.S_IMODE(os.stat(target).st_mode)
             os.unlink(target)
 

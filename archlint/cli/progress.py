@@ -45,7 +45,12 @@ def _reading_line() -> str:
 
     name = visible(Activity.file)
     room = max(get_terminal_size().columns - _WIDTH_WITHOUT_PATH, 10)
-    return name and f"reading {name if len(name) <= room else '...' + name[3 - room :]}"
+    if not name:
+        return ""
+    if len(name) > room:
+        tail_length = room - len("...")
+        name = "..." + name[-tail_length:]
+    return f"reading {name}"
 
 
 def _show_progress(activity: str | Callable[[], str], done: object) -> None:

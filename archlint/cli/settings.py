@@ -81,19 +81,21 @@ class RunSettings:
         self._context = context
         self.revision = _revision(options)
         self.tree = tree
+        # With --new-since, settings that decide the verdict come from the compared revision, and the rest from the
+        # current files. Otherwise both configurations are the same.
         self.without_revision = configurations_for(options, _searched_paths(options)).at(tree)
-        self._today = self.without_revision.of_run()
+        self._current_config = self.without_revision.of_run()
         self.configurations = self.without_revision
         if self.revision is not None:
             self.configurations = configurations_for(options, _searched_paths(options), self.revision)
-        self._deciding = self.configurations.of_run()
+        self._verdict_config = self.configurations.of_run()
 
     def _stated(self, key: str) -> ConfiguredValue | None:
         """Return what the configuration sets for a key, or None.
 
         With --new-since, a key that decides findings is read from the configuration of that revision.
         """
-        return (self._today if key in _CURRENT_KEYS else self._deciding).stated(key)
+        return (self._current_config if key in _CURRENT_KEYS else self._verdict_config).stated(key)
 
     def setting(self, key: str, parameter: str | None = None) -> Setting:
         """Return a key's value and source: the command line, the environment, the configuration or the default.
@@ -148,7 +150,7 @@ class RunSettings:
 
     def manual(self) -> str | None:
         """Return the URL of the manual that findings link to, or None. Raises UsageError if it is not http or https."""
-        stated = self._today.stated("manual")
+        stated = self._current_config.stated("manual")
         if stated is None:
             return None
         if not str(stated.value).startswith(("https://", "http://")):
@@ -158,15 +160,17 @@ class RunSettings:
     def exclude(self) -> tuple[Rules, ...]:
         """Return the gitignore-style rules for the files to skip."""
         setting = self.setting("exclude")
-        return exclusion(setting.value, os.getcwd()) if setting.stated is None else self._deciding.exclusion()
+        if setting.stated is None:  # not from a configuration file
+            return exclusion(setting.value, os.getcwd())
+        return self._verdict_config.exclusion()
 
     def technologies(self) -> tuple[Path, ...]:
         """Return the configured folders of custom technologies."""
-        return technologies_of(self._today)
+        return technologies_of(self._current_config)
 
     def prices(self) -> tuple[Path, ...]:
         """Return the price files of the command line, or else those of the configuration."""
-        return tuple(map(Path, self._context.params.get("prices") or ())) or prices_of(self._today)
+        return tuple(map(Path, self._context.params.get("prices") or ())) or prices_of(self._current_config)
 
     def metrics(self, systems: Collection[System]) -> MetricMapping:
         """Return the configured mapping of metrics, and print a note for each name that fits none of the systems."""
@@ -174,18 +178,18 @@ class RunSettings:
         from archlint.engine.configuration.metrics import metrics_of
         from archlint.queries.monitoring.series import unused_names
 
-        mapping = metrics_of(self._today)
+        mapping = metrics_of(self._current_config)
         show_notes(unused_names(mapping, systems))
         return mapping
 
     def rules(self) -> tuple[str, ...]:
         """Return the files of custom rules, from the command line or the configuration."""
         setting = self.setting("rules")
-        return tuple(setting.value or ()) if setting.stated is None else rules_of(self._deciding)
+        return tuple(setting.value or ()) if setting.stated is None else rules_of(self._verdict_config)
 
     def read(self) -> Iterator[str]:
         """Yield the paths of the files that configure the run: configurations, rules and the baseline."""
-        yield from (file.path for file in self._today.files)
+        yield from (file.path for file in self._current_config.files)
         yield from self.rules()
         if (baseline := self.baseline()) is not None:
             yield baseline
@@ -193,7 +197,7 @@ class RunSettings:
     def left_out(self, report: Report) -> Iterator[str]:
         """Yield a note for each project configuration whose verdict settings, such as `fail-on`, this run ignores."""
         manifests = (site.manifest for site in report.scope.own_sites.values())
-        own_files = {file.path for file in self._deciding.files}
+        own_files = {file.path for file in self._verdict_config.files}
         keys_by_file: dict[str, set[str]] = {}
         configurations = map(self.configurations.of_manifest, manifests)
         distinct = {id(configuration): configuration for configuration in configurations}
@@ -230,7 +234,7 @@ class RunSettings:
                 value = [f"{output.format}={output.file}" if output.format else output.file for output in setting.value]
             # These lists accumulate, so also show the earlier ones. The last is the setting itself.
             if setting.stated is not None and key in _ADDED_KEYS:
-                configuration = self._today if key in _CURRENT_KEYS else self._deciding
+                configuration = self._current_config if key in _CURRENT_KEYS else self._verdict_config
                 yield from ((key, stated.value, stated.origin) for stated in configuration.lists(key)[:-1])
             yield key, value if value is not None else [], setting.origin
 

@@ -58,7 +58,10 @@ def _named_page(topic: str, catalogue: Catalogue, registry: Registry) -> Explana
 
 
 def _term_page(topic: str, other: Explanation | None, registry: Registry) -> Explanation | None:
-    """Return the page of a standard term, or None. `other` is the page that the topic has apart from the term."""
+    """Return the glossary page of a standard term, or None.
+
+    `other` is a page already found for the topic. It takes precedence, unless it is a guide, field or symptom.
+    """
     if other is not None and other.kind not in ("guide", "field", "symptom"):
         return None
 

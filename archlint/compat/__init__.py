@@ -114,7 +114,7 @@ class _OldMember:
         self._new = new
 
     def __get__(self, instance: object, owner: type) -> Any:
-        if "." in self._new:
+        if "." in self._new:  # a function, which is bound like a method
             return _import_object(self._new).__get__(instance, owner)
         return getattr(owner if instance is None else instance, self._new, self)
 

@@ -25,7 +25,7 @@ class MMcK:
     """
 
     def __init__(self, arrival_rate: float, service_time: float, servers: int, room: int) -> None:
-        MMc(arrival_rate, service_time, servers)
+        MMc(arrival_rate, service_time, servers)  # validates the arguments
         if not isinstance(room, int) or room < servers:
             raise ValueError(f"room must be a whole number of at least {servers}, got {room}")
         self.arrival_rate = arrival_rate
@@ -83,13 +83,13 @@ def _geometric_sums(ratio: float, last: int) -> tuple[float, float]:
     """Return the sums of ratio^j and of j x ratio^j, for j from 0 to `last`. The ratio is at most 1."""
     if ratio == 0 or last == 0:
         return 1.0, 0.0
-    fall = -math.log(ratio)
+    decay_rate = -math.log(ratio)
     terms = float(last + 1)
-    total = math.expm1(-terms * fall) / math.expm1(-fall) if fall else terms
-    if fall > NEAR:
-        return total, total * max(0.0, 1 / math.expm1(fall) - terms * _inverse_expm1(terms * fall))
+    total = math.expm1(-terms * decay_rate) / math.expm1(-decay_rate) if decay_rate else terms
+    if decay_rate > NEAR:
+        return total, total * max(0.0, 1 / math.expm1(decay_rate) - terms * _inverse_expm1(terms * decay_rate))
     return total, total * max(
-        0.0, _inverse_expm1_without_pole(fall) - terms * _inverse_expm1_without_pole(terms * fall)
+        0.0, _inverse_expm1_without_pole(decay_rate) - terms * _inverse_expm1_without_pole(terms * decay_rate)
     )
 
 
@@ -102,5 +102,5 @@ def _inverse_expm1_without_pole(x: float) -> float:
     """Return 1 / (e^x - 1) - 1 / x, which is finite at 0."""
     if x > NEAR:
         return _inverse_expm1(x) - 1 / x
-    square = x * x
+    square = x * x  # near 0 the two terms would cancel, so use the Taylor series
     return -0.5 + x / 12 * (1 - square / 60 * (1 - square / 42 * (1 - square / 40)))

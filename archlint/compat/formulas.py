@@ -61,7 +61,7 @@ def arrival_rate_for_wait(servers: int, service_time: float, wait: float, q: flo
 
     q lies above 0 and below 1. `math.inf` if service takes no time.
     """
-    MMc(0.0, service_time, servers)
+    MMc(0.0, service_time, servers)  # validates the arguments
     _checked_quantity("wait", wait)
     _check_share("q", q, zero=False, one=False)
     if service_time == 0:

@@ -130,11 +130,11 @@ def _edit_of_setting(finding: Finding, owner: Element, name: str, value: str) ->
 
 def _field_of_probe(finding: Finding, name: str) -> str:
     """Return the route to the field `name` in the health check that the finding is about, or "" if there is none."""
-    probes = stated(finding.at.spec, "health_check") if finding.field == "health_check" else None
-    if not isinstance(probes, list):
-        return f"health_check.{name}" if hasattr(probes, name) else ""
+    health_check = stated(finding.at.spec, "health_check") if finding.field == "health_check" else None
+    if not isinstance(health_check, list):
+        return f"health_check.{name}" if hasattr(health_check, name) else ""
     # Of several probes, a remedy means the probe that its message names.
-    for index, probe in enumerate(probes):
+    for index, probe in enumerate(health_check):
         if hasattr(probe, name) and f"{probe.kind or 'balancer'} probe" in finding.message:
             return f"health_check[{index}].{name}"
     return ""

@@ -67,11 +67,14 @@ def response_exceeds(queue: MMc, time: float) -> float:
         return 1.0
     if queue.service_time == 0:
         return 0.0
-    x = min(time / queue.service_time, sys.float_info.max)
+    service_times = min(time / queue.service_time, sys.float_info.max)
     drain = queue.servers - queue.offered_load  # cμ - λ, in units of μ
-    apart = abs(drain - 1)
-    both = -math.expm1(-apart * x) / apart if apart > 0 else x
-    return min(1.0, math.exp(-x) + queue.wait_probability * math.exp(-min(1.0, drain) * x) * both)
+    rate_gap = abs(drain - 1)
+    convolution = -math.expm1(-rate_gap * service_times) / rate_gap if rate_gap > 0 else service_times
+    return min(
+        1.0,
+        math.exp(-service_times) + queue.wait_probability * math.exp(-min(1.0, drain) * service_times) * convolution,
+    )
 
 
 def response_quantile(queue: MMc, q: float) -> float:

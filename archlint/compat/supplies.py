@@ -74,15 +74,17 @@ class Supply:
 def _supply(healthy: Usage, after: Usage) -> Supply:
     # A group's services may differ in speed, so what is left counts in instances of the mean speed.
     left = after.serving if after.each == healthy.each else after.serving * after.each / healthy.each
-    names = (healthy.element, healthy.resource, healthy.field, healthy.unit)
+    identity = (healthy.element, healthy.resource, healthy.field, healthy.unit)
     imbalances = (healthy.imbalance, after.imbalance)
-    return Supply(*names, after.demand, healthy.each, healthy.serving, left, healthy.taken, healthy.growth, imbalances)
+    return Supply(
+        *identity, after.demand, healthy.each, healthy.serving, left, healthy.taken, healthy.growth, imbalances
+    )
 
 
 def supplies(component: Component, load: Load, latencies: Latencies, new_connections: float = math.inf) -> list[Supply]:
     healthy = usages(component, load, latencies, new_connections)
-    released = (usage for usage in healthy if usage.resource not in ("rate", "connections"))
-    return [_supply(usage, after_loss(usage, load, LARGEST_ZONE)) for usage in released]
+    in_old_api = (usage for usage in healthy if usage.resource not in ("rate", "connections"))
+    return [_supply(usage, after_loss(usage, load, LARGEST_ZONE)) for usage in in_old_api]
 
 
 def running_short(figures: OutageModel, end: Cascade, latencies: Latencies) -> Iterator[Supply]:

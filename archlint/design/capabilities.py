@@ -51,7 +51,10 @@ def how_provided(plan: Plan, capability: str) -> str:
         return "reads wait for replica catch-up"
     if capability in FRESH_NEEDS and plan.choice.homed:
         return "served by the home region"
-    return MEANS.get(capability) or IN_CODE[capability][0]
+    if capability in MEANS:
+        return MEANS[capability]
+    provided_by_design, _ = IN_CODE[capability]  # the rest is up to the application's code
+    return provided_by_design
 
 
 def why_not_provided(plan: Plan, capability: str) -> str | None:

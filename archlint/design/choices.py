@@ -117,13 +117,17 @@ class Choice:
     @property
     def is_strong(self) -> bool:
         """Return whether every read can see all earlier writes, wherever they were made."""
+        # A leader or a quorum orders all writes. A managed table such as DynamoDB does so only within one region.
         has_one_order = self.store.writes != "anywhere" or (self.store.is_table and not self.layout.is_wide)
         return has_one_order and self.reads == "store"
 
     @property
     def lags(self) -> bool:
         """Return whether other regions get a write only after it was acknowledged."""
-        return self.layout.is_wide and (self.homed or bool(self.store.promotion) or self.store.writes == "anywhere")
+        if not self.layout.is_wide:
+            return False
+        has_async_replicas = bool(self.store.promotion)  # only those need promoting after a region is lost
+        return self.homed or has_async_replicas or self.store.writes == "anywhere"
 
     @property
     def copies_later(self) -> bool:
@@ -162,31 +166,43 @@ def choices(requirements: Requirements, load: Workload) -> Iterator[Choice]:
     """Yield every choice that can be built in the required places, whether or not it meets the other requirements."""
     cloud = CLOUDS[requirements.provider]
     needs_queue = load.published or (requirements.externals and load.writes)
+    # Each option is a broker, and whether writes are streamed through it before they reach the datastore.
     queue_options = [(broker, False) for broker in (cloud.brokers if needs_queue else (None,))]
     queue_options += [(broker, True) for broker in cloud.brokers if load.may_stream]
     for layout, store, reads, (broker, streamed) in itertools.product(
         layouts(requirements), requirements.allowed, READS, queue_options
     ):
         if reads == "store" or (load.reads and _supports_reads(store, reads)):
-            homes = _flag_options(layout.is_wide and may_have_homes(requirements, load) and store.writes != "majority")
-            needs_edge = (requirements.cacheable and load.edge_hits >= 0.5) or requirements.excess == "wait"
-            edges = (True,) if needs_edge else _flag_options(load.cacheable > 0)
-            functions = _flag_options(
-                is_small_enough_for_functions(load) and not layout.is_wide and reads == "store" and store.managed
-            )
-            # Only an objective can make a standby worth its price, and a read replica already serves as one.
-            standbys = _flag_options(
-                requirements.objective is not None
-                and may_run_on_one_node(store, layout, load)
-                and not store.by_contract
-                and reads in ("store", "cache")
-            )
-            yield from (
-                Choice(layout, store, reads, broker, streamed, homed, edge, serverless, keys, standby)
-                for homed, edge, serverless, keys, standby in itertools.product(
-                    homes, edges, functions, _key_options(store, load), standbys
-                )
-            )
+            options = _options_to_try(requirements, load, layout, store, reads)
+            for homed, edge, serverless, keys, standby in options:
+                yield Choice(layout, store, reads, broker, streamed, homed, edge, serverless, keys, standby)
+
+
+def _options_to_try(
+    requirements: Requirements, load: Workload, layout: RegionLayout, store: Store, reads: str
+) -> Iterator[tuple[bool, bool, bool, KeyHandling | None, bool]]:
+    """Return each possible combination of home regions, CDN, serverless, hot key handling and extra standby."""
+    may_use_homes = layout.is_wide and may_have_homes(requirements, load) and store.writes != "majority"
+    has_waiting_room = requirements.excess == "wait"
+    needs_cdn = (requirements.cacheable and load.edge_hits >= 0.5) or has_waiting_room
+    cdn_options = (True,) if needs_cdn else _flag_options(load.cacheable > 0)
+    may_be_serverless = (
+        is_small_enough_for_functions(load) and not layout.is_wide and reads == "store" and store.managed
+    )
+    # Only an SLO can make a standby worth its price, and a read replica already serves as one.
+    may_add_standby = (
+        requirements.objective is not None
+        and may_run_on_one_node(store, layout, load)
+        and not store.by_contract
+        and reads in ("store", "cache")
+    )
+    return itertools.product(
+        _flag_options(may_use_homes),
+        cdn_options,
+        _flag_options(may_be_serverless),
+        _key_options(store, load),
+        _flag_options(may_add_standby),
+    )
 
 
 def _key_options(store: Store, load: Workload) -> tuple[KeyHandling | None, ...]:

@@ -41,7 +41,7 @@ class Store:
 
     @property
     def managed(self) -> bool:
-        """Return whether the provider operates the store."""
+        """Return whether the provider operates the store, so that it takes none of your engineers' time."""
         return not self.care
 
     @property
@@ -51,6 +51,7 @@ class Store:
 
     @property
     def is_postgresql(self) -> bool:
+        """Return whether this is PostgreSQL, the only relational store with a leader that designs use."""
         return self.leader and self.model == "relational"
 
     @property
@@ -65,7 +66,10 @@ class Store:
     @property
     def priced_as(self) -> str | None:
         """Return the value of the setting that selects the prices of this variant, or None for the usual prices."""
-        return None if self.variant is None else self.variant[1]
+        if self.variant is None:
+            return None
+        _, setting_value = self.variant
+        return setting_value
 
     @property
     def names(self) -> tuple[str, ...]:
@@ -98,7 +102,10 @@ class Product:
     @property
     def seller(self) -> str | None:
         """Return the product's name in the price list, or None if it runs on plain machines."""
-        return None if self.care else self.billed_as or self.technology
+        is_self_hosted = bool(self.care)  # only a self-hosted product takes engineers' time
+        if is_self_hosted:
+            return None
+        return self.billed_as or self.technology
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,7 +126,10 @@ class Broker:
     @property
     def seller(self) -> str | None:
         """Return the broker's name in the price list, or None if it runs on plain machines."""
-        return None if self.care else self.technology
+        is_self_hosted = bool(self.care)  # only a self-hosted product takes engineers' time
+        if is_self_hosted:
+            return None
+        return self.technology
 
 
 @dataclass(frozen=True, slots=True)

@@ -112,6 +112,7 @@ _USUAL_SHARES = tuple(digit / 10**places for places in range(1, 7) for digit in 
 def _highest_possible_key_share(requirements: Requirements, search: Searching) -> str:
     """Return a sentence with the highest round share of the busiest key that a design takes, or "" for none."""
     shares = [share for share in _USUAL_SHARES if share < (requirements.busiest_key or 0.0)]
+    # The shares are in descending order, so a binary search finds the highest one that works.
     first = bisect_left(shares, True, key=lambda share: search(replace(requirements, busiest_key=share)).is_possible())
     return f"{written_share(shares[first])} is possible" if first < len(shares) else ""
 

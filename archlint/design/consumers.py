@@ -32,6 +32,6 @@ class ConsumerGroup:
     def needed(self) -> int:
         """Return the number of consumers needed with a zone or region lost, the same number on each machine."""
         # Little's law: rate x time.
-        return ceil_to_multiple(
-            count_to_survive_loss(CATCHING_UP * self.rate / self.pace, self.groups), self.machines.fewest
-        )
+        busy_consumers = CATCHING_UP * self.rate / self.pace
+        with_spares = count_to_survive_loss(busy_consumers, self.groups)
+        return ceil_to_multiple(with_spares, step=self.machines.fewest)

@@ -95,6 +95,7 @@ class KeyTrials:
         return set(map(_identity, self._raised_at(0.0)))
 
     def _raised_at(self, share: float) -> list[Raised]:
+        """Return the hot key findings of the manifest with its busiest key set to this share."""
         tree = TreeCopy(self._sections)
         for path in paths_of_share(self._sections):
             tree.put(path, exact_share(share))
@@ -118,5 +119,6 @@ def _identity(raised: Raised) -> tuple[object, ...]:
 
 
 def _key_finding(raised: Raised) -> KeyFinding:
+    # An info finding without an exposure can't tell whether a limit is really exceeded.
     is_doubtful = raised.severity == INFO and raised.finding.exposure is None
     return KeyFinding(raised.check.code, given(raised.subject.component).label, raised.finding.message, is_doubtful)

@@ -32,14 +32,18 @@ def request_time(rate: float, processor: float, vcpu: int, answers: tuple[Latenc
     `processor` is the CPU seconds of a request. `answers` are the latencies of the calls that it waits for.
     """
     queue = MMc(rate, processor, vcpu)
-    local_delays = [Delay(1.0, processor), Delay(queue.wait_probability, 1 / (vcpu / processor - rate))]
+    spare_rate = vcpu / processor - rate
+    cpu_work = Delay(chance=1.0, mean=processor)
+    wait_for_cpu = Delay(chance=queue.wait_probability, mean=1 / spare_rate)
+    local_delays = [cpu_work, wait_for_cpu]
     remote_delays = [_delay_above_median(answer) for answer in answers]
     return math.fsum(answer.p50 for answer in answers) + tail_time(local_delays + remote_delays, tail)
 
 
 def _delay_above_median(answer: Latency) -> Delay:
     """Return the exponential delay that, added to the median for half of the calls, reproduces their p99."""
-    return Delay(0.5, (answer.p99 - answer.p50) / math.log(50))
+    # The slowest 1% of all calls are 1 in 50 of the delayed half, so p99 - p50 = mean x ln(50).
+    return Delay(chance=0.5, mean=(answer.p99 - answer.p50) / math.log(50))
 
 
 @lru_cache(maxsize=256)
@@ -54,7 +58,10 @@ def in_sequence(answer: Latency, calls: int) -> Latency:
 
 
 def _quantile_of_equal_delays(calls: int, tail: float) -> float:
-    """Return the time that the calls exceed with the probability `tail`, if each has a `Delay(0.5, 1)`."""
+    """Return the total delay that so many calls exceed with the probability `tail`.
+
+    Each call has a 50% chance of an exponential delay with mean 1, so the number of delayed calls is binomial.
+    """
     # The closed form of `tail_time` fails for equal means. The sum of k equal delays has an Erlang distribution.
     chances = [math.comb(calls, delayed) / 2**calls for delayed in range(1, calls + 1)]
     low = 0.0
@@ -79,13 +86,11 @@ def tail_time(delays: Sequence[Delay], tail: float) -> float:
         # The closed form needs means that differ.
         parts.append(Delay(delay.chance, max(delay.mean, 1.001 * parts[-1].mean)) if parts else delay)
     # The probability that the sum exceeds t is the sum of weight x exp(-t / mean) over these terms.
-    terms = [
-        (
-            delay.chance * math.prod(1 + p * mean / (delay.mean - mean) for p, mean in parts if mean != delay.mean),
-            delay.mean,
-        )
-        for delay in parts
-    ]
+    terms = []
+    for delay in parts:
+        factors = (1 + chance * mean / (delay.mean - mean) for chance, mean in parts if mean != delay.mean)
+        weight = delay.chance * math.prod(factors)
+        terms.append((weight, delay.mean))
     low = 0.0
     high = math.log(len(parts) / tail) * sum(delay.mean for delay in parts)
     for _ in range(24):  # bisection

@@ -24,10 +24,10 @@ class Measurement:
     def published(self, offers: Offers) -> tuple[float, ...]:
         """Return the best, the usual and the worst published value, in the unit of the requirement key."""
         capacity = offers.capacity(*self.capacity)
-        return tuple(
-            1 / max(rate, 1e-3) if self.dimension == "duration" else max(rate, 1e-3) * 1e6
-            for rate in (capacity.high, capacity.usual, capacity.low)
-        )
+        rates = [max(rate, 1e-3) for rate in (capacity.high, capacity.usual, capacity.low)]
+        if self.dimension == "duration":
+            return tuple(1 / rate for rate in rates)  # operations per second to seconds per operation
+        return tuple(rate * 1e6 for rate in rates)  # MB/s to bytes per second
 
     def until_answered(self, offers: Offers) -> float:
         """Return the value to use until the owners set one: the usual time, or the worst throughput."""

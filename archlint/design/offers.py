@@ -41,18 +41,18 @@ class Offers:
         self._limits: dict[object, float | None] = {}
         self._machines: dict[object, tuple[Price, ...]] = {}
         self._prices: dict[object, Price | None] = {}
-        self._others = {"aws": self}
+        self._by_provider = {"aws": self}
         self.provider = "aws"
         self.cloud = CLOUDS["aws"]
 
     def of(self, provider: str) -> Offers:
         """Return the offers of the named provider."""
-        if provider not in self._others:
+        if provider not in self._by_provider:
             other = copy.copy(self)  # shares the catalogue and the caches
-            self._others[provider] = other
+            self._by_provider[provider] = other
             other.provider = provider
             other.cloud = CLOUDS[provider]
-        return self._others[provider]
+        return self._by_provider[provider]
 
     def machines(self, technology: str | None, *names: str) -> tuple[Price, ...]:
         """Return the prices of the named machines of a technology, or of plain machines for None.
@@ -77,7 +77,11 @@ class Offers:
         return Price(self.provider, "instance", name, usd, "month", technology, vcpu=vcpu, memory=mib * 2**20)
 
     def listed(self, technology: str | None, pays: str, setting: str | None = None) -> Price | None:
-        """Return a technology's price for what `pays` names, or None. A price for `setting` wins over a general one."""
+        """Return a technology's price for a kind of charge (`pays`), such as "storage", or None.
+
+        A price for `setting`, such as a storage class, wins over a general one, and the setting's price factor is
+        applied.
+        """
         key = self.provider, technology, pays, setting
         if key not in self._prices:
             words = [word_of(setting or "")]
@@ -86,9 +90,9 @@ class Offers:
                 for offer in self._data.prices.of(technology)
                 if (offer.provider, offer.pays) == (self.provider, pays)
             )
-            price = min(
-                (offer for offer in candidates if offer.applies(words)), key=lambda offer: not offer.when, default=None
-            )
+            applicable = (offer for offer in candidates if offer.applies(words))
+            # An offer with a `when` condition is specific to the setting, and sorts first.
+            price = min(applicable, key=lambda offer: not offer.when, default=None)
             self._prices[key] = price and price.under((setting,))
         return self._prices[key]
 

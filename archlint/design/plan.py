@@ -138,7 +138,10 @@ class Plan:
     def delivery(self) -> float:
         """Return the seconds until a write is pushed to a connected client, as the sum of each step's p99."""
         broker = QUEUED if self.log is None else 2 * self.offers.latency("msk").p99
-        return self.p99 + RELAY + broker + self.load.fan_out * BATCHED_CPU_SHARE * HANDSHAKE + PUSHED
+        outbox = RELAY
+        worker = self.load.fan_out * BATCHED_CPU_SHARE * HANDSHAKE
+        gateway = PUSHED
+        return self.p99 + outbox + broker + worker + gateway
 
     @property
     def jobs(self) -> list[str]:
@@ -172,9 +175,10 @@ class Plan:
     @property
     def rpo(self) -> float:
         """Return the seconds of writes that are lost in the largest loss that the design is built for."""
-        if len(self.layout.places) == 1:
+        if len(self.layout.places) == 1:  # losing the only zone means restoring a backup
             return LOG_ARCHIVE_LAG
-        return LAG if self.choice.copies_later or (self.layout.is_wide and self.load.streamed) else 0.0
+        loses_regional_log = self.layout.is_wide and self.load.streamed
+        return LAG if self.choice.copies_later or loses_regional_log else 0.0
 
 
 def share_from_queue(external: External) -> float:
@@ -189,6 +193,7 @@ def records_per_write(choice: Choice) -> int:
 
 def delivery_rate(load: Workload) -> float:
     """Return the calls a second from the worker to the gateway. Each has a batch of messages."""
+    # A message in a batch counts as this fraction of a call.
     return load.writes * load.fan_out * BATCHED_CPU_SHARE
 
 
@@ -200,18 +205,18 @@ class Planner:
         self.offers = offers
         self.load = load
         self._deferred_rate = load.writes * math.fsum(map(share_from_queue, requirements.externals))
-        self._loads = {False: load, True: replace(load, streamed=True)}
-        self._stored = load_for_store(load)
+        self._load_by_streamed = {False: load, True: replace(load, streamed=True)}
+        self._store_load = load_for_store(load)
         # Many choices share these results.
         self._fleets = cache(self._size_fleets)
         self._cache = cache(lambda layout: size_cache(layout, load, offers))
         self._log = cache(
             lambda layout, broker, rate, streamed, count: size_log(
-                layout, broker, rate, self._loads[streamed], offers, count
+                layout, broker, rate, self._load_by_streamed[streamed], offers, count
             )
         )
         self._index = cache(lambda layout: size_index(layout, load, offers))
-        self._instances = cache(self._size_for_latency)
+        self._api_fleet = cache(self._size_for_latency)
         self._transfer_cost = cache(self._compute_transfer_cost)
         self._entry_cost = cache(self._compute_entry_cost)
         self._behind_edge = cache(lambda: Planner(requirements, load.behind_edge(), offers))
@@ -222,47 +227,56 @@ class Planner:
 
     def _size_all_parts(self, choice: Choice) -> Plan:
         """Return the plan of a choice for this planner's load: the size of each part, the latencies and the cost."""
-        load = self._loads[choice.streamed]
+        load = self._load_by_streamed[choice.streamed]
         layout = choice.layout
         # Keep only the options that affect the datastore, so that more choices share its cached size.
         store_choice = Choice(
             layout, choice.store, choice.reads, homed=choice.homed, keys=choice.keys, extra_standby=choice.extra_standby
         )
-        store, billed = size_store(store_choice, self._stored, self.offers)
+        store, monthly_usd = size_store(store_choice, self._store_load, self.offers)
+
         write, read = self._store_latencies(choice, store)
         service_time = self._service_time(choice, write, read)
         service, p50, p99 = self._size_service(choice, write, read, service_time)
-        cached = self._cache(layout) if choice.cached else None
+
+        cache_size = self._cache(layout) if choice.cached else None
         index = self._index(layout) if load.searches else None
-        billed += 0.0 if index is None else index.usd(self.offers.disk("search"))
+        monthly_usd += 0.0 if index is None else index.usd(self.offers.disk("search"))
+
         published_rate = load.writes if load.published else 0.0
         worker = self._size_consumers(choice, published_rate, load.processor * BATCHED_CPU_SHARE)
-        slowest = QUEUED_TIMEOUT_FACTOR * max((external.p99 for external in self.asked.externals), default=0.0)
-        retrier = self._size_consumers(choice, self._deferred_rate, load.processor, slowest)
+        external_timeout = QUEUED_TIMEOUT_FACTOR * max((external.p99 for external in self.asked.externals), default=0.0)
+        retrier = self._size_consumers(choice, self._deferred_rate, load.processor, external_timeout)
         consumers = tuple(self._consumer_groups(choice, write, worker, retrier))
         partitions = sum(group.needed for group in consumers)
         log, broker_cost = self._size_broker(choice, self._deferred_rate + published_rate, partitions)
+
         gateway = self._size_gateway(layout)
-        billed += math.fsum(size.usd for size in (service, cached, worker, retrier, gateway) if size is not None)
+        monthly_usd += math.fsum(
+            size.usd for size in (service, cache_size, worker, retrier, gateway) if size is not None
+        )
         transfer_cost = 0.0 if choice.serverless else self._transfer_cost(layout)
-        billed += broker_cost + self._entry_cost(choice.edge, choice.serverless) + transfer_cost
+        monthly_usd += broker_cost + self._entry_cost(choice.edge, choice.serverless) + transfer_cost
         return Plan(
-            choice, self.asked, load, self.offers, service, store, cached, log, index, worker, retrier, gateway,
-            service_time, write, read, p50, p99, billed, tuple(self._staff_work(choice, store)), consumers,
+            choice, self.asked, load, self.offers, service, store, cache_size, log, index, worker, retrier, gateway,
+            service_time, write, read, p50, p99, monthly_usd, tuple(self._staff_work(choice, store)), consumers,
         )  # fmt: skip
 
     def _consumer_groups(
         self, choice: Choice, write: Latency, worker: FleetSize | None, retrier: FleetSize | None
     ) -> Iterator[ConsumerGroup]:
         """Yield the consumer groups of the worker and of the retrier, for those that the plan has."""
-        load = self._loads[choice.streamed]
+        load = self._load_by_streamed[choice.streamed]
         if worker is not None:
-            time = load.processor * BATCHED_CPU_SHARE + load.fan_out * BATCHED_CPU_SHARE * HANDSHAKE
-            time += load.queries * write.mean / records_per_write(choice) if load.streamed else 0.001
-            time += search_latency(load).mean if load.searches else 0.0
+            cpu_time = load.processor * BATCHED_CPU_SHARE
+            push_time = load.fan_out * BATCHED_CPU_SHARE * HANDSHAKE
+            write_time = load.queries * write.mean / records_per_write(choice) if load.streamed else 0.001
+            index_time = search_latency(load).mean if load.searches else 0.0
+            time = cpu_time + push_time + write_time + index_time
             batch = 1 if load.keeps_order else POLLED_MESSAGES
             yield ConsumerGroup("changes", worker, load.writes * load.most, time, batch, choice.layout.groups)
         if retrier is not None:
+            # An external's mean latency is taken to be a quarter of its p99.
             time = load.processor + max(external.p99 for external in self.asked.externals) / 4
             yield ConsumerGroup("deferred", retrier, self._deferred_rate * load.most, time, 1, choice.layout.groups)
 
@@ -320,20 +334,31 @@ class Planner:
         max_factor = max(self.load.most, 10.0 if self.load.needs & {"ElasticCapacity", "ElasticScale"} else 1.0)
         return fleets(rate, surge, max_factor, 1 / processor, machines, spread)
 
-    def _size_consumers(self, choice: Choice, rate: float, processor: float, wait: float = 0.0) -> FleetSize | None:
+    def _size_consumers(
+        self, choice: Choice, rate: float, cpu_seconds: float, wait_seconds: float = 0.0
+    ) -> FleetSize | None:
         """Return the cheapest instances that consume `rate` messages a second, or None if the rate is 0."""
         # They are faster than messages arrive, so that they catch up after an outage.
         needed_rate = CATCHING_UP * rate * self.load.most
+        if not rate:
+            return None
         if choice.serverless:
-            return functions(self.offers.cloud.functions.name, needed_rate, processor + wait) if rate else None
-        return self._fleets(choice.layout, needed_rate, 1.0, processor)[0] if rate else None
+            return functions(self.offers.cloud.functions.name, needed_rate, cpu_seconds + wait_seconds)
+        no_surge = 1.0
+        cheapest_first = self._fleets(choice.layout, needed_rate, no_surge, cpu_seconds)
+        return cheapest_first[0]
 
     def _size_gateway(self, layout: RegionLayout) -> FleetSize | None:
         """Return the instances that hold the open connections, or None if there are no connections."""
         # Connections stay where they are, so the gateway does not grow and shrink with the load.
         load = self.load
-        rate = (load.connections / RECONNECT + delivery_rate(load)) * load.most
-        return self._fleets(layout, rate, 1.0, HANDSHAKE)[0] if load.connections else None
+        if not load.connections:
+            return None
+        reconnect_rate = load.connections / RECONNECT
+        rate = (reconnect_rate + delivery_rate(load)) * load.most
+        no_surge = 1.0
+        cheapest_first = self._fleets(layout, rate, no_surge, HANDSHAKE)
+        return cheapest_first[0]
 
     def _service_time(self, choice: Choice, write: Latency, read: Latency) -> float:
         """Return the mean seconds that a request spends in an instance: its own work and the calls it waits for."""
@@ -352,15 +377,17 @@ class Planner:
         queries = math.ceil(load.queries)
         read_latencies = (read, self.offers.latency("elasticache")) if choice.cached else (read,)
         # Each flow is its rate and the latencies of the calls that its requests make.
+        write_latency = self.offers.latency("msk") if choice.streamed else in_sequence(write, queries)
         flows = (
-            (load.writes, (self.offers.latency("msk") if choice.streamed else in_sequence(write, queries),)),
+            (load.writes, (write_latency,)),
             (load.reads, tuple(in_sequence(answer, queries) for answer in read_latencies)),
             (load.searches, (search_latency(load),)),
         )
+
         writes_in_flight = 0.0 if choice.streamed else load.store_writes * write.mean
         connection_hold = max(writes_in_flight, load.store_reads * read.mean) / load.peak
         latencies = tuple(latencies for rate, latencies in flows if rate)
-        size, p50, p99 = self._instances(choice.layout, latencies, connection_hold if choice.store.machines else 0.0)
+        size, p50, p99 = self._api_fleet(choice.layout, latencies, connection_hold if choice.store.machines else 0.0)
         if choice.serverless:  # enough of them also if each external takes its whole timeout
             service_time += math.fsum(external.p99 for external in self.asked.waited) * load.calling / load.peak
             return (
@@ -385,9 +412,10 @@ class Planner:
 
         def latency(size: FleetSize, count: int, tail: float = 0.01, wait_share: float = 1.0) -> float:
             """Return the seconds that the share `tail` of the slowest flow exceeds, with `count` instances."""
-            instance = load.peak / count_after_loss(count, layout.groups), load.processor, int(size.machine.vcpu or 1)
+            instance_rate = load.peak / count_after_loss(count, layout.groups)
+            vcpu = int(size.machine.vcpu or 1)
             return max(
-                request_time(*instance, answers, tail) + wait * wait_share
+                request_time(instance_rate, load.processor, vcpu, answers, tail) + wait * wait_share
                 for answers, wait in zip(flows, waits, strict=False)
             )
 
@@ -399,7 +427,8 @@ class Planner:
             count = counts[bisect_left(counts, True, key=lambda count: latency(size, count) <= limit)]
             return replace(size, fewest=count, count=max(count, size.count))
 
-        sizes = self._fleets(layout, load.peak, max(load.surge, 1.01 / SCALING_TARGET), load.processor)
+        headroom = max(load.surge, 1.01 / SCALING_TARGET)  # the peak stays just below the autoscaling target
+        sizes = self._fleets(layout, load.peak, headroom, load.processor)
         # A store that is far away needs smaller instances.
         sizes = [size for size in sizes if size.each * waiting <= MAX_WAITING_REQUESTS] or [
             min(sizes, key=lambda size: size.each)
@@ -413,7 +442,9 @@ class Planner:
                 if (larger := fast_enough_size(size, max_cost)) is not None:
                     best = larger
                     max_cost = larger.usd - 0.01
-        return best, latency(best, best.fewest, tail=0.5, wait_share=0.25), latency(best, best.fewest)
+        p50 = latency(best, best.fewest, tail=0.5, wait_share=0.25)  # an external typically takes a quarter of its p99
+        p99 = latency(best, best.fewest)
+        return best, p50, p99
 
     def _store_latencies(self, choice: Choice, size: StoreSize) -> tuple[Latency, Latency]:
         """Return the latency of a write and of a read of the store, as the farthest region sees them."""

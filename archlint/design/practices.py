@@ -235,12 +235,17 @@ def to_build(plan: Plan, sections: Fields, scorer: Scorer) -> list[ToBuild]:
 
 
 def _paths_of(practice: Practice, manifest: Fields) -> Iterator[Path]:
+    """Yield the paths of the manifest fields that rely on the practice."""
     with suppress(FieldPathError):  # no part of this design has the field
         paths = resolve_all(parse_route(practice.route), manifest)
         yield from (path for path in paths if practice.applies(value_at(manifest, path[:-1])))
 
 
 def _instruction(practice: Practice, paths: list[Path], manifest: Fields) -> str:
+    """Fill in the practice's instruction template from the fields around its first path.
+
+    `{parts}` becomes the names of all affected components.
+    """
     fields: dict[str, Any] = dict(value_at(manifest, paths[0][:-1]))
     fields |= {name: listed(list(map(str, value))) for name, value in fields.items() if isinstance(value, list)}
     fields["parts"] = listed_names(dict.fromkeys(_part_of(path, manifest) for path in paths))
@@ -260,6 +265,7 @@ def _without(practice: Practice, paths: list[Path], manifest: Fields) -> Fields:
     """Return the manifest of a system whose team has not built the practice."""
     tree = TreeCopy(manifest)
     for path in paths:
+        # `practice.without` has the values that the fields get in that case. None deletes a field.
         fields = value_at(manifest, path[:-1]) | dict(practice.without)
         tree.put(path[:-1], {name: value for name, value in fields.items() if value is not None})
     return tree.data

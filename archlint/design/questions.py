@@ -100,6 +100,7 @@ def questions_of(plan: Plan) -> Iterator[RequirementQuestion]:
     yield from map(question_of, open_assumptions(plan))
     yield from questions_on_kinds(plan.asked, plan.load)
     load = plan.load
+    # Ask if a month of writes adds far more data than the declared size and growth account for.
     added = load.writes * load.mean_share * load.record * MONTH
     growth = load.data * (load.grown - 1) / GROWTH_MONTHS
     if added > max(3 * growth, load.data / 4):

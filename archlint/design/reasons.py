@@ -103,6 +103,7 @@ def _entry_parts(plan: Plan) -> Iterator[DesignChoice]:
 
 def describe_edge_hits(load: Workload) -> str:
     """Return a text with the hit ratio of the edge, the number of cached answers, and how long they are kept."""
+    # If the design has a CDN, its hits are already split off from the reads. Otherwise, estimate them.
     rate = (load.reads + load.pages) * load.cacheable
     hits = load.pages / rate if load.pages else load.edge_hits
     age = written(load.max_age, "duration")

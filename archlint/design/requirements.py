@@ -158,13 +158,17 @@ def requirements_of(source: bytes, name: str) -> tuple[Requirements | None, Docu
 def _contradictions(values: Mapping[str, Any]) -> Iterator[Problem]:
     """Yield a problem for each declared value that contradicts another, or that needs a key which is missing."""
     requirements = _requirements(dict(values), "")
-    total = requirements.peak + (requirements.reads or 0.0)
-    if not total:
+    peak_requests = requirements.peak + (requirements.reads or 0.0)
+    if not peak_requests:
         yield Problem("MAN002", "`writes` or `reads` must be greater than 0", ("writes",))
-    for key, limit in (("mean", total), ("searches", total), ("writes", values.get("peak", total))):
+    for key, limit in (
+        ("mean", peak_requests),
+        ("searches", peak_requests),
+        ("writes", values.get("peak", peak_requests)),
+    ):
         if values.get(key, 0.0) > limit:
             yield Problem("MAN002", f"`{key}` can't exceed the peak request rate", (key,))
-    if requirements.reads is not None and total >= (requirements.searches or 0.0) > requirements.reads:
+    if requirements.reads is not None and peak_requests >= (requirements.searches or 0.0) > requirements.reads:
         yield Problem("MAN002", "`searches` can't exceed `reads`, because searches count as reads", ("searches",))
     if len({external.name for external in requirements.externals}) < len(requirements.externals):
         yield Problem("MAN002", "two externals have the same name", ("externals",))

@@ -261,9 +261,10 @@ def _answer_with_design(
 
 
 def _busiest_key(plan: Plan, sections: Fields, scorer: Scorer) -> BusiestKey:
-    most, above = KeyTrials(sections, scorer.analyses_of).limit()
+    """Return how large a share of requests one key may get in this design, and what breaks above that."""
+    max_share, finding_above = KeyTrials(sections, scorer.analyses_of).limit()
     paths = tuple(format_route(path, sections) for path in paths_of_share(sections))
-    return BusiestKey(plan.load.key, plan.asked.busiest_key, most, above, paths)
+    return BusiestKey(plan.load.key, plan.asked.busiest_key, max_share, finding_above, paths)
 
 
 def _listed_assumptions(sections: Fields) -> Iterator[AssumedValue]:
@@ -326,11 +327,8 @@ def _answer_without_design(failed: Search) -> Design:
     """Return the answer for a search that found no design, with the constraints that conflict."""
     requirements = failed.asked
     search = cache(failed.again)
-    domain_constrains = failed.load.related or failed.load.scanned or "search" in failed.load.words
-    constraints = [name for name in requirements.constraints if name != "domain" or domain_constrains]
-    if (requirements.data or 0.0) > USUAL_DATA:
-        constraints.append("data")
-    clash = smallest_clash(requirements, constraints if len(failed.failed_checks) < MAX_FAILED_CHECKS else (), search)
+    clash = smallest_clash(requirements, _suspect_constraints(failed), search)
+    # Measuring the assumed capacities can only resolve a conflict about cost, or about latency alone.
     depends_on_sizes = failed.plans and ("budget" in clash.named or clash.named == ("latency_p99",))
     unmeasured = []
     questions: tuple[RequirementQuestion, ...] = ()
@@ -360,3 +358,15 @@ def _answer_without_design(failed: Search) -> Design:
         not_tried=tuple(not_tried(requirements, failed.load, failed.offers)),
         forbidden=why_impossible(requirements, failed.load, failed.offers),
     )
+
+
+def _suspect_constraints(failed: Search) -> list[str]:
+    """Return the constraints that may have ruled out all designs; none if the search gave up after failed checks."""
+    if len(failed.failed_checks) >= MAX_FAILED_CHECKS:
+        return []
+    requirements = failed.asked
+    domain_constrains = failed.load.related or failed.load.scanned or "search" in failed.load.words
+    constraints = [name for name in requirements.constraints if name != "domain" or domain_constrains]
+    if (requirements.data or 0.0) > USUAL_DATA:
+        constraints.append("data")
+    return constraints

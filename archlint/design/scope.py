@@ -95,15 +95,11 @@ def why_impossible(requirements: Requirements, load: Workload, offers: Offers) -
     limit = requirements.latency_p99
     trip = max((offers.round_trip(*ends) for ends in itertools.combinations(regions, 2)), default=0.0)
     # A read and a write together take as long as one message between them (Lipton and Sandberg, 1988).
-    if (
-        limit is not None
-        and load.strong
-        and requirements.home_regions is False
-        and load.writes
-        and trip / 2 > 2 * limit
-    ):
+    needs_global_consistency = load.strong and requirements.home_regions is False and load.writes
+    one_way = trip / 2
+    if limit is not None and needs_global_consistency and one_way > 2 * limit:
         return (
-            f"A write takes {written(trip / 2, 'duration')} to reach another region, so a write and a consistent read "
+            f"A write takes {written(one_way, 'duration')} to reach another region, so a write and a consistent read "
             f"can't both finish within {exact(limit, 'duration')}."
         )
     return None

@@ -155,12 +155,15 @@ def max_availability(plan: Plan) -> float:
 
     It counts only the loss of its single region or zone, the SLA of functions, and a store without a standby.
     """
-    count, time = plan.offers.failures("region")
-    bound = 1.0 if plan.layout.is_wide else 1 - count * time / YEAR
+    outages_per_year, outage_seconds = plan.offers.failures("region")
+    bound = 1.0 if plan.layout.is_wide else 1 - outages_per_year * outage_seconds / YEAR
     if plan.layout.zones == 1:
         bound = ONE_ZONE_SLA - 1e-6
-    bound = bound * FUNCTIONS_SLA if plan.choice.serverless else bound
-    return min(bound, _store_sla(plan)) if plan.counts_by_sla and not plan.load.streamed else bound
+    if plan.choice.serverless:
+        bound *= FUNCTIONS_SLA
+    if plan.counts_by_sla and not plan.load.streamed:  # streamed writes go to the log, not straight to the store
+        bound = min(bound, _store_sla(plan))
+    return bound
 
 
 def _store_sla(plan: Plan) -> float:
@@ -173,15 +176,7 @@ def _store_sla(plan: Plan) -> float:
 def misses_without_analysis(plan: Plan) -> Iterator[Miss]:
     """Yield the constraints that a plan misses and that need no analysis of its manifest."""
     requirements = plan.asked
-    for label in requirements.requires:
-        if reason := why_not_provided(plan, label.partition("(")[0]):
-            yield Miss(f"requires.{label}", reason)
-    if plan.load.words & STRONG_DOMAINS and (reason := why_not_provided(plan, "LinearizableWrite")):
-        yield Miss("domain", reason)
-    elif plan.load.related and plan.choice.store.model != "relational":
-        yield Miss("domain", f"only supports key lookups, but '{requirements.domain}' needs joins and constraints")
-    elif plan.load.scanned and plan.choice.store.model == "key-value":
-        yield Miss("domain", f"only supports key lookups, but '{requirements.domain}' needs aggregations")
+    yield from _capability_misses(plan)
     yield from _objective_misses(plan)
     yield from _memory_misses(plan)
     yield from _total_order_misses(plan)
@@ -189,14 +184,18 @@ def misses_without_analysis(plan: Plan) -> Iterator[Miss]:
     yield from _key_shard_misses(plan)
     yield from _queue_misses(plan)
     yield from _log_misses(plan)
-    for name, value, template in (
-        ("latency_p99", plan.p99, "p99 {}"),
-        ("rpo", plan.rpo, f"loses {{}} of writes in a {plan.layout.group} outage"),
-        ("rto", plan.rto, f"takes {{}} to recover from a {plan.layout.group} outage"),
-    ):
-        if (limit := getattr(requirements, name)) is not None and exceeds(value, limit):
-            ratio = value / limit if limit and name != "rpo" else math.inf
-            yield Miss(name, f"{template.format(rounded_duration(value))} (target {exact(limit, 'duration')})", ratio)
+    yield from _duration_misses(plan)
+    yield from _rate_limit_misses(plan)
+    if requirements.budget is not None and exceeds(plan.usd, requirements.budget):
+        yield Miss(
+            "budget",
+            f"at least {money(plan.usd)}/month{staff_cost_remark(plan)}, over the {requirements.budget:,.0f} budget",
+        )
+
+
+def _rate_limit_misses(plan: Plan) -> Iterator[Miss]:
+    """Yield a miss for each external service that gets more calls than its rate limit allows."""
+    requirements = plan.asked
     for external in requirements.externals:
         # A call that a request waits for is repeated from the queue if it times out.
         calls_per_write = 1 if external.later else 1 + LATE_SHARE
@@ -206,11 +205,33 @@ def misses_without_analysis(plan: Plan) -> Iterator[Miss]:
                 "externals",
                 f"'{external.name}' receives {written(calls, 'rate')}, but allows {exact(external.rate_limit, 'rate')}",
             )
-    if requirements.budget is not None and exceeds(plan.usd, requirements.budget):
-        yield Miss(
-            "budget",
-            f"at least {money(plan.usd)}/month{staff_cost_remark(plan)}, over the {requirements.budget:,.0f} budget",
-        )
+
+
+def _duration_misses(plan: Plan) -> Iterator[Miss]:
+    """Yield a miss for each of p99 latency, RPO and RTO that exceeds its target."""
+    requirements = plan.asked
+    for name, value, template in (
+        ("latency_p99", plan.p99, "p99 {}"),
+        ("rpo", plan.rpo, f"loses {{}} of writes in a {plan.layout.group} outage"),
+        ("rto", plan.rto, f"takes {{}} to recover from a {plan.layout.group} outage"),
+    ):
+        if (limit := getattr(requirements, name)) is not None and exceeds(value, limit):
+            ratio = value / limit if limit and name != "rpo" else math.inf
+            yield Miss(name, f"{template.format(rounded_duration(value))} (target {exact(limit, 'duration')})", ratio)
+
+
+def _capability_misses(plan: Plan) -> Iterator[Miss]:
+    """Yield a miss for each capability that is required, or that the domain needs, and that the plan lacks."""
+    requirements = plan.asked
+    for label in requirements.requires:
+        if reason := why_not_provided(plan, label.partition("(")[0]):
+            yield Miss(f"requires.{label}", reason)
+    if plan.load.words & STRONG_DOMAINS and (reason := why_not_provided(plan, "LinearizableWrite")):
+        yield Miss("domain", reason)
+    elif plan.load.related and plan.choice.store.model != "relational":
+        yield Miss("domain", f"only supports key lookups, but '{requirements.domain}' needs joins and constraints")
+    elif plan.load.scanned and plan.choice.store.model == "key-value":
+        yield Miss("domain", f"only supports key lookups, but '{requirements.domain}' needs aggregations")
 
 
 def _memory_misses(plan: Plan) -> Iterator[Miss]:
@@ -291,6 +312,7 @@ def _log_misses(plan: Plan) -> Iterator[Miss]:
     if advised is not None and count * plan.log.copies > advised:
         needs = f"needs {count:,} partitions x {plan.log.copies} replicas"
         widest = max(plan.consumers, key=lambda group: group.needed)
+        # The topic `deferred` only exists for calls to external services.
         constraint = "externals" if widest.topic == "deferred" else "peak"
         yield Miss(constraint, f"{needs}, but the recommended maximum per Kafka cluster is {advised:,.0f}")
 

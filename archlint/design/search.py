@@ -39,8 +39,8 @@ class Search:
         self.scorer = scorer
         self.offers = scorer.offers.of(requirements.provider)
         self.load = workload_of(requirements, self.offers)
-        self._choices = {choice: why_unfit(choice, self.load) for choice in choices(requirements, self.load)}
-        self.unfit = {choice: reason for choice, reason in self._choices.items() if reason}
+        self._unfit_reasons = {choice: why_unfit(choice, self.load) for choice in choices(requirements, self.load)}
+        self.unfit = {choice: reason for choice, reason in self._unfit_reasons.items() if reason}
         self._planner = Planner(requirements, self.load, self.offers)
         self.failed_checks: dict[Choice, str] = {}
         """The choices that failed a full check, each with the finding."""
@@ -53,10 +53,11 @@ class Search:
     def _make_plans(self) -> Iterator[Plan]:
         """Yield a plan for each choice that can be built.
 
-        The same choice in other regions is yielded only if its first regions are too far apart.
+        A plan that repeats an earlier one in other regions is skipped, unless its service has another size or only it
+        meets the latency target.
         """
         first: dict[object, Plan] = {}
-        for choice in (choice for choice, reason in self._choices.items() if not reason):
+        for choice in (choice for choice, reason in self._unfit_reasons.items() if not reason):
             plan = self._planner.plan(choice)
             key = _structure(plan), choice.store.name, choice.reads, choice.broker, choice.keys
             twin = first.setdefault(key, plan)  # the first plan that differs only in its regions
@@ -103,6 +104,7 @@ class Search:
         valid: list[ScoredPlan] = []
         pareto_front: list[ScoredPlan] = []
         for plan in self.plans:
+            # Plans come cheapest first, so stop once enough kinds of design are cheaper than all that remain.
             cheaper_kinds = {
                 _store_and_region_count(scored.plan) for scored in pareto_front if scored.score.usd < plan.usd
             }
@@ -153,17 +155,20 @@ class Search:
             for plan in self.plans
             if all(miss.constraint == "budget" for miss in misses_without_analysis(plan))
         }
-        for choice in sorted(
-            (*plans, *self.unfit),
-            key=lambda choice: (
+
+        def preference(choice: Choice) -> tuple[bool, float, int, bool]:
+            """Return a sort key that puts workable choices first, then those most like the best design."""
+            return (
                 choice not in workable,
-                _distance(choice, chosen_parts, choice in self.unfit),
+                _distance(choice, chosen_parts, is_unfit=choice in self.unfit),
                 -choice.split,  # only the widest split shows that none is enough
                 choice.extra_standby != best.plan.choice.extra_standby,
-            ),
-        ):
+            )
+
+        for choice in sorted((*plans, *self.unfit), key=preference):
             for part in choice.named():
                 choice_by_part.setdefault(part, choice)
+
         unused = choice_by_part.keys() - chosen_parts
         for kind, option in sorted(unused, key=lambda part: (_KINDS.index(part[0]), part[1])):
             choice = choice_by_part[kind, option]

@@ -92,14 +92,12 @@ def fleets(
         least = max(spread.least, min(60, 2 * vcpu) if vcpu > 4 else 0)
         least = max(least, ceil_to_multiple(peak / machine_rate) + 1)  # also in one zone, one of them may fail
         # The fewest machines serve the peak without one group, and a surge at once: new ones would come too late.
-        fewest = ceil_to_multiple(
-            max(least, count_to_survive_loss(peak / machine_rate, spread.groups), peak * surge / machine_rate),
-            spread.places,
-        )
-        count = ceil_to_multiple(
-            max(fewest, count_to_survive_loss(peak * max_factor / machine_rate, spread.groups)), spread.places
-        )
-        sizes.append(FleetSize(machine, fewest, count, machine_rate))
+        for_outage = count_to_survive_loss(peak / machine_rate, spread.groups)
+        for_surge = peak * surge / machine_rate
+        min_count = ceil_to_multiple(max(least, for_outage, for_surge), spread.places)
+        for_highest_load = count_to_survive_loss(peak * max_factor / machine_rate, spread.groups)
+        max_count = ceil_to_multiple(max(min_count, for_highest_load), spread.places)
+        sizes.append(FleetSize(machine, min_count, max_count, machine_rate))
     return sorted(sizes, key=lambda size: (round(size.usd, 2), size.fewest))
 
 
@@ -109,10 +107,9 @@ def functions(name: str, rate: float, service_time: float) -> FleetSize:
     A request takes `service_time` seconds, and an instance starts at most ten a second.
     """
     instance_rate = two_digits(min(10.0, 1 / service_time))
-    count = ceil_to_multiple(rate / instance_rate / FUNCTIONS_BUSY + 1, 20)
-    return FleetSize(
-        Price("", "instance", name, 0.0, "month", vcpu=1, memory=FUNCTION_MEMORY), count, count, instance_rate
-    )
+    count = ceil_to_multiple(rate / instance_rate / FUNCTIONS_BUSY + 1, step=20)
+    machine = Price("", "instance", name, 0.0, "month", vcpu=1, memory=FUNCTION_MEMORY)  # only use is billed
+    return FleetSize(machine, count, count, instance_rate)
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,8 +129,10 @@ class Demand:
     def shards_for(self, even: float) -> float:
         """Return the shards needed with the busiest key, given that `even` shards are enough for a uniform load."""
         # Its shard gets that key, and an even part of the others. If the key alone is too much, no number helps.
-        left_for_others = max(0.25, 1 - even * self.of_one_key)
-        return max(even, even * (1 - self.of_one_key) / left_for_others)
+        shard_used_by_key = even * self.of_one_key
+        left_for_others = max(0.25, 1 - shard_used_by_key)
+        shards_for_others = even * (1 - self.of_one_key)
+        return max(even, shards_for_others / left_for_others)
 
 
 @dataclass(frozen=True, slots=True)
@@ -193,24 +192,26 @@ def sizes_without_leader(
 
     `rates` are the writes and the reads a second of one vCPU.
     """
-    total_bytes = demand.data * spread.least
+    copies = spread.least
+    writes_per_vcpu, reads_per_vcpu = rates
+    total_bytes = demand.data * copies
     for machine in machines:
         vcpu = machine.vcpu or 1
-        writes = rates[0] * vcpu
-        reads = rates[1] * vcpu
-        by_load = (demand.writes / writes + demand.reads / reads) / min(MAX_BUSY, target_utilisation(vcpu))
-        by_load = spread.least * demand.shards_for(by_load / spread.least)  # a key is on `least` nodes
-        by_data = max(
-            total_bytes * demand.hot / (machine.memory or math.inf), total_bytes * DISK_HEADROOM / MAX_NODE_BYTES
-        )
-        nodes = ceil_to_multiple(
-            max(spread.least, vcpu / 2 if vcpu > 8 else 0, by_data, count_to_survive_loss(by_load, spread.groups)),
-            spread.places,
-        )
+        writes = writes_per_vcpu * vcpu
+        reads = reads_per_vcpu * vcpu
+        max_utilisation = min(MAX_BUSY, target_utilisation(vcpu))
+
+        # The node count is the largest that any of these needs.
+        for_even_load = (demand.writes / writes + demand.reads / reads) / max_utilisation
+        for_hot_key = copies * demand.shards_for(for_even_load / copies)
+        for_outage = count_to_survive_loss(for_hot_key, spread.groups)
+        for_memory = total_bytes * demand.hot / (machine.memory or math.inf)
+        for_disk = total_bytes * DISK_HEADROOM / MAX_NODE_BYTES
+        for_machine_size = vcpu / 2 if vcpu > 8 else 0  # large machines are only used in large clusters
+        nodes = ceil_to_multiple(max(copies, for_machine_size, for_memory, for_disk, for_outage), spread.places)
+
         disk = rounded_disk(total_bytes * DISK_HEADROOM / nodes)
-        yield StoreSize(
-            machine, nodes, shards=1, copies=spread.least, reads=nodes * reads, writes=nodes * writes, disk=disk
-        )
+        yield StoreSize(machine, nodes, shards=1, copies=copies, reads=nodes * reads, writes=nodes * writes, disk=disk)
 
 
 def rounded_disk(size: float) -> float:

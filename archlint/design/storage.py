@@ -87,8 +87,8 @@ def provisioned_units(choice: Choice, load: Workload) -> int:
     regions = len(choice.layout.regions)
     # Each region takes all writes, and its share of the reads with one region lost.
     reads = demand.reads / max(1, regions - 1)
-    units_per_write = request_units(1, 0, load.record)
-    units_per_read = request_units(0, 1, load.record)
+    units_per_write = request_units(writes=1, reads=0, record=load.record)
+    units_per_read = request_units(writes=0, reads=1, record=load.record)
     mean = demand.writes * units_per_write + reads * units_per_read
     # Each partition is throttled alone, so leave room for four standard deviations of its load in a second.
     partitions = cosmos_partitions(load)
@@ -159,17 +159,17 @@ def _size_managed_nodes(choice: Choice, demand: Demand, offers: Offers) -> Store
     if uses_majority:
         # A node of Spanner has its copies in one region. Over several regions it is paid three times or more.
         replica_sets = max(3, len(layout.regions)) if layout.is_wide else 1
-        serving = 1
+        serving_sets = 1
     else:
         # Bigtable has a cluster in each of two zones, or in each region, and each cluster takes all writes.
         replica_sets = len(layout.regions) if layout.is_wide else min(2, layout.zones)
-        serving = max(1, replica_sets - 1)
+        serving_sets = max(1, replica_sets - 1)
     writes = rates.writes or 1.0
-    reads = (rates.reads or 1.0) * serving
+    reads = (rates.reads or 1.0) * serving_sets
     bytes_per_node = offers.least(store.technology, "storage_per_node") or MAX_NODE_BYTES
-    busy = 0.45 if uses_majority and layout.is_wide else 0.65  # what Google advises for Spanner
+    max_utilisation = 0.45 if uses_majority and layout.is_wide else 0.65  # what Google advises for Spanner
     nodes_per_set = ceil_to_multiple(
-        max((demand.writes / writes + demand.reads / reads) / busy, demand.data / bytes_per_node / MAX_BUSY)
+        max((demand.writes / writes + demand.reads / reads) / max_utilisation, demand.data / bytes_per_node / MAX_BUSY)
     )
     copies = max(3, replica_sets) if uses_majority else replica_sets
     return StoreSize(
@@ -193,7 +193,8 @@ def store_staff(store: Store, size: StoreSize, load: Workload) -> float:
     sharding_staff, cluster_staff = 0.0, 0.0
     if is_sharded_by_hand(store, size):
         # Shards are made for writes and data: the more is read, the more queries have to cross them.
-        cross_shard_staff = min(MOST_CROSSING, max(0.0, (load.store_reads * load.most - READ_HEAVY) / CROSSING))
+        excess_reads = load.store_reads * load.most - READ_HEAVY
+        cross_shard_staff = min(MOST_CROSSING, max(0.0, excess_reads / CROSSING))
         sharding_staff = SHARDING_STAFF + SHARD_STAFF * size.shards + cross_shard_staff
         cluster_staff = CLUSTER_STAFF * (size.shards - 1)
     hosting_staff = 0.0 if store.managed else store.care + NODE_STAFF * size.nodes + cluster_staff
@@ -223,8 +224,10 @@ def _sizes_with_leader(choice: Choice, demand: Demand, load: Workload, offers: O
     machines = [machine.under((store.priced_as,)) for machine in listed]
     min_copies = 1 if may_run_on_one_node(store, layout, load) and not choice.extra_standby else load.copies
     if store is MEMORYDB:
-        rate = offers.rates("redis", end="low").writes or 1.0, offers.rates("redis").reads or 1.0
-        yield from _with_few_nodes(size_with_leader(demand, machine, rate, min_copies) for machine in machines)
+        write_rate = offers.rates("redis", end="low").writes or 1.0
+        read_rate = offers.rates("redis").reads or 1.0
+        sizes = (size_with_leader(demand, machine, (write_rate, read_rate), min_copies) for machine in machines)
+        yield from _with_few_nodes(sizes)
         return
     rates = replace(led_rates(offers.knowledge.capacities, store.technology), reads=1 / load.query)
     max_bytes = (offers.limit("aurora", "volume_size_older") or MAX_NODE_BYTES) if store.is_aurora else MAX_NODE_BYTES
@@ -232,11 +235,13 @@ def _sizes_with_leader(choice: Choice, demand: Demand, load: Workload, offers: O
         if is_burstable(machine) and offers.provider == "azure" and (min_copies > 1 or choice.from_replicas):
             continue  # it has no standby and no replicas
         node_rates = rates.of(machine)
+        primary_writes, _ = node_rates
         # ElasticScale means handling 10x the load, so shard if one primary can't take 10x the writes.
-        must_split = "ElasticScale" in load.needs and 10 * load.store_writes > 0.99 * node_rates[0]
+        must_split = "ElasticScale" in load.needs and 10 * load.store_writes > 0.99 * primary_writes
         split = replace(demand, shards=max(2, demand.shards)) if must_split else demand
         for copies, serving in _copy_options(choice, min_copies):
             size = size_with_leader(split, machine, node_rates, copies, serving, max_bytes)
+            # A small machine should be scaled up before it gets a third shard.
             if size.shards <= max(2, demand.shards) or (machine.vcpu or 0) >= MIN_VCPU_TO_SPLIT:
                 yield size
             if size.shards == split.shards:  # more replicas can't save another shard
@@ -271,12 +276,14 @@ def _sizes_without_leader(choice: Choice, demand: Demand, load: Workload, offers
     """Return the possible sizes of a store of equal nodes, one for each machine with at least 4 vCPUs."""
     store = choice.store
     layout = choice.layout
+    # One quorum spans all regions. Other stores keep a full set of replicas in each region.
     replica_sets = 1 if store.writes == "majority" else len(layout.regions)
     rates = offers.rates(store.technology)
     if store.model == "time-series":
         writes = (rates.bytes or 1.0) / load.record
         reads = rates.reads or 1.0
     elif store.writes == "majority":
+        # The CPU time is measured for a transaction of several statements.
         writes = STATEMENTS / load.transaction
         reads = writes
     else:
@@ -328,12 +335,14 @@ def size_cache(layout: RegionLayout, load: Workload, offers: Offers) -> FleetSiz
 def size_index(layout: RegionLayout, load: Workload, offers: Offers) -> StoreSize:
     """Return the cheapest OpenSearch nodes, with three or more copies in each region that all index every write."""
     copies = (2 * load.faults + 1) * len(layout.regions)
-    writes = (offers.rates("opensearch").writes or 1.0) * min(1.0, 300 / load.record) / copies
-    demand = Demand(load.writes * load.most, load.searches * load.most, load.indexed * load.grown, 3 * HOT_SHARE)
+    record_size_factor = min(1.0, 300 / load.record)  # records above 300 bytes are indexed proportionally slower
+    writes_per_vcpu = (offers.rates("opensearch").writes or 1.0) * record_size_factor / copies
+    searches_per_vcpu = 1 / load.search
+    demand = Demand(load.writes * load.most, load.searches * load.most, load.indexed * load.grown, hot=3 * HOT_SHARE)
     machines = offers.machines(None, *offers.cloud.search.machines)
     disk_price = offers.disk("search")
     sizes = sizes_without_leader(
-        demand, (writes, 1 / load.search), machines, Spread(layout.groups, len(layout.places), copies)
+        demand, (writes_per_vcpu, searches_per_vcpu), machines, Spread(layout.groups, len(layout.places), copies)
     )
     return min(sizes, key=lambda size: (round(size.usd(disk_price) + OPERATOR_COST * index_staff(size), 2), size.nodes))
 

@@ -104,11 +104,12 @@ def verdicts_of(
     obligations = unproven_requirements(plan)
     unverified = {row.capability for row in guarantees(analyses) if row.state != "holds"}
     failed = {finding.code for finding in report.findings if finding.severity == ERROR}
-    undecided = {group.code for group in report.not_evaluated} - {"CAP010"}  # each capability counts alone
+    undecided = {group.code for group in report.not_evaluated} - {"CAP010"}  # `unverified` covers that check
     assumed_keys = {assumption.of for assumption in open_assumptions(plan)} | {"failures", "latencies"}
     for constraint, required, achieved, assumes in _constraint_rows(plan, score, analyses, bottleneck):
         if constraint == "requires" and required in IN_CODE:
-            yield RequirementVerdict(constraint, required, achieved, "open", (), (), IN_CODE[required][1])
+            _, to_confirm = IN_CODE[required]  # only the application's code can provide this capability
+            yield RequirementVerdict(constraint, required, achieved, "open", (), (), to_confirm)
             continue
         if constraint == "requires" and required in unverified:
             yield RequirementVerdict(
@@ -264,17 +265,18 @@ def _load_rows(plan: Plan, factor: float, weakest: str) -> Iterator[Row]:
             assumes,
         )
     if requirements.data is not None:
-        size = plan.store
-        is_on_disks = (
-            has_disks(plan.choice.store) and load.data == requirements.data and plan.choice.store.model != "time-series"
-        )
-        room = size.disk * size.nodes / size.copies if is_on_disks else requirements.data * load.grown
-        yield (
-            "data",
-            exact(requirements.data, "bytes"),
-            f"{'disks' if is_on_disks else 'room'} for {written(room, 'bytes')}",
-            (),
-        )
+        yield _data_row(plan, requirements.data)
     if requirements.growth is not None:
         year = f"sized for {written(load.grown, 'multiple')} after a year"
         yield "growth", written(requirements.growth, "growth"), year, assumes
+
+
+def _data_row(plan: Plan, required_bytes: float) -> Row:
+    """Return the row for `data`: the usable disk space if disks hold it all uncompressed, else its size in a year."""
+    store = plan.choice.store
+    if has_disks(store) and plan.load.data == required_bytes and store.model != "time-series":
+        usable_bytes = plan.store.disk * plan.store.nodes / plan.store.copies
+        achieved = f"disks for {written(usable_bytes, 'bytes')}"
+    else:
+        achieved = f"room for {written(required_bytes * plan.load.grown, 'bytes')}"
+    return "data", exact(required_bytes, "bytes"), achieved, ()

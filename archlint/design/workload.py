@@ -134,8 +134,8 @@ class Workload:
     def edge_hits(self) -> float:
         """Return the share of the cacheable reads that an edge answers, at the mean rate."""
         # After a miss, all requests for that answer hit until it expires.
-        hits = self.reads * self.cacheable * self.mean_share * self.max_age / self.answers
-        return min(MAX_EDGE_HITS, hits / (1 + hits))
+        hits_per_miss = self.reads * self.cacheable * self.mean_share * self.max_age / self.answers
+        return min(MAX_EDGE_HITS, hits_per_miss / (1 + hits_per_miss))
 
     def behind_edge(self) -> Workload:
         """Return the workload that remains when an edge answers the reads that it can."""
@@ -185,7 +185,7 @@ class Workload:
     @property
     def related(self) -> bool:
         """Return whether the domain joins its records and changes several at once."""
-        return _is_related(self.words)
+        return _needs_joins(self.words)
 
     @property
     def keeps_order(self) -> bool:
@@ -220,16 +220,18 @@ class Workload:
         )
 
 
-def _is_related(words: frozenset[str]) -> bool:
+def _needs_joins(words: frozenset[str]) -> bool:
+    """Return whether a domain with these words needs joins and transactions."""
     # In "shop analytics" the second word decides.
-    return bool(words & STRONG_DOMAINS or (words & RELATIONAL_DOMAINS and not words & (KEYED_DOMAINS | EVENT_DOMAINS)))
+    is_relational = words & RELATIONAL_DOMAINS and not words & (KEYED_DOMAINS | EVENT_DOMAINS)
+    return bool(words & STRONG_DOMAINS or is_relational)
 
 
 def _usual_key(words: frozenset[str], has_writes: bool) -> str:
     """Return the name of the key by which records are usually grouped and ordered in a domain."""
     if words & _CHAT:
         return "channel"
-    if _is_related(words) and not words & PAGE_DOMAINS:
+    if _needs_joins(words) and not words & PAGE_DOMAINS:
         return "customer"
     return "source" if words & EVENT_DOMAINS and not words & STRONG_DOMAINS and has_writes else "id"
 
@@ -274,6 +276,7 @@ def workload_of(requirements: Requirements, offers: Offers) -> Workload:
     )
     writes = requirements.peak * write_share if requirements.reads is None else requirements.peak
     mean = or_assume("mean", (writes + reads) / 3, "a third of the peak")
+
     record = or_assume("record", 1000.0, "1kB", f"{YCSB}: ten fields of 100 bytes")
     # A large record is stored as a file, with a 1kB row in the database.
     row = 1000.0 if record > MAX_RECORD_BYTES else record
@@ -284,6 +287,7 @@ def workload_of(requirements: Requirements, offers: Offers) -> Workload:
     else:
         data = max(row, warm_data - (requirements.files or 0.0))
         file_size, files, uploads, downloads = _file_workload(requirements, writes, reads, or_assume)
+
     searches = min(
         reads, or_assume("searches", reads, "all reads") if "search" in words else requirements.searches or 0.0
     )
@@ -295,11 +299,13 @@ def workload_of(requirements: Requirements, offers: Offers) -> Workload:
         if words & PAGE_DOMAINS and may_lag
         else requirements.cacheable or 0.0
     )
-    popular = (
-        (POPULAR_PAGES, "10,000")
-        if words & PAGE_DOMAINS
-        else (data / row, f"all {amount(data / row)} records, read evenly")
-    )
+    if words & PAGE_DOMAINS:
+        page_count = POPULAR_PAGES
+        page_count_text = "10,000"
+    else:
+        page_count = data / row
+        page_count_text = f"all {amount(page_count)} records, read evenly"
+
     return Workload(
         writes=writes,
         reads=round(reads - searches, 9),
@@ -319,7 +325,7 @@ def workload_of(requirements: Requirements, offers: Offers) -> Workload:
         downloads=downloads,
         cold=(requirements.cold or 0.0) / (1.0 if file_size else COMPRESSION),
         cacheable=cacheable,
-        answers=or_assume("pages", *popular) if cacheable else 1.0,
+        answers=or_assume("pages", page_count, page_count_text) if cacheable else 1.0,
         max_age=or_assume("max_age", 60.0, "1m") if cacheable else 0.0,
         connections=requirements.connections or 0.0,
         fan_out=or_assume("fan_out", 2.0, "2") if requirements.connections else 0.0,

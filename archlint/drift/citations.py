@@ -49,16 +49,17 @@ def files_named(name: str, imported: Imported) -> list[SourceFile]:
 
 
 def is_removed_from(citation: CitedField, file: SourceFile, imported: Imported, *, is_component_imported: bool) -> bool:
-    """Return whether a cited value that the draft lacks was removed from the file.
+    """Return whether a cited value that the new import lacks was removed from the file.
 
-    Otherwise it is still there, and was read by a person because no importer can read it.
+    Otherwise it is still there, and was read by a person because no importer can read it. The cited line shows which:
+    it may still have the value's number or the field's name.
     """
     line = _cited_line(citation, file)
     has_number = _shows_number(line, citation.value)
     has_name = _shows_name(line, citation.path)
     if file.name in imported.application_files or is_source_code(file.name):
-        is_readable = not is_source_code(file.name) or _is_library_setting(citation.path)
-        return citation.is_comment and is_component_imported and is_readable and not (has_number or has_name)
+        importer_can_read_it = not is_source_code(file.name) or _is_library_setting(citation.path)
+        return citation.is_comment and is_component_imported and importer_can_read_it and not (has_number or has_name)
     if citation.is_comment:
         # After a removal, the next line takes the cited place, and may have the same number by chance.
         return not has_number or (is_component_imported and not has_name)
@@ -100,6 +101,7 @@ def _is_library_setting(path: Path) -> bool:
 
 @cache
 def _library_fields() -> frozenset[str]:
+    """Return the manifest fields that importers can fill in from some library's setting."""
     libraries = (library for language in languages().values() for library in language.libraries)
     fields = (setting.gives for library in libraries for setting in library.settings if setting.gives)
     return frozenset(_LIBRARY_NAMES.get(field, field) for field in fields)

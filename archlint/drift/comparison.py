@@ -66,6 +66,7 @@ def _linked_system(loaded: Loaded) -> System:
 
 class _Comparison:
     def __init__(self, manifest: System, draft: System, finished: FinishedDraft, names: Mapping[str, str]) -> None:
+        """Pair each manifest component with its imported twin. `names` maps manifest names to source names."""
         self._manifest = manifest
         self._draft = draft
         self._finished = finished
@@ -83,7 +84,11 @@ class _Comparison:
     # -- components
 
     def components(self) -> Iterator[Drift]:
-        """Yield the components that only one side has."""
+        """Yield the components that only one side has.
+
+        Sections that the source files don't or rarely describe are skipped, and so are imported topics
+        (`broker/topic`).
+        """
         sections = {str(component.path[0]) for component in self._draft.components.values()} | {"services"}
         for name, component in self._manifest.components.items():
             section = str(component.path[0])
@@ -162,15 +167,22 @@ class _Comparison:
         """Yield the fields that both sides set, with different values."""
         reported: set[Path] = set()
         for path, origin in self._finished.origins.items():
-            twin = self._declared_components.get(str(path[1])) if len(path) > 2 else None
-            if twin is None or path[2] in _NEVER_COMPARED or path[-1] == "description" or _is_item_name(path):
+            if len(path) <= 2:  # a field's path starts with a section and a component
                 continue
-            for field in reached(twin, self._draft.components[str(path[1])], path):
+            component_name, top_field = path[1:3]
+            declared = self._declared_components.get(str(component_name))
+            if declared is None:
+                continue
+            if top_field in _NEVER_COMPARED or path[-1] == "description" or _is_item_name(path):
+                continue
+            drafted = self._draft.components[str(component_name)]
+            for field in reached(declared, drafted, path):
                 if field.path not in reported and self._differs(field, path):
                     reported.add(field.path)
-                    yield self._value_drift(field, twin, origin)
+                    yield self._value_drift(field, declared, origin)
 
     def _differs(self, field: MatchedField, path: Path) -> bool:
+        """Return whether the manifest's value (`field.stated`) differs from the imported one (`field.drawn`)."""
         value = value_at(self._finished.data, path)
         if not isinstance(value, dict) and not _is_list_of_mappings(value):
             return not equal(field.stated, field.drawn, str(path[-1]))

@@ -109,14 +109,18 @@ def if_slow(waited: Sequence[tuple[Call, float]]) -> Iterator[SlowTargets]:
     `waited` has the calls that one request makes, with the seconds that it waits for each.
     """
     ranked = _waits_by_target(waited)
-    # Try each single target and each pair, among the slowest few.
-    for count in range(1, min(3, len(ranked) + 1)):
-        cases = [
-            [pair for target in targets for pair in target] for targets in combinations(ranked[:CANDIDATES], count)
-        ]
+    slowest_few = ranked[:CANDIDATES]
+    for slow_count in (1, 2):
+        if slow_count > len(ranked):
+            return
+        cases = []
+        for slow_targets in combinations(slowest_few, slow_count):
+            waits_of_case = [wait for target_waits in slow_targets for wait in target_waits]
+            cases.append(waits_of_case)
         yield _slow_targets_of(max(cases, key=_total_wait))
     if len(ranked) > 2:
-        yield _slow_targets_of([pair for target in ranked for pair in target])
+        all_waits = [wait for target_waits in ranked for wait in target_waits]
+        yield _slow_targets_of(all_waits)
 
 
 def _waits_by_target(waited: Iterable[tuple[Call, float]]) -> list[list[tuple[Call, float]]]:
@@ -129,6 +133,7 @@ def _waits_by_target(waited: Iterable[tuple[Call, float]]) -> list[list[tuple[Ca
 
 @once  # each caller of a service asks for the same calls
 def _if_each_is_slow(calls: tuple[Call, ...], waits: tuple[float, ...]) -> list[SlowTargets]:
+    """Return a request's wait for each target if only that target is slow, the longest first."""
     return list(map(_slow_targets_of, _waits_by_target(zip(calls, waits, strict=True))))
 
 
@@ -156,6 +161,7 @@ def waited_for(calls: Iterable[Call], retries: Retries) -> tuple[list[tuple[Call
             missing.extend(seconds.fields)
         else:
             timed_calls.append((call, seconds.value))
+            # Without the backoff between attempts, that time is only a lower bound.
             if retries_timeouts(call) and isinstance(pauses := waits(call), Unknown):
                 missing.extend(pauses.fields)
     return timed_calls, missing
@@ -189,15 +195,18 @@ class Work:
 
     def over(self, limit: float) -> TooLong | None:
         """Return the fewest slow targets that take longer than the limit, or None if even all of them do not."""
-        too_long = (step for step in self.steps if exceeds(step.seconds, limit))
-        return next((TooLong(step, self.steps, self.calls) for step in too_long), None)
+        for slow_targets in self.steps:  # one, two, then all targets slow
+            if exceeds(slow_targets.seconds, limit):
+                return TooLong(slow_targets, self.steps, self.calls)
+        return None
 
     def each_over(self, limit: float) -> Iterator[TooLong]:
-        """Yield the result of `over`, and then each other target that takes longer than the limit by itself."""
+        """Yield the fewest slow targets that exceed the limit, then each other target that exceeds it alone."""
         worst = self.over(limit)
         if worst is None:
             return
         yield worst
+        # These are sorted by wait. The first is skipped, because `worst` already covers the slowest target.
         for slow in islice(_if_each_is_slow(self.calls, self.waits), 1, None):
             if not exceeds(slow.seconds, limit):
                 return
@@ -215,10 +224,15 @@ class SlowWork:
         self._work_by_calls: dict[tuple[Call, ...], tuple[Work, ...]] = {}
 
     def of(self, caller: Caller, outer: Call | None = None) -> tuple[Work, ...]:
-        """Return how long each kind of request can keep the caller at work; with `outer`, the kinds that it brings."""
+        """Return how long each kind of request can keep `caller` busy after its client has given up.
+
+        `outer` is an incoming call. If it is given, only the calls that it may cause count. Results are cached.
+        """
         if caller not in self._calls_without_deadline:
+            # A call with a propagated deadline ends when the client gives up.
             lasting = [call for call in caller.calls if call.follows_request and call.spec.deadline != "propagated"]
-            self._calls_without_deadline[caller] = (*lasting, *filter(None, map(to_broker, caller.publishes)))
+            broker_calls = filter(None, map(to_broker, caller.publishes))
+            self._calls_without_deadline[caller] = (*lasting, *broker_calls)
             if any(restriction_of(call) for call in self._calls_without_deadline[caller]):
                 self._flow_specific_callers.add(caller)
         possible_calls = self._calls_without_deadline[caller]

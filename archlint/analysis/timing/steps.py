@@ -32,7 +32,7 @@ class Transit:
     proxies: tuple[Quantiles, ...] = ()
 
     def at(self, q: float) -> float:
-        """Return the seconds on the way at the quantile q, as far as the proxies declare them."""
+        """Return the seconds between regions plus each proxy's latency at quantile q, which is at least its mean."""
         return self.between_regions + sum(max(proxy.least(q), proxy.mean) for proxy in self.proxies)
 
 
@@ -62,20 +62,23 @@ class DownstreamCalls(Sequence[Way]):
         share: float = 1.0,
         others: dict[float, DownstreamCalls] | None = None,
     ) -> None:
-        """Scale `whole`, the ways if every request gets there, to a share. `others` caches other shares."""
-        self._whole = whole
-        self._answers = answers
+        """Scale the call sequences in `whole` to the `share` of requests that make them.
+
+        `answers` is the number of downstream responses. `others` caches the copies for other shares.
+        """
+        self._unscaled = whole
+        self._response_count = answers
         self.share = share
-        self._others = {share: self} if others is None else others
+        self._by_share = {share: self} if others is None else others
 
     def at(self, share: float) -> DownstreamCalls:
         """Return these call sequences, scaled to a different share of all requests."""
-        if share not in self._others:
-            self._others[share] = DownstreamCalls(self._whole, self._answers, share, self._others)
-        return self._others[share]
+        if share not in self._by_share:
+            self._by_share[share] = DownstreamCalls(self._unscaled, self._response_count, share, self._by_share)
+        return self._by_share[share]
 
     def whole(self) -> DownstreamCalls:
-        """Return these ways for all requests, for a measure that does not depend on the share."""
+        """Return these call sequences as if every request made them."""
         return self.at(1.0)
 
     def at_least(self, rare: float = 0.0) -> DownstreamCalls:
@@ -87,16 +90,22 @@ class DownstreamCalls(Sequence[Way]):
         return self._with_rounded_share(rare, up=True)
 
     def _with_rounded_share(self, rare: float, *, up: bool) -> DownstreamCalls:
-        """Return these ways with the share rounded to a logarithmic grid, to limit the number of distinct shares."""
+        """Return these calls with their share of requests rounded, which limits the number of cached copies.
+
+        A share below `rare` becomes 0. Others snap to a logarithmic grid, unless the call tree is small.
+        """
         if self.share < rare:
             return self.at(0.0)
-        if self._answers <= EXACT or not self.share:
+        is_small_tree = self._response_count <= EXACT
+        if is_small_tree or not self.share:
             return self
-        steps = round(math.log10(self.share) * SHARES_OF_TEN, 9)
-        return self.at(10 ** ((math.ceil(steps) if up else math.floor(steps)) / SHARES_OF_TEN))
+        steps_per_decade = SHARES_OF_TEN
+        position = round(math.log10(self.share) * steps_per_decade, 9)
+        grid_step = math.ceil(position) if up else math.floor(position)
+        return self.at(10 ** (grid_step / steps_per_decade))
 
     def __len__(self) -> int:
-        return len(self._whole)
+        return len(self._unscaled)
 
     def __iter__(self) -> Iterator[Way]:
         return iter(self._ways)
@@ -108,10 +117,11 @@ class DownstreamCalls(Sequence[Way]):
     def _ways(self) -> Sequence[Way]:
         """Return the call sequences, with each step's share multiplied by this object's `share`."""
         if self.share == 1:
-            return self._whole
-        return [tuple(tuple(map(self._scaled_step, stage)) for stage in way) for way in self._whole]
+            return self._unscaled
+        return [tuple(tuple(map(self._scaled_step, stage)) for stage in way) for way in self._unscaled]
 
     def _scaled_step(self, step: Step) -> Step:
+        """Return the step and its downstream calls, with their share of requests multiplied by `self.share`."""
         part = step.part
         share = self.share * step.part.share
         below = step.ways.at(share) if step.ways else ()

@@ -29,6 +29,7 @@ def time_in_calls(caller: Caller) -> float:
     """
     times = _times_in_calls()
     if caller not in times:
+        # Compute the uncached downstream services first, because their times add to those of their callers.
         unsolved = postorder(
             [caller], lambda source: [target for target in _targets_without_latency(source) if target not in times]
         )
@@ -46,11 +47,12 @@ def time_in_calls(caller: Caller) -> float:
 
 @once
 def _times_in_calls() -> dict[Component, float]:
-    """Return the results of `time_in_calls` so far."""
+    """Return the cache that `time_in_calls` fills. The decorator hands the same dict to later calls."""
     return {}
 
 
 def _awaited_calls(caller: Caller) -> list[Call]:
+    """Return the calls with a known target that requests wait for, except those limited to certain flows."""
     return [
         call for call in caller.calls if call.follows_request and call.target is not None and not restriction_of(call)
     ]
@@ -70,7 +72,8 @@ def _time_of_calls(caller: Caller, known: Mapping[Component, float]) -> float:
         time = usual_time(target)
         if time is None and isinstance(target, Service) and not target.consumes:
             time = known.get(target)
-        times[call] = call.spec.share * call.spec.per_request / max(1, call.spec.parallel) * (time or 0.0)
+        sequential_calls = call.spec.share * call.spec.per_request / max(1, call.spec.parallel)
+        times[call] = sequential_calls * (time or 0.0)
     return in_sequence(times)
 
 

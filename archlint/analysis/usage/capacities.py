@@ -40,10 +40,12 @@ def capacity_usages(
     elif isinstance(component, Service):
         usages += _replica_usage(component, total, loss, running)
     elif capacity := stated(component.spec, "capacity.rate"):
-        usages.append(_spread(Usage(component, "capacity", "capacity.rate", "/s", total, capacity), component, loss))
+        usages.append(
+            _spread_over_nodes(Usage(component, "capacity", "capacity.rate", "/s", total, capacity), component, loss)
+        )
     if limit := rate_limit(component):
         admitted = Usage(component, "rate limit", "rate_limit", "/s", total, limit)
-        usages.append(_spread(admitted, component, loss) if is_per_instance(component) else admitted)
+        usages.append(_spread_over_nodes(admitted, component, loss) if is_per_instance(component) else admitted)
     return usages
 
 
@@ -66,20 +68,23 @@ def usages_of_mix(store: Component, reads: float, writes: float) -> list[Usage]:
 
 
 def _replica_usage(service: Service, requests: float, loss: Scenario, running: int | None) -> Iterator[Usage]:
+    """Yield the usage of the replicas that survive the loss, if their count and rate are known."""
     rate = measured_rate(service)
     if isinstance(rate, Known) and isinstance(most := greatest(service), Known):
         count = most.value if running is None else running
         yield Usage(service, "rate", "replicas", "/s", requests, rate.value, survivors(service, count, loss), count)
 
 
-def _spread(whole: Usage, component: Component, loss: Scenario) -> Usage:
+def _spread_over_nodes(whole: Usage, component: Component, loss: Scenario) -> Usage:
     """Return `whole` with its total capacity divided evenly among the serving nodes, and the loss applied."""
     nodes = greatest(component)
     if not isinstance(nodes, Known) or not nodes.value:
         return whole
     healthy = serving_instances(component, nodes.value)
     # A component with no node left is down, not overloaded.
-    left = (loss and serving_instances(component, nodes.value, loss)) or healthy
+    left = serving_instances(component, nodes.value, loss) if loss else healthy
+    if not left:
+        left = healthy
     return replace(whole, each=whole.each / healthy, serving=left, running=nodes.value)
 
 
@@ -87,10 +92,12 @@ def _broker_usages(broker: Broker, amounts: Amounts, loss: Scenario, load: Load 
     topics = broker.topics.values()
     if rate := stated(broker.spec, "capacity.rate"):
         messages = sum(amounts(topic).total.value for topic in topics)
-        yield _spread(Usage(broker, "capacity", "capacity.rate", "/s", messages, rate), broker, loss)
+        yield _spread_over_nodes(Usage(broker, "capacity", "capacity.rate", "/s", messages, rate), broker, loss)
     if throughput := stated(broker.spec, "capacity.throughput"):
         volume = sum(amounts(topic).total.value * _message_size(topic, load) for topic in topics)
-        yield _spread(Usage(broker, "capacity", "capacity.throughput", "B/s", volume, throughput), broker, loss)
+        yield _spread_over_nodes(
+            Usage(broker, "capacity", "capacity.throughput", "B/s", volume, throughput), broker, loss
+        )
 
 
 def _message_size(topic: Topic, load: Load | None) -> float:
@@ -103,16 +110,23 @@ def _store_usages(store: Component, amount: Amount, loss: Scenario) -> Iterator[
     """Yield the usage of reads and of writes. The other kind counts as `taken` if they share machines."""
     kinds = []
     if reads := stated(store.spec, "capacity.reads"):
-        kinds.append(_spread(Usage(store, "capacity", "capacity.reads", "/s", amount.reads.value, reads), store, loss))
+        kinds.append(
+            _spread_over_nodes(Usage(store, "capacity", "capacity.reads", "/s", amount.reads.value, reads), store, loss)
+        )
     if writes := stated(store.spec, "capacity.writes"):  # every replica applies all writes, so a loss changes nothing
         kinds.append(Usage(store, "capacity", "capacity.writes", "/s", amount.writes.value, writes))
-    if reads and (unknown_access := without_access(amount)):  # these count as the cheaper kind
+    if reads and (unknown_access := without_access(amount)):  # these count as the kind with more capacity
         cheaper_index = 1 if writes and writes > reads else 0
         kinds[cheaper_index] = replace(kinds[cheaper_index], peak=kinds[cheaper_index].peak + unknown_access)
-    for fields in shared_capacities(store) if kinds else ():
-        shares = [(kind, kind.used) for kind in kinds if kind.field in fields]
-        total = sum(share for _, share in shares)
-        yield from (replace(kind, taken=total - share) for kind, share in shares)
+    if not kinds:
+        return
+
+    for fields in shared_capacities(store):
+        utilisations = [(kind, kind.used) for kind in kinds if kind.field in fields]
+        total = sum(utilisation for _, utilisation in utilisations)
+        for kind, utilisation in utilisations:
+            used_by_other_kind = total - utilisation
+            yield replace(kind, taken=used_by_other_kind)
 
 
 def without_access(load: Amount) -> float:

@@ -42,6 +42,7 @@ def client_usage(pooler: Component, nodes: int, load: Load, loss: Scenario) -> U
         return max((client_usage(pooler, nodes, load, case) for case in cases or [None]), key=lambda usage: usage.used)
 
     def instances(caller: Component) -> int | None:
+        """Return how many of the caller's instances connect after the loss, or None if that is unknown."""
         if isinstance(caller, Job):
             return caller.spec.replicas or 1
         running = Capacity(load).most_at_peak(caller)
@@ -49,8 +50,11 @@ def client_usage(pooler: Component, nodes: int, load: Load, loss: Scenario) -> U
             running = greatest(caller)  # autoscaling then adds replicas, each with a pool
         return survivors(caller, running.value, loss) if isinstance(running, Known) else None
 
-    calls = (call for call in calls_at(pooler) if call.spec.phase == "runtime" and instances(call.caller) != 0)
-    busy = {call: lower_bound_sum([connections_in_use(call, load)])[0].value for call in calls}
+    busy = {}
+    for call in calls_at(pooler):
+        if call.spec.phase == "runtime" and instances(call.caller) != 0:
+            known_connections, _ = lower_bound_sum([connections_in_use(call, load)])
+            busy[call] = known_connections.value
     opened = connections_held(busy, instances, counts_idle=True)
     field = "connections.clients"
     serving = serving_instances(pooler, nodes, loss)
@@ -66,21 +70,22 @@ def connections_held(
 ) -> float:
     """Return the connections that the calls hold at a server, within each caller's pools, bulkheads and workers."""
     total = 0.0
-    # Each `pools` is one caller's pools, and each pool is a list of calls.
-    for pools in _group_by(_group_by(in_flight, pool_of), lambda calls: calls[0].caller):
-        caller = pools[0][0].caller
-        count = instances(caller) or math.inf
-        concurrency = (stated(caller.spec, "capacity.concurrency") or math.inf) * count
+    pools = _group_by(in_flight, pool_of)  # each pool is a list of calls
+    for pools_of_caller in _group_by(pools, lambda calls: calls[0].caller):
+        caller = pools_of_caller[0][0].caller
+        instance_count = instances(caller) or math.inf
+        concurrency = (stated(caller.spec, "capacity.concurrency") or math.inf) * instance_count
         busy = 0.0
         idle = 0.0
-        for calls in pools:
-            first = calls[0]
+        for calls in pools_of_caller:
+            first = calls[0]  # the calls of a pool share its settings
             size = present(stated(first.spec, "pool.size"))
-            most = connections_of_one(first, size) * count if size else math.inf
-            used = min(most, math.fsum(min(in_flight[call], limit_in_flight(call) * count) for call in calls))
-            if counts_idle and not connects_on_demand(first) and most < math.inf:
+            pool_limit = connections_of_one(first, size) * instance_count if size else math.inf
+            wanted = math.fsum(min(in_flight[call], limit_in_flight(call) * instance_count) for call in calls)
+            used = min(pool_limit, wanted)
+            if counts_idle and not connects_on_demand(first) and pool_limit < math.inf:
                 # A pool that doesn't connect on demand keeps all its connections open.
-                idle += most
+                idle += pool_limit
             else:
                 busy += used
         total += idle + min(busy, concurrency)

@@ -43,7 +43,8 @@ def consumer_usage(consume: Consume, load: Load, loss: Scenario = None) -> Usage
     """Return the usage of the consumer's whole group at full scale, or None if its throughput is unknown."""
     if consume.topic is None or pace_in_group(consume) is None:
         return None
-    groups = dict.fromkeys(surviving_group(consume, case) for case in _cases(consume, loss))
+    # A loss such as "any one zone" has several cases. The one that leaves the least throughput counts.
+    groups = dict.fromkeys(surviving_group(consume, case) for case in _specific_losses(consume, loss))
     usages = (_group_usage(consume, group, load, hot_share(consume)) for group in groups if group is not None)
     return min(usages, key=lambda usage: usage.limit, default=None)
 
@@ -51,7 +52,7 @@ def consumer_usage(consume: Consume, load: Load, loss: Scenario = None) -> Usage
 def usage_with_even_keys(consume: Consume, load: Load) -> Usage | None:
     """Return the group's healthy usage if no key were hot, or None if its throughput is unknown."""
     group = surviving_group(consume, None) if pace_in_group(consume) else None
-    return None if group is None else _group_usage(consume, group, load, 0.0)
+    return None if group is None else _group_usage(consume, group, load, hot=0.0)
 
 
 def worker_usage(service: Component, load: Load) -> Usage | None:
@@ -59,11 +60,11 @@ def worker_usage(service: Component, load: Load) -> Usage | None:
     usage = replica_usage(service, load)
     if usage is None:
         return None
-    groups = _own_groups(usage.consumes, load)
+    groups = _unshared_group_usages(usage.consumes, load)
     return usage if groups and all(exceeds(usage.used, group.used) for group in groups) else None
 
 
-def _own_groups(consumes: Iterable[Consume], load: Load) -> list[Usage]:
+def _unshared_group_usages(consumes: Iterable[Consume], load: Load) -> list[Usage]:
     """Return the usage of each consumer group that has no other member, assuming an even load."""
     groups = (consumer_usage(consume, load) for consume in consumes if len(sharing(consume)) == 1)
     return [group.if_even for group in groups if group is not None]
@@ -71,19 +72,24 @@ def _own_groups(consumes: Iterable[Consume], load: Load) -> list[Usage]:
 
 def replica_usage(service: Component, load: Load) -> Usage | None:
     """Return the usage of a worker's replicas by all its topics, or None if it is no worker with a known capacity."""
-    rate = rate_of_one(service)
-    if not isinstance(rate, Known) or not isinstance(service, Service) or not load.only_consumes(service):
+    replica_rate = rate_of_one(service)
+    if not isinstance(replica_rate, Known) or not isinstance(service, Service) or not load.only_consumes(service):
         return None
-    most = greatest(service)
-    if is_function(service) or not isinstance(most, Known) or not most.value * rate.value:
+    max_replicas = greatest(service)
+    if is_function(service) or not isinstance(max_replicas, Known) or not max_replicas.value * replica_rate.value:
         return None
-    groups = _own_groups(service.consumes, load)
-    usage = Usage(service, "capacity", "replicas", "/s", sum(group.peak for group in groups), rate.value)
-    return replace(usage, serving=most.value, running=most.value, sustained=sum(group.demand for group in groups))
+    groups = _unshared_group_usages(service.consumes, load)
+    usage = Usage(service, "capacity", "replicas", "/s", sum(group.peak for group in groups), replica_rate.value)
+    return replace(
+        usage, serving=max_replicas.value, running=max_replicas.value, sustained=sum(group.demand for group in groups)
+    )
 
 
 def as_hot_partition(usage: Usage, load: Load) -> Usage:
-    """Return the usage with the demand that a hot key's consumer must handle: the peak, as in LAW080."""
+    """Return a consumer's usage with the peak as its sustained demand if it has a hot key, or else unchanged.
+
+    The check for hot partitions (LAW080) uses the same demand.
+    """
     consume = usage.element
     if not isinstance(consume, Consume) or not has_hot_key(consume):
         return usage
@@ -96,7 +102,7 @@ def usage_while_up(consume: Consume, load: Load, loss: Scenario) -> Usage | None
     return usage if usage is None or usage.serving else consumer_usage(consume, load)
 
 
-def _cases(consume: Consume, loss: Scenario) -> list[Scenario]:
+def _specific_losses(consume: Consume, loss: Scenario) -> list[Scenario]:
     """Return the specific losses that a scenario stands for. The services of a group lose the same zone."""
     if loss is ONE_INSTANCE:
         return [InstanceDown(member.consumer) for member in sharing(consume)]
@@ -110,8 +116,8 @@ def _group_usage(consume: Consume, group: Group, load: Load, hot: float) -> Usag
     """Return the consumer group's usage. `hot` is the hottest key's share of the messages."""
     pace = given(pace_in_group(consume))
     sustained = must_handle(consume, load)
-    limit = _saturation_rate(consume, group, hot)
-    is_counted = all(isinstance(consumers(member), Known) for member in sharing(consume))
+    saturation_rate = _saturation_rate(consume, group, hot)
+    is_count_known = all(isinstance(consumers(member), Known) for member in sharing(consume))
     return Usage(
         element=consume,
         resource="consumers",
@@ -121,18 +127,27 @@ def _group_usage(consume: Consume, group: Group, load: Load, hot: float) -> Usag
         sustained=sustained,
         each=group.rate_of_one,
         serving=group.active,
-        imbalance=group.rate / limit if limit and exceeds(group.rate, limit) else 1.0,
-        basis=Basis(pace.proves_room and is_counted, pace.assumes, _saturation_rate(consume, group, hot, at_best=True)),
+        imbalance=group.rate / saturation_rate if saturation_rate and exceeds(group.rate, saturation_rate) else 1.0,
+        basis=Basis(
+            pace.proves_room and is_count_known, pace.assumes, _saturation_rate(consume, group, hot, at_best=True)
+        ),
     )
 
 
 def _saturation_rate(consume: Consume, group: Group, hot: float, *, at_best: bool = False) -> float:
-    """Return the topic's messages per second that saturate the group, its busiest consumer or its hottest key."""
+    """Return the topic's messages per second that saturate the group, its busiest consumer or its hottest key.
+
+    `hot` is that key's share of the messages. `at_best` gives the optimistic bound: batches run in parallel, and a
+    per-key limit only counts if it is exact.
+    """
     if not group.rate:
         return 0.0
-    limit = min(group.rate, _rate_alone(consume, group) / busiest_share(consume, group.active, hot, at_best=at_best))
+    consumer_limit = _rate_alone(consume, group) / busiest_share(consume, group.active, hot, at_best=at_best)
+    limit = min(group.rate, consumer_limit)
     if at_best and (pace := pace_in_group(consume)):
-        limit *= quotient(pace.fastest.rate, pace.rate)
+        parallel_speedup = quotient(pace.fastest.rate, pace.rate)
+        limit *= parallel_speedup
+    # If one key's messages must be processed in order, that key may saturate first.
     key_pace = pace_of_key(consume) if hot else None
     if key_pace and (key_pace.is_exact or not at_best):
         return min(limit, key_pace.rate / hot)
@@ -141,10 +156,12 @@ def _saturation_rate(consume: Consume, group: Group, hot: float, *, at_best: boo
 
 def _rate_alone(consume: Consume, group: Group) -> float:
     """Return one consumer's maximum rate, given that it can use the others' unused part of a shared rate limit."""
-    if admitted(consume.consumer) == math.inf or is_per_instance(consume.consumer):
+    rate_limit = admitted(consume.consumer)
+    has_shared_limit = rate_limit != math.inf and not is_per_instance(consume.consumer)
+    if not has_shared_limit:
         return group.rate_of_one
-    pace = pace_of(consume)
-    return math.inf if pace is None else pace.rate
+    unthrottled = pace_of(consume)
+    return math.inf if unthrottled is None else unthrottled.rate
 
 
 def surviving_group(consume: Consume, loss: Scenario) -> Group | None:
@@ -184,16 +201,23 @@ def hot_share(consume: Consume) -> float:
     """Return the share of the messages that one key sends to a single consumer, or 0 if unknown."""
     topic = given(consume.topic)
     key = hot_key(topic) if can_have_hot_key(topic) else None
-    return 0.0 if key is None or key.is_least else key.share
+    if key is None or key.is_least:  # a share derived from the key's cardinality is only a lower bound
+        return 0.0
+    return key.share
 
 
 def has_hot_key(consume: Consume) -> bool:
     """Return whether the hottest key is a notable part of its partition's load, and not just one key among many."""
     hot = hot_share(consume)
     partitions = partitions_of(given(consume.topic))
-    if not hot or not partitions or pace_of_key(consume):  # a key in order has a limit of its own
-        return bool(hot)
-    return hot * partitions >= NOTABLE_KEY
+    if not hot:
+        return False
+    if not partitions:  # there is no partition load to compare it with
+        return True
+    if pace_of_key(consume):  # processing in order caps one key's throughput, so even a small share matters
+        return True
+    share_of_average_partition = hot * partitions
+    return share_of_average_partition >= NOTABLE_KEY
 
 
 def busiest_share(consume: Consume, serving: int, hot: float = 0.0, *, at_best: bool = False) -> float:
@@ -206,12 +230,18 @@ def busiest_share(consume: Consume, serving: int, hot: float = 0.0, *, at_best: 
         return max(hot, assigned)
     if at_best and (partitions := _assigned_partitions(consume)):
         # The busiest is then either a consumer with the most partitions, or the one with the hot key.
-        return max((1 - hot) * assigned, hot + (1 - hot) * (partitions // serving) / partitions)
+        with_most_partitions = (1 - hot) * assigned
+        fewest_partitions = partitions // serving
+        with_hot_key = hot + (1 - hot) * fewest_partitions / partitions
+        return max(with_most_partitions, with_hot_key)
     return with_other_keys(hot, 1 / assigned)
 
 
 def share_of_other_keys(lane: Lane, partitions: int) -> float:
-    """Return the share of the remaining keys that land on the hot key's consumer, or otherwise its partition."""
+    """Return the share of all other keys that compete with a hot key.
+
+    These are the keys on the busiest consumer, or on one partition if the consumers aren't known.
+    """
     if lane.consume is None or not lane.consumers or partitions == 1:
         return 1 / partitions
     return busiest_share(lane.consume, lane.consumers)
@@ -233,8 +263,9 @@ def consumers_needed(usage: Usage, loss: Scenario, target: float = 1.0) -> int |
             left = survivors(consume.consumer, count, loss)
         else:
             left = surviving_consumers(consume, count, loss)
-        group = Group(left if limit is None else min(left, limit.consumers), usage.each)
-        return not exceeds(usage.demand / target, _saturation_rate(consume, group, hot_share(consume)))
+        active = left if limit is None else min(left, limit.consumers)
+        max_rate = _saturation_rate(consume, Group(active, usage.each), hot_share(consume))
+        return not exceeds(usage.demand / target, max_rate)
 
     return fewest(is_enough, int(usage.serving) + 1)
 
@@ -247,7 +278,10 @@ def first_in_group(consume: Consume) -> Consume:
 def share_of_busiest(consume: Consume, active: int) -> EffectiveValue:
     """Return the message share of the busiest of `active` consumers, if all partitions have equal load."""
     partitions = _assigned_partitions(consume)
-    return believe(Assignment(partitions, active)) if partitions else EffectiveValue(1 / active)
+    if not partitions:
+        return EffectiveValue(1 / active)
+    # Partitions are assigned whole: with 3 partitions and 2 consumers, the busiest gets 2/3.
+    return believe(Assignment(partitions, active))
 
 
 def consumers_for(consume: Consume, busy: float, hot: float = 0.0) -> float:
@@ -259,7 +293,9 @@ def consumers_for(consume: Consume, busy: float, hot: float = 0.0) -> float:
     if hot * busy >= 1:
         return math.inf
     if hot and busy and partitions_of(given(consume.topic)):
-        busy = fewest_units(1 / busy, hot)
+        # The hot key's consumer also gets its part of the other keys, so more consumers are needed to thin those out.
+        max_share_per_consumer = 1 / busy
+        busy = fewest_units(max_share_per_consumer, hot)
     partitions = _assigned_partitions(consume)
     if not partitions or not 0 < busy <= partitions:
         return busy
@@ -275,8 +311,14 @@ def replicas_that_relieve(consume: Consume, replicas: int) -> int | None:
     """
     partitions = _assigned_partitions(consume)
     count = consumers(consume)
-    is_one_each = consume.spec.instances is None and isinstance(count, Known) and count.value == replicas
-    if not partitions or not is_one_each or len(sharing(consume)) > 1 or not 0 < replicas < partitions:
+    has_one_consumer_per_replica = (
+        consume.spec.instances is None and isinstance(count, Known) and count.value == replicas
+    )
+    if not partitions or not has_one_consumer_per_replica:
+        return None
+    if len(sharing(consume)) > 1:  # other services take partitions too
+        return None
+    if not 0 < replicas < partitions:
         return None
     per_replica = math.ceil(partitions / replicas)
     return math.ceil(partitions / (per_replica - 1))

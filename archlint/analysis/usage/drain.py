@@ -78,6 +78,7 @@ def drain(consume: Consume, load: Load, latencies: Latencies, ceilings: Ceilings
     amounts = load.solution.handled.__getitem__ if at_peak else partial(_mean_amount, load)
     topic = given(consume.topic)
     arriving = load.at_least(topic) if at_peak else load.mean_of_topic_at_least(topic)
+    # Start with the consumers' own throughput, then lower it to the tightest downstream limit.
     usage = consumer_usage(consume, load)
     rate = math.inf if usage is None else usage.limit
     best_rate = math.inf if usage is None else usage.basis.best_limit
@@ -88,15 +89,18 @@ def drain(consume: Consume, load: Load, latencies: Latencies, ceilings: Ceilings
         _work_per_message(member, load) for member in dict.fromkeys((consume, *sharing(consume)))
     )
     # The services of a group take over from each other, so only what they all need holds the group back.
-    for component in [part for part in work.amounts if all(part in other.amounts for other in work_of_other_members)]:
-        at_peak_only = (*_held_resources(component, work, load, latencies), *ceilings(component, work))
+    needed_by_all = [part for part in work.amounts if all(part in other.amounts for other in work_of_other_members)]
+
+    for component in needed_by_all:
+        peak_limits = (*_held_resources(component, work, load, latencies), *ceilings(component, work))
         limits = _declared_limits(component, work, amounts, load)
-        limits += (limit if at_peak else _at_mean(limit, component, part, load) for part, limit in at_peak_only)
+        for part, limit in peak_limits:
+            limits.append(limit if at_peak else _at_mean(limit, component, part, load))
         for limit in limits:
-            if not limit.costs:
+            if not limit.costs:  # these messages don't use it
                 continue
             allowed_rate = _rate_within(limit, already_counted)
-            if limit.is_firm:
+            if limit.is_firm:  # the best case ignores limits that rest on an assumption
                 best_rate = min(best_rate, allowed_rate)
             if exceeds(rate, allowed_rate):
                 rate = allowed_rate
@@ -106,10 +110,11 @@ def drain(consume: Consume, load: Load, latencies: Latencies, ceilings: Ceilings
 
 def _rate_within(limit: Limit, counted: float) -> float:
     """Return the messages per second that fit next to other load. `limit.used` already includes `counted` of them."""
-    if limit.costs == math.inf:
+    share_per_message = limit.costs
+    if share_per_message == math.inf:
         return 0.0
-    taken = max(0.0, limit.used - limit.costs * counted)
-    return max(0.0, 1 - taken) / limit.costs
+    used_by_other_load = max(0.0, limit.used - share_per_message * counted)
+    return max(0.0, 1 - used_by_other_load) / share_per_message
 
 
 def _mean_amount(load: Load, component: Component) -> Amount:
@@ -143,30 +148,23 @@ def _held_resources(
         per_message = work.amounts[component].total.value
         if isinstance(usage.element, Call):
             calls = sharing_pool(usage.element) if usage.resource == "pool" else [usage.element]
-            requests = lower_bound_sum(map(load.of_call_at_least, calls))[0].value
+            known_rate, _ = lower_bound_sum(map(load.of_call_at_least, calls))
+            requests = known_rate.value
             per_message = sum(work.calls.get(call, 0.0) for call in calls)
-        used = usage.used * (usage.running / usage.growth.size.most if usage.growth else 1)
+        share_of_max_replicas = usage.running / usage.growth.size.most if usage.growth else 1
+        used = usage.used * share_of_max_replicas
         if per_message and requests:
             yield "total", Limit(used, used * per_message / requests)
 
 
 def _work_per_message(consume: Consume, load: Load) -> WorkPerMessage:
     """Return the calls and downstream requests that one consumed message has to wait for."""
-    terms: Terms[_Node] = {consume: [(None, copies_read(consume))]}
-    to_visit = list(terms)
-    for node in to_visit:
-        for following, count in _next_nodes(node, consume, load):
-            if not count:
-                continue
-            if following not in terms:
-                to_visit.append(following)
-            terms.setdefault(following, []).append((node, count))
-    counts = solve_sums(terms)
+    counts = solve_sums(_causes_of_work(consume, load))
     amounts: dict[Component, Amount] = defaultdict(Amount)
     service = consume.consumer
     # The topics of a worker share its replicas. Other services have a capacity for their requests.
     is_worker = isinstance(service, Service) and load.only_consumes(service) and not is_function(service)
-    amounts[service].add(counts[consume], None, float(is_worker))
+    amounts[service].add(counts[consume], access=None, factor=1.0 if is_worker else 0.0)
     for node, requests in counts.items():
         if isinstance(node, tuple):
             component, access = node
@@ -176,8 +174,26 @@ def _work_per_message(consume: Consume, load: Load) -> WorkPerMessage:
     )
 
 
+def _causes_of_work(consume: Consume, load: Load) -> Terms[_Node]:
+    """Map each call, publish and request that a message leads to, to its (cause, count per cause) pairs."""
+    terms: Terms[_Node] = {consume: [(None, copies_read(consume))]}  # the message itself has no cause
+    to_visit = list(terms)
+    for node in to_visit:
+        for following, count in _next_nodes(node, consume, load):
+            if not count:
+                continue
+            if following not in terms:
+                to_visit.append(following)
+            terms.setdefault(following, []).append((node, count))
+    return terms
+
+
 def _next_nodes(node: _Node, consume: Consume, load: Load) -> Iterator[tuple[_Node, float]]:
-    """Yield the work that one node has to wait for, each with its count."""
+    """Yield the work that one node has to wait for, each with its count.
+
+    A message leads to calls and publishes. These lead to requests, which are (component, access) pairs. A request leads
+    to the component's own calls, to the server of a logical datastore, or to what is behind a cache.
+    """
     if isinstance(node, Consume):
         yield from ((send, _count_per_message(send, node, load)) for send in _awaited(node.consumer, load))
     elif isinstance(node, Publish):
@@ -201,6 +217,10 @@ def _next_nodes(node: _Node, consume: Consume, load: Load) -> Iterator[tuple[_No
 
 
 def _awaited(caller: Caller, load: Load) -> Iterator[Call | Publish]:
+    """Yield the calls and publishes that the caller's work needs, except publishes with a rate of their own.
+
+    A call to an optional cache counts too, because its datastore is read if the cache fails.
+    """
     yield from (call for call in caller.calls if call.is_hard or store_behind_optional_cache(call))
     yield from (publish for publish in caller.publishes if publish.is_hard and load.traffic.own_rate(publish) is None)
 
@@ -210,16 +230,21 @@ def _count_per_message(send: Call | Publish, consume: Consume, load: Load) -> fl
     count = (load.traffic.per_request(send) or 0.0) / load.traffic.batch_of(send, consume)
     if is_for_each_message(send, consume):
         return count
-    if list(causes_of(send).possible) != [consume]:
+    is_only_cause = list(causes_of(send).possible) == [consume]
+    if not is_only_cause:
+        # Its rate can't be attributed to this consumer, so it only counts if all the consumer's flows make it.
         return count if _is_for_all_flows(send, consume, via=consume) else 0.0
-    # Only the messages of some flows make it.
+    # Only some of these messages cause it, so divide its rate by that of all messages.
     rate = load.of_call_at_least(send) if isinstance(send, Call) else load.of_publish(send)
     known_rate, _ = lower_bound_sum([rate])
     return min(count, quotient(known_rate.value, load.at_least(given(consume.topic))))
 
 
 def _is_for_all_flows(send: Call | Publish, consume: Consume, via: Consume | None = None) -> bool:
-    """Return whether `in` lets the work of every flow that reaches the consumer make this call or publish."""
+    """Return whether every flow that reaches the consumer may make this call or publish.
+
+    Its `in` field may restrict it to certain flows. `via` is the `consumes` entry by which work reaches its sender.
+    """
     if not restriction_of(send):
         return True
     flows = flows_into(consume)

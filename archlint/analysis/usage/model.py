@@ -20,7 +20,7 @@ class Growth:
     rate: float
 
     def count(self, multiple: float) -> int:
-        """Return the number of instances at this multiple of the requests."""
+        """Return the replicas that autoscaling runs at this multiple of the requests, or else their maximum."""
         return self.size.at(self.requests * multiple, self.rate) or self.size.most
 
 
@@ -69,6 +69,7 @@ class Usage:
 
     @property
     def kind_of_demand(self) -> str:
+        """Return which rate `demand` is: "sustained" if a queue absorbs a higher peak, and otherwise "peak"."""
         return "sustained" if exceeds(self.peak, self.demand) else "peak"
 
     @property
@@ -76,6 +77,7 @@ class Usage:
         """Return the consumers whose messages wait for this resource; none if requests do."""
         if isinstance(self.element, Consume):
             return (self.element,)
+        # Only the usage of a queue worker has a sustained demand.
         return self.element.consumes if isinstance(self.element, Service) and self.sustained is not None else ()
 
     @property
@@ -90,6 +92,7 @@ class Usage:
 
     @property
     def busiest_share(self) -> float:
+        """Return the busiest instance's share of the load: its multiple of the mean, over the instance count."""
         return quotient(self.imbalance, self.serving)
 
     @property
@@ -108,6 +111,7 @@ class Usage:
 
     @property
     def used_at_peak(self) -> float:
+        """Return the busiest instance's utilisation at peak, including the share `taken` by other work."""
         return quotient(self.peak, self.limit) + self.taken
 
     @property
@@ -116,17 +120,22 @@ class Usage:
 
     def enough(self, target: float = 1.0) -> str:
         """Return the lowest value of `field` that keeps utilisation at `target`, or "" if the field isn't a size."""
-        if self.field in ("instances", "connections.reuse", "settings") or not self.serving or self.taken >= 1:
+        if self.field in ("instances", "connections.reuse", "settings"):
             return ""
-        today = stated(self.element.spec, self.field)
-        needed = self.demand / target / self.serving / (1 - self.taken)
-        # A memory limit also holds the working set, which doesn't grow.
-        value = today + needed - self.each if self.resource == "memory" else today * needed / self.each
+        if not self.serving or self.taken >= 1:  # no size helps if no instance is left, or other work takes it all
+            return ""
+        current_value = stated(self.element.spec, self.field)
+        needed_per_instance = self.demand / target / self.serving / (1 - self.taken)
+        if self.resource == "memory":  # a memory limit also holds the working set, which doesn't grow
+            value = current_value + needed_per_instance - self.each
+        else:
+            value = current_value * needed_per_instance / self.each
         return at_least(value, self.unit).text
 
 
 def fullest(usages: Iterable[Usage]) -> Usage:
-    # Kinds of access that share a datastore are equally full, so the largest one stands for them.
+    """Return the usage with the highest utilisation."""
+    # Reads and writes that share a datastore tie. Prefer the one with less `taken` by the other, then the lower limit.
     return max(usages, key=lambda usage: (round(usage.used, 9), -usage.taken, -usage.limit))
 
 

@@ -47,10 +47,10 @@ def usages(component: Component, load: Load, latencies: Latencies, new_connectio
         for consume in getattr(component, "consumes", ())
         if consume is first_in_group(consume)
     ]
-    most = greatest(component)
-    if isinstance(most, Known) and most.value:
+    max_instances = greatest(component)
+    if isinstance(max_instances, Known) and max_instances.value:
         growth = _growth(component, load) if isinstance(component, Service) else None
-        running = most.value if growth is None else growth.count(1.0)
+        running = max_instances.value if growth is None else growth.count(1.0)
         if getattr(component.spec, "capacity", None) is not None:
             candidates = [*_throughput_usage(component, load, running, growth), *candidates]
         if isinstance(component, Service):
@@ -97,7 +97,8 @@ def before_and_after(healthy: Usage, load: Load, loss: Scenario) -> tuple[Usage,
     Consumers are compared at their sustained demand. If that still fits, a hot key's consumer is compared at peak.
     """
     after = after_loss(healthy, load, loss)
-    if after.sustained is None or after.is_overloaded:
+    is_consumer = after.sustained is not None
+    if not is_consumer or after.is_overloaded:
         return healthy, after
     return as_hot_partition(healthy, load), as_hot_partition(after, load)
 
@@ -111,6 +112,7 @@ def throughput_used(component: Component, load: Load) -> float | None:
     """Return the share of its capacity or consumers that the component uses at peak and full scale, or None."""
     candidates = peak_usages(component, load)
     groups = (consumer_usage(consume, load) for consume in getattr(component, "consumes", ()))
+    # Skip groups whose throughput is only an upper bound or assumed, because they may be busier than they appear.
     candidates += (group for group in groups if group is not None and group.basis.proves_room)
     return max((usage.used_at_peak for usage in candidates if usage.peak and usage.limit), default=None)
 
@@ -127,7 +129,11 @@ def held_by_requests(component: Component, load: Load, latencies: Latencies) -> 
 
 
 def may_lack_spare_instance(component: Component) -> bool:
-    """Return whether losing one instance may overload the component in a way that losing a zone doesn't show."""
+    """Return whether the loss of one instance needs its own overload check.
+
+    With two or more zones, the loss of a zone is worse and already covers it, except for a connection pooler. Only
+    consumers, and replicated components with a capacity or a pool, can be overloaded.
+    """
     if getattr(component, "consumes", ()):
         return len(possible_zones(component)) < 2
     # A zone also takes some of a pooler's clients with it.
@@ -145,11 +151,13 @@ def _throughput_usage(component: Component, load: Load, running: int, growth: Gr
         worker = worker_usage(component, load)
         return [] if worker is None else [worker]
     declared = peak_usages(component, load, running)
+    # `running` is 0 for a capacity that doesn't depend on the number of instances.
     shrinking = [usage for usage in declared if usage.running and usage.peak and usage.field != "rate_limit"]
     return [replace(fullest(shrinking), growth=growth)] if shrinking else []
 
 
 def _pooler_usages(pooler: Network, load: Load, nodes: int) -> Iterator[Usage]:
+    """Yield the usage of a pooler's fullest pool of database connections, and of its client connections."""
     from archlint.analysis.load.connections.poolers import server_pools
     from archlint.analysis.usage.connections import client_usage
 
@@ -179,7 +187,10 @@ def _concurrency_usage(template: Usage, service: Service, load: Load, latencies:
     concurrency = stated(service.spec, "capacity.concurrency")
     if concurrency and stated(service.spec, "capacity.service_time") is None and not load.only_consumes(service):
         time = stated(service.spec, slot_time_field(service))
-        demand = load.at_least(service) * (time or max(latencies.path_of(service).mean, time_by_operations(service)))
+        rate = load.at_least(service)
+        if not time:
+            time = max(latencies.path_of(service).mean, time_by_operations(service))
+        demand = rate * time  # Little's law
         yield replace(template, resource="slots", field="capacity.concurrency", peak=demand, each=concurrency)
 
 
@@ -191,13 +202,16 @@ def _memory_usage(template: Usage, service: Service, load: Load) -> Iterator[Usa
     limit, working_set, per_request = (
         stated(service.spec, name) for name in (field, "memory.working_set", "memory.per_request")
     )
-    time = usual_time(service)
-    if not isinstance(limit, float) or working_set is None or not per_request or not time or limit <= working_set:
+    request_seconds = usual_time(service)
+    if not isinstance(limit, float) or working_set is None or limit <= working_set:
         return
+    if not per_request or not request_seconds:
+        return
+    free_memory = limit - working_set
     max_in_flight = places_of(service)
-    if not isinstance(max_in_flight, Known) or exceeds(max_in_flight.value * per_request, limit - working_set):
-        demand = load.at_least(service) * time * per_request
-        yield replace(template, resource="memory", field=field, unit="B", peak=demand, each=limit - working_set)
+    if not isinstance(max_in_flight, Known) or exceeds(max_in_flight.value * per_request, free_memory):
+        demand = load.at_least(service) * request_seconds * per_request  # Little's law
+        yield replace(template, resource="memory", field=field, unit="B", peak=demand, each=free_memory)
 
 
 def _call_usages(template: Usage, call: Call, load: Load, new_connections: float) -> Iterator[Usage]:

@@ -54,6 +54,7 @@ def survivors(component: Component, running: int, loss: Scenario) -> int:
         return _left_in_outage(component, running, loss)
     if isinstance(loss, InstanceDown):
         return max(0, running - 1) if loss.of in (None, component) else running
+    # A zone outage that names no zone means the worst one.
     if not loss.names:
         return running - fullest_zone(component, running)
     placed = placement(component, running)
@@ -61,6 +62,7 @@ def survivors(component: Component, running: int, loss: Scenario) -> int:
 
 
 def _left_in_outage(component: Component, running: int, loss: Outage) -> int:
+    """Return how many instances still serve, without those in lost domains and those that get no requests."""
     gone = dict(loss.gone).get(component, 0)
     left = running - lost_instances(component, running, loss.domains, loss.topologies) - gone
     if left <= 0 and (spare := standbys(component)):  # standbys serve only if no other instance does
@@ -87,6 +89,7 @@ def lost_instances(component: Component, count: int, lost: Set[Domain], topologi
     )
     if lost_count or zones(component):
         return min(count, lost_count)
+    # The component lists no zones, so count its instances in each lost domain instead.
     shares = topologies.shares(component, count)
     return min(count, sum(shares[domain].instances or 0 for domain in lost if domain in shares))
 
@@ -98,6 +101,7 @@ def lost_shards(store: Component, lost: Set[Domain], topologies: Topologies) -> 
     nodes = greatest(store)
     if not isinstance(nodes, Known) or not nodes.value:
         return 0.0
+    # Losing a domain that holds the whole datastore is a full outage, not a partial one.
     if any(share.whole for domain, share in topologies.shares(store, nodes.value).items() if domain in lost):
         return 0.0
     lost_count = lost_instances(store, nodes.value, lost, topologies)
@@ -119,7 +123,11 @@ def readers(store: Component, nodes: int) -> int:
     primaries = int(stated(store.spec, "shards") or 1)
     if source == "any" or runs(store, "memcached"):
         return nodes
-    return max(min(nodes, primaries), nodes - primaries) if source == "replicas" else min(nodes, 1)
+    if source == "replicas":
+        replicas = nodes - primaries
+        one_per_shard = min(nodes, primaries)
+        return max(one_per_shard, replicas)
+    return min(nodes, 1)
 
 
 def _source_of_reads(store: Component) -> str | None:

@@ -38,7 +38,7 @@ def command(context: click.Context, /, **_: Any) -> int:
     from archlint.report.analysis.cost_text import cost_text
 
     analyses = workspace.analyses
-    limits = headroom(analyses, request, 1.0)
+    limits = headroom(analyses, request, to=1.0)
     answer = with_full_resources(cost(analyses), analyses, limits)
     answer = replace(answer, assumptions=workspace.assumptions)
     if workspace.mistakes.inventory is not None:

@@ -71,7 +71,12 @@ def command(context: click.Context, /, to: float, after: str | None, format: str
     from archlint.report.analysis.headroom_text import headroom_text
 
     fail_on = context.params["fail_on"]
-    needed_factor, level = (fail_on, "error") if isinstance(fail_on, float) else (1.0, fail_on)
+    if isinstance(fail_on, float):  # `--fail-on 2x`: a limit below that load is an error
+        needed_factor = fail_on
+        level = "error"
+    else:
+        needed_factor = 1.0
+        level = fail_on
     show_all = context.get_parameter_source("to") is click.core.ParameterSource.COMMANDLINE
     with progress("computing"):
         result = headroom(workspace.analyses, request, max(to, needed_factor), after)

@@ -94,8 +94,9 @@ def command(
             hops_as_text(required, color=color) if by_hop else as_text(answer, today, guarantees=required, color=color),
             output,
         )
-    severities = (Severity[LEVELS[row.state.value].upper()] for row in answer if row.state.value in LEVELS)
-    return answer_exit_code(context, workspace.mistakes, max(severities, default=None), LEVELS.get(fail_on or ""))
+    levels = [LEVELS[row.state.value] for row in answer if row.state.value in LEVELS]
+    worst = max((Severity[level.upper()] for level in levels), default=None)
+    return answer_exit_code(context, workspace.mistakes, worst, level=LEVELS.get(fail_on or ""))
 
 
 def _reject_wrong_options(folder: str | None, results: tuple[str, ...], is_applied: bool, fail_on: str | None) -> None:

@@ -91,7 +91,8 @@ def _write_runbook(folder: GeneratedFolder, texts: Mapping[str, str], is_part: b
 
     pages = {name: text for name, text in texts.items() if name.endswith(".md") and name != INDEX}
     # An index and alerts for some components must not replace those for all.
-    covers_other_pages = is_part and any(folder.named_in(name) - set(texts) for name in texts if name not in pages)
+    summary_files = [name for name in texts if name not in pages]
+    covers_other_pages = is_part and any(folder.named_in(name) - set(texts) for name in summary_files)
     folder.write(pages if covers_other_pages else texts)
     if covers_other_pages:
         show_notes(["the index and alerts also cover other pages, so they weren't updated; omit --of to update them"])

@@ -65,9 +65,10 @@ def fixable_errors(request: Request) -> int:
     try:
         sources = read_sources(request)
         recordings = record_answers(sources, request)
-        rests = [recordings[source].rest if source in recordings else source for source in sources]
+        # Each pasted answer counts as one fix. The other errors are counted in the text without those answers.
+        without_answers = [recordings[source].rest if source in recordings else source for source in sources]
         answers = sum(len(recording.recorded) for recording in recordings.values())
-        return answers + count_fixable_errors(rests, request)
+        return answers + count_fixable_errors(without_answers, request)
     except UsageError:  # `--fix` would stop there too
         return 0
 
@@ -93,6 +94,7 @@ def _changes(request: Request, verb: str) -> tuple[list[tuple[Source, Source]], 
         from archlint.editing.fingerprints import with_fingerprints
 
         after = with_fingerprints(after, request.tree)
+    # Ignores of checks on a change are obsolete once it is merged, in manifests and in deployment files.
     change_checks = {
         name for check in registry.checks if check.subject in CHANGE_SUBJECTS for name in (check.code, check.name)
     }

@@ -33,11 +33,13 @@ def describe_recording(recording: Recording, questions: Sequence[Question], verb
 
 
 def _notes_on_other_lines(recording: Recording) -> Iterator[str]:
+    """Yield notes on pasted lines that aren't answers, and so were skipped or kept as comments."""
     for part in recording.parts:
         if part.is_stray:
             yield f"skipped a line that isn't an answer: {part.text}"
     if recording.changes_file and any(part.is_report_text for part in recording.parts):
         yield "the text around the answers is kept as comments at the end, which you can delete"
+    # An unindented line straight after an answer may have been meant to continue it.
     for answer, part in pairwise(recording.parts):
         is_at_margin_below = recording.document.text[answer.end : part.start] in ("\n", "\r\n")
         if answer in recording.recorded and part.is_report_text and is_at_margin_below:

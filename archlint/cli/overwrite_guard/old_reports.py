@@ -137,6 +137,7 @@ def _is_text_report(text: str) -> bool:
 
 
 def _is_current_report(text: str) -> bool:
+    """Return whether the text starts and ends like this release's text report, after joining wrapped lines."""
     lines = text.replace("\n  ", " ").split("\n")
     end = _VERDICT.match(lines[-1]) or _DATE_AND_STATUS.match("\n".join(lines[-2:]))
     return bool(end and _FIRST_LINE.match(lines[0]))
@@ -145,9 +146,9 @@ def _is_current_report(text: str) -> bool:
 def _is_quiet_or_earlier_report(text: str) -> bool:
     """Return whether the text starts and ends like a `--quiet` report, or like one from an earlier release."""
     # Check all lines after the one with the date, because somebody may have added notes.
-    *before, after = re.split(rf"{_DATED}\n", text)
-    lines = after.split("\n")
-    last_lines = lines if before else lines[-1:]
+    *before_date, after_date = re.split(rf"{_DATED}\n", text)
+    lines = after_date.split("\n")
+    last_lines = lines if before_date else lines[-1:]
     has_end = all(any(re.match(end, line) for end in _TEXT_ENDS) for line in last_lines)
     return has_end and any(re.match(start, text) for start in _TEXT_STARTS)
 

@@ -37,11 +37,9 @@ def buckets(plan: Plan) -> Iterator[tuple[str, Fields]]:
         )
     if load.cold:
         cold = Assumed(written(load.cold, "bytes"), "uncompressed files, columnar compression for records; measure it")
-        fields = (
-            product_fields(plan.cloud.objects, **dict([plan.cloud.cold]))
-            | {"size": cold}
-            | growth_field(plan, load.cold)
-        )
+        setting, storage_class = plan.cloud.cold
+        fields = product_fields(plan.cloud.objects, **{setting: storage_class})
+        fields |= {"size": cold} | growth_field(plan, load.cold)
         yield "cold", _bucket(plan, "Cold data that requests never read", writes=1 / 3600, reads=0.0) | fields
     if plan.worker is not None and "FullAuditTrail" in load.needs:
         size_of_year = Assumed(

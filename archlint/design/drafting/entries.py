@@ -69,7 +69,7 @@ def connection_rate(plan: Plan) -> Assumed:
 
 
 def _user_timeout(plan: Plan) -> float:
-    """Return the longest time, in seconds, that a user waits for a response."""
+    """Return the users' timeout in seconds: at least 1s, twice the latency target, and twice a slow write."""
     return rounded_up(max(1.0, 2 * (plan.asked.latency_p99 or 0), 2 * plan.p99 + 2 * timeout_of(plan.write)), 1)
 
 
@@ -151,8 +151,10 @@ def _balancer_billing_fields(plan: Plan) -> Fields:
     if plan.offers.provider == "azure":
         units = max(open_connections / 2500, bytes_per_second / (2.22e6 / 8)) / len(plan.layout.regions)
         return product_fields(balancer, capacity_units=math.ceil(units))
-    billed = {"billing": {"total": {"unit for connections": math.ceil(open_connections / 3000)}}}
-    return product_fields(balancer) | (billed if open_connections and plan.offers.provider == "aws" else {})
+    if plan.offers.provider == "aws" and open_connections:
+        billing = {"total": {"unit for connections": math.ceil(open_connections / 3000)}}
+        return product_fields(balancer) | {"billing": billing}
+    return product_fields(balancer)
 
 
 def _page_cdn(plan: Plan) -> Fields:

@@ -233,7 +233,7 @@ def _api_calls(plan: Plan) -> Iterator[Fields]:
             "circuit_breaker": _breaker(plan, flows[name]),
             "bulkhead": {"max_concurrent": _bulkhead_size(plan, external)},
         }
-        yield _external_call(plan, external, access_of(name), 1) | {
+        yield _external_call(plan, external, access_of(name), p99_multiple=1) | {
             "in": [name],
             **({} if plan.choice.serverless else guards),
             "fallback": {"use": "queue", "to": "log/deferred"} if name == "write" else {"use": "degrade"},
@@ -318,16 +318,15 @@ def _worker_calls(plan: Plan, size: FleetSize) -> Iterator[Fields]:
         bulkhead = {"bulkhead": {"max_concurrent": _pool_size(plan, "write", size.each)}}
         yield {"to": "store"} | _store_call(plan, "write", size.each) | bulkhead
     if plan.index is not None:
-        yield index_call(plan, 4 + math.ceil(2 * size.each * search_latency(plan.load).mean))
+        # Twice the mean number of calls in flight (Little's law), plus a margin.
+        yield index_call(plan, concurrency=4 + math.ceil(2 * size.each * search_latency(plan.load).mean))
     no_retries = {"timeout": "1s", "retries": "none", "idempotency": "natural"}
     if plan.gateway is not None:
         calls = mark_if_assumed(plan, float(f"{plan.load.fan_out * BATCHED_CPU_SHARE:.3g}"), "fan_out")
-        bulkhead = {
-            "bulkhead": {"max_concurrent": 4 + math.ceil(size.each * plan.load.fan_out * BATCHED_CPU_SHARE * HANDSHAKE)}
-        }
-        yield {"to": "gateway", "access": "write", "per_request": calls, **no_retries, **bulkhead} | size_fields(
-            plan, "write"
-        )
+        pushes_in_flight = size.each * plan.load.fan_out * BATCHED_CPU_SHARE * HANDSHAKE
+        bulkhead = {"bulkhead": {"max_concurrent": 4 + math.ceil(pushes_in_flight)}}
+        push = {"to": "gateway", "access": "write", "per_request": calls, **no_retries, **bulkhead}
+        yield push | size_fields(plan, "write")
     if "FullAuditTrail" in plan.load.needs:
         yield {"to": "archive", "access": "write", "per_request": 1 / BATCH, **no_retries} | size_fields(
             plan, "write", BATCH * plan.load.record

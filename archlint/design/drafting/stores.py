@@ -223,20 +223,29 @@ def _replication_fields(plan: Plan) -> Fields:
         return consistency | {"replication": replication, "conflict_resolution": "application"}
     if not _has_nodes(plan):
         return consistency
-    if store.sold == "nodes" and store.writes == "anywhere":
+    if store.sold == "nodes" and store.writes == "anywhere":  # Bigtable
         replication = {"mode": "multi-leader", "factor": copies, "lag_p99": lag}
         return consistency | ({"replication": replication, "conflict_resolution": "application"} if copies > 1 else {})
-    if not store.machines:
+    if not store.machines:  # the provider manages the quorum
         return consistency | {"replication": {"mode": "quorum", "factor": copies}}
     if not store.leader:
         quorum = {"mode": "quorum", "factor": copies, "write_quorum": copies // 2 + 1, "read_quorum": copies // 2 + 1}
         return consistency | {"replication": quorum, "durability": {"acknowledged_after": "quorum"}}
-    replication = {"mode": "sync", "factor": copies} | ({"lag_p99": lag} if choice.lags or not is_strong else {})
+    return consistency | _leader_replication_fields(plan, lag, is_strong=is_strong)
+
+
+def _leader_replication_fields(plan: Plan, lag: Assumed, *, is_strong: bool) -> Fields:
+    """Return the replication fields of a store with a leader. `is_strong` means that reads see the latest write."""
+    choice = plan.choice
+    copies = plan.store.copies
+    replication: Fields = {"mode": "sync", "factor": copies}
+    if choice.lags or not is_strong:
+        replication["lag_p99"] = lag
     if choice.homed:  # each shard leads in its own region, and waits for the copy next to it
         replication["mode"] = "semi-sync"
     elif choice.lags:
         replication["members"] = _members(plan)
-    return consistency | {
+    return {
         **({} if choice.homed else {"primary": plan.layout.filled(1)[0]}),
         "reads_from": "primary" if is_strong else "any",
         "replication": replication if copies > 1 else "none",
@@ -259,10 +268,10 @@ def _recovery(plan: Plan) -> Fields:
     store = plan.choice.store
     requirements = plan.asked
     layout = plan.layout
-    fields: Fields = {
-        "rto": {layout.group: exact(round(2 * plan.rto) if requirements.rto is None else requirements.rto, "duration")},
-        "rpo": {layout.group: exact(plan.rpo if requirements.rpo is None else requirements.rpo, "duration")},
-    }
+    # Without required targets, allow twice the expected recovery time, and the expected data loss.
+    rto = round(2 * plan.rto) if requirements.rto is None else requirements.rto
+    rpo = plan.rpo if requirements.rpo is None else requirements.rpo
+    fields: Fields = {"rto": {layout.group: exact(rto, "duration")}, "rpo": {layout.group: exact(rpo, "duration")}}
     if plan.store.copies > 1 and _has_nodes(plan):
         is_single_zone = len(layout.places) == 1
         source = "cross-region failover; test it" if layout.is_wide else store.source
