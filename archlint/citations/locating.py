@@ -97,7 +97,7 @@ class Locator:
     def lacks_number(self, value: CitedValue, span: CodeSpan) -> bool:
         """Return whether a value cited as just `read app.py:12` has numbers, and the cited code has none of them.
 
-        An origin with further words and a cron schedule are exempt, because the value may be derived from the code.
+        Origins with further words are exempt, as are cron schedules, because the value may be derived.
         """
         # In a plain origin, the citation comes straight after `read` or `read from`.
         is_plain_read = value.is_read and not value.has_remark and value.start <= len("read from ")

@@ -36,7 +36,7 @@ def egress_cost(plan: Plan) -> float:
     load = plan.load
     direct_reads = 0.0 if plan.choice.edge else load.reads  # the CDN's traffic is priced separately
     sent = load.searches + direct_reads + load.writes * load.fan_out
-    return plan.offers.bill(None, "to-internet", sent * load.mean_share * load.record * MONTH)
+    return plan.offers.bill(None, "to-internet", sent * load.mean_share * load.record_size * MONTH)
 
 
 def _nat_cost(plan: Plan) -> float:
@@ -44,7 +44,7 @@ def _nat_cost(plan: Plan) -> float:
     if plan.choice.serverless:
         return 0.0
     load = plan.load
-    sent = len(plan.asked.externals) * load.calling * load.mean_share * load.record * MONTH
+    sent = len(plan.asked.externals) * load.external_call_rate * load.mean_share * load.record_size * MONTH
     gateway = plan.offers.price(_NAT, "component") + plan.offers.price(_NAT, "other")
     regions = len(plan.layout.regions)
     gateways = regions if plan.offers.provider == "gcp" else regions * plan.layout.zones  # Cloud NAT is regional

@@ -49,7 +49,7 @@ def how_provided(plan: Plan, capability: str) -> str:
     """Return a few words on how the plan provides a capability."""
     if capability in FRESH_NEEDS and plan.choice.from_replicas:
         return "reads wait for replica catch-up"
-    if capability in FRESH_NEEDS and plan.choice.homed:
+    if capability in FRESH_NEEDS and plan.choice.has_home_regions:
         return "served by the home region"
     if capability in MEANS:
         return MEANS[capability]
@@ -69,7 +69,7 @@ def _consistency_gap(plan: Plan, capability: str) -> str | None:
     if choice.cached:
         max_age = TTL + 300 + LAG  # the TTL has 5m of jitter
         reported_age = TTL
-    elif choice.from_replicas or choice.copies_later:
+    elif choice.from_replicas or choice.replicates_async:
         max_age, reported_age = LAG, LAG
     stale = f"reads may be {written(reported_age, 'duration')} stale"
     if capability in STRONG_NEEDS and not choice.is_strong:
@@ -77,7 +77,7 @@ def _consistency_gap(plan: Plan, capability: str) -> str | None:
     if capability in FRESH_NEEDS and max_age and not choice.is_strong:
         # A replica can wait until it has the last position that a session has seen; a cache cannot.
         can_wait = choice.reads == "replicas"
-        reads_at_home = choice.homed and not choice.cached and capability != "CausalOrder"
+        reads_at_home = choice.has_home_regions and not choice.cached and capability != "CausalOrder"
         if not can_wait and not reads_at_home:
             return f"{stale}, but must see the latest write"
     if capability == "BoundedStaleness":
@@ -99,10 +99,10 @@ def _ordering_gap(plan: Plan, capability: str) -> str | None:
         return "its queue delivers a message up to 5 times to avoid losing it"
     if capability != "TotalOrder":
         return None
-    if plan.store.shards > 1 or plan.choice.store.is_table or (plan.choice.broker and not plan.log):
+    if plan.store.shards > 1 or plan.choice.store.is_managed_table or (plan.choice.broker and not plan.log):
         return "has several partitions, and only keeps order within each"
-    rate = plan.load.writes * plan.load.most
-    partition = plan.load.partition / plan.load.record
+    rate = plan.load.writes * plan.load.sizing_factor
+    partition = plan.load.partition_throughput / plan.load.record_size
     if plan.worker is not None and rate > (capacity := min(partition, plan.worker.each)):
         return f"1 partition and its consumer handle {written(capacity, 'rate')}, but need {written(rate, 'rate')}"
     return None
@@ -112,7 +112,7 @@ def _quality_gap(plan: Plan, capability: str) -> str | None:
     """Return why the plan misses a capability of latency, scale or fault tolerance, or None in all other cases."""
     store = plan.choice.store
     load = plan.load
-    one_writer = store.leader and plan.store.shards == 1
+    one_writer = store.has_leader and plan.store.shards == 1
     if capability == "SubMillisecondRead" and plan.read.p99 >= 0.001:
         return f"p99 read latency is {written(plan.read.p99, 'duration')}"
     if capability == "SubMillisecondRead" and load.searches:
@@ -123,8 +123,8 @@ def _quality_gap(plan: Plan, capability: str) -> str | None:
         return f"its p99 is {plan.p99 / plan.p50:.0f}x its median"
     if capability == "ElasticScale" and one_writer and 10 * load.store_writes > 0.99 * plan.store.writes:
         return f"all writes go to 1 node, which handles at most {written(plan.store.writes, 'rate')}"
-    if capability == "FaultTolerance" and store.by_contract and len(plan.layout.places) == 1:
+    if capability == "FaultTolerance" and store.lacks_same_zone_standby and len(plan.layout.all_zones) == 1:
         return "has no standby in a single-zone deployment"
-    if capability == "FaultTolerance" and load.faults > 1 and (store.by_contract or not store.machines):
+    if capability == "FaultTolerance" and load.faults > 1 and (store.lacks_same_zone_standby or not store.machines):
         return f"survives 1 failure, not {counted(load.faults, 'failure')}"
     return None

@@ -22,37 +22,36 @@ class RegionLayout:
     """The regions of a design and the names of all their zones. All regions serve, and the first one leads."""
 
     regions: tuple[str, ...]
-    places: tuple[str, ...]
+    all_zones: tuple[str, ...]
 
     @property
     def zones(self) -> int:
         """Return the number of zones in each region."""
-        return len(self.places) // len(self.regions)
+        return len(self.all_zones) // len(self.regions)
 
     @property
-    def is_wide(self) -> bool:
-        """Return whether the layout has several regions."""
+    def is_multi_region(self) -> bool:
         return len(self.regions) > 1
 
     @property
-    def groups(self) -> int:
+    def failure_domains(self) -> int:
         """Return the number of failure domains that share the load: regions if there are several, otherwise zones."""
         # At most three: the users of a lost region go to the two nearest regions, not to all.
-        return min(3, len(self.regions)) if self.is_wide else self.zones
+        return min(3, len(self.regions)) if self.is_multi_region else self.zones
 
     @property
-    def group(self) -> str:
+    def outage_scope(self) -> str:
         """Return the word for the part that may be lost: `region` or `zone`."""
-        return "region" if self.is_wide else "zone"
+        return "region" if self.is_multi_region else "zone"
 
-    def filled(self, nodes: int) -> list[str]:
+    def zones_for_nodes(self, nodes: int) -> list[str]:
         """Return the zones in which this many nodes are placed, or all zones if `nodes` is 0."""
         # Take every region's first zone, then every region's second zone, and so on.
-        zones = sorted(self.places, key=lambda zone: self.zones_of(region_of(zone)).index(zone))
+        zones = sorted(self.all_zones, key=lambda zone: self.zones_of(region_of(zone)).index(zone))
         return zones[:nodes] if nodes else zones
 
     def zones_of(self, region: str) -> list[str]:
-        return [place for place in self.places if region_of(place) == region]
+        return [place for place in self.all_zones if region_of(place) == region]
 
 
 READS = {"store": "no cache", "replicas": "read replicas", "cache": "a cache", "both": "a cache and read replicas"}
@@ -62,11 +61,12 @@ READS = {"store": "no cache", "replicas": "read replicas", "cache": "a cache", "
 class KeyHandling:
     """How a design handles a declared busiest key. The store and the cache divide it into `split` keys.
 
-    With `makes_room`, shards are sized for it, and a topic that it would fill does not place its messages by key.
+    With `sized_for_hot_key`, shards are sized for it, and a topic that it would fill does not place its messages by
+    key.
     """
 
     name: str
-    makes_room: bool = False
+    sized_for_hot_key: bool = False
     split: int = 1
 
 
@@ -78,9 +78,9 @@ _SPLITS = tuple(KeyHandling("a split of the busiest key", True, parts) for parts
 class Choice:
     """One design, before it is sized. `reads` is a key of `READS`.
 
-    `homed`: each record has one region that serves it. `edge`: a CDN gets all reads first.
-    `serverless`: functions run the code. `keys` is None if the requirements set no busiest key.
-    `extra_standby`: the store has a standby that neither the layout nor a capability calls for.
+    `has_home_regions`: each record has one region that serves it. `edge`: a CDN gets all reads first. `serverless`:
+    functions run the code. `keys` is None if the requirements set no busiest key. `extra_standby`: the store has a
+    standby that neither the layout nor a capability calls for.
     """
 
     layout: RegionLayout
@@ -88,16 +88,16 @@ class Choice:
     reads: str = "store"
     broker: Broker | None = None
     streamed: bool = False
-    homed: bool = False
+    has_home_regions: bool = False
     edge: bool = False
     serverless: bool = False
     keys: KeyHandling | None = None
     extra_standby: bool = False
 
     @property
-    def makes_room(self) -> bool:
+    def sized_for_hot_key(self) -> bool:
         """Return whether the parts are sized for the busiest key."""
-        return self.keys is not None and self.keys.makes_room
+        return self.keys is not None and self.keys.sized_for_hot_key
 
     @property
     def split(self) -> int:
@@ -118,29 +118,33 @@ class Choice:
     def is_strong(self) -> bool:
         """Return whether every read can see all earlier writes, wherever they were made."""
         # A leader or a quorum orders all writes. A managed table such as DynamoDB does so only within one region.
-        has_one_order = self.store.writes != "anywhere" or (self.store.is_table and not self.layout.is_wide)
+        has_one_order = self.store.writes != "anywhere" or (
+            self.store.is_managed_table and not self.layout.is_multi_region
+        )
         return has_one_order and self.reads == "store"
 
     @property
-    def lags(self) -> bool:
+    def has_cross_region_lag(self) -> bool:
         """Return whether other regions get a write only after it was acknowledged."""
-        if not self.layout.is_wide:
+        if not self.layout.is_multi_region:
             return False
-        has_async_replicas = bool(self.store.promotion)  # only those need promoting after a region is lost
-        return self.homed or has_async_replicas or self.store.writes == "anywhere"
+        has_async_replicas = bool(self.store.promotion_time)  # only those need promoting after a region is lost
+        return self.has_home_regions or has_async_replicas or self.store.writes == "anywhere"
 
     @property
-    def copies_later(self) -> bool:
+    def replicates_async(self) -> bool:
         """Return whether acknowledged writes can be lost with a zone or region."""
         # Bigtable waits for no other cluster, even within one region.
-        return self.lags or (self.store.sold == "nodes" and self.store.writes == "anywhere" and self.layout.zones > 1)
+        return self.has_cross_region_lag or (
+            self.store.sold_by == "nodes" and self.store.writes == "anywhere" and self.layout.zones > 1
+        )
 
     @property
     def store_zones(self) -> int:
         """Return the number of zones with nodes of a store that has no leader."""
         layout = self.layout
         # One zone in each region, if no region may hold a majority.
-        return len(layout.regions if layout.is_wide and self.store.writes == "majority" else layout.places)
+        return len(layout.regions if layout.is_multi_region and self.store.writes == "majority" else layout.all_zones)
 
     def named(self) -> tuple[tuple[str, str], ...]:
         """Return each part of the choice as a pair of its kind and its description, such as ("zones", "3 zones")."""
@@ -153,7 +157,7 @@ class Choice:
         ]
         if self.broker:
             parts.append(("queue", self.broker.name))
-        if self.homed:
+        if self.has_home_regions:
             parts.append(("homes", "a home region for each record"))
         if self.edge:
             parts.append(("edge", "a CDN for pages"))
@@ -165,12 +169,12 @@ class Choice:
 def choices(requirements: Requirements, load: Workload) -> Iterator[Choice]:
     """Yield every choice that can be built in the required places, whether or not it meets the other requirements."""
     cloud = CLOUDS[requirements.provider]
-    needs_queue = load.published or (requirements.externals and load.writes)
+    needs_queue = load.publishes_writes or (requirements.externals and load.writes)
     # Each option is a broker, and whether writes are streamed through it before they reach the datastore.
     queue_options = [(broker, False) for broker in (cloud.brokers if needs_queue else (None,))]
     queue_options += [(broker, True) for broker in cloud.brokers if load.may_stream]
     for layout, store, reads, (broker, streamed) in itertools.product(
-        layouts(requirements), requirements.allowed, READS, queue_options
+        layouts(requirements), requirements.allowed_stores, READS, queue_options
     ):
         if reads == "store" or (load.reads and _supports_reads(store, reads)):
             options = _options_to_try(requirements, load, layout, store, reads)
@@ -182,18 +186,18 @@ def _options_to_try(
     requirements: Requirements, load: Workload, layout: RegionLayout, store: Store, reads: str
 ) -> Iterator[tuple[bool, bool, bool, KeyHandling | None, bool]]:
     """Return each possible combination of home regions, CDN, serverless, hot key handling and extra standby."""
-    may_use_homes = layout.is_wide and may_have_homes(requirements, load) and store.writes != "majority"
+    may_use_homes = layout.is_multi_region and may_have_homes(requirements, load) and store.writes != "majority"
     has_waiting_room = requirements.excess == "wait"
     needs_cdn = (requirements.cacheable and load.edge_hits >= 0.5) or has_waiting_room
     cdn_options = (True,) if needs_cdn else _flag_options(load.cacheable > 0)
     may_be_serverless = (
-        is_small_enough_for_functions(load) and not layout.is_wide and reads == "store" and store.managed
+        is_small_enough_for_functions(load) and not layout.is_multi_region and reads == "store" and store.managed
     )
     # Only an SLO can make a standby worth its price, and a read replica already serves as one.
     may_add_standby = (
         requirements.objective is not None
         and may_run_on_one_node(store, layout, load)
-        and not store.by_contract
+        and not store.lacks_same_zone_standby
         and reads in ("store", "cache")
     )
     return itertools.product(
@@ -207,10 +211,10 @@ def _options_to_try(
 
 def _key_options(store: Store, load: Workload) -> tuple[KeyHandling | None, ...]:
     """Return the ways to handle the busiest key in this store, the simplest first."""
-    if not load.hottest:
+    if not load.hot_key_share:
         return (None,)
     # Joins, transactions and strong reads need all records of a key in one place.
-    can_split = store.model == "key-value" and not load.strong
+    can_split = store.model == "key-value" and not load.needs_strong_reads
     return (*_UNSPLIT, *_SPLITS) if can_split else _UNSPLIT
 
 
@@ -221,7 +225,7 @@ def _flag_options(is_open: bool) -> tuple[bool, ...]:
 
 def may_run_on_one_node(store: Store, layout: RegionLayout, load: Workload) -> bool:
     """Return whether a shard of the store may have a leader and no standby."""
-    return store.managed and store.leader and len(layout.places) == 1 and "FaultTolerance" not in load.needs
+    return store.managed and store.has_leader and len(layout.all_zones) == 1 and "FaultTolerance" not in load.needs
 
 
 def may_have_homes(requirements: Requirements, load: Workload) -> bool:
@@ -231,13 +235,13 @@ def may_have_homes(requirements: Requirements, load: Workload) -> bool:
     if requirements.home_regions is not None:
         return requirements.home_regions
     # With strong consistency, users in two regions may update the same record, so the user must opt in.
-    return not load.strong
+    return not load.needs_strong_reads
 
 
 def is_small_enough_for_functions(load: Workload) -> bool:
     """Return whether the load has no open connections and is low enough for functions, not counting edge hits."""
     edge_hit_rate = load.reads * load.cacheable * load.edge_hits
-    highest_rate = (load.peak - edge_hit_rate) * load.most
+    highest_rate = (load.peak - edge_hit_rate) * load.sizing_factor
     return highest_rate <= MAX_FUNCTIONS_RATE and not load.connections
 
 
@@ -275,7 +279,7 @@ def why_unfit(choice: Choice, load: Workload) -> str | None:
     """Return why a choice cannot be built at any cost, or None if it can."""
     store = choice.store
     regions = len(choice.layout.regions)
-    if regions > store.regions and not (choice.homed and store.is_postgresql and store is not RDS_CLUSTER):
+    if regions > store.regions and not (choice.has_home_regions and store.is_postgresql and store is not RDS_CLUSTER):
         return f"supports only {counted(store.regions, 'region')}, not {regions}"
     if store.model == "time-series" and not choice.streamed:
         return "ingests batches of 1,000 events from a log, not single records"
@@ -285,7 +289,7 @@ def why_unfit(choice: Choice, load: Workload) -> str | None:
         return "the search engine loses quorum if 1 of 2 zones fails"
     if store.writes == "majority" and regions == 2 and not store.managed:
         return "loses quorum if 1 of 2 regions fails"
-    if store.machines and not store.leader and choice.layout.zones == 2:
+    if store.machines and not store.has_leader and choice.layout.zones == 2:
         return "needs 3 zones for its 3 replicas"
     if choice.broker and choice.broker.is_log and choice.layout.zones == 2:
         return "Kafka needs 3 zones for its 3 replicas"
@@ -296,17 +300,22 @@ def _why_provider_cannot(choice: Choice, load: Workload) -> str | None:
     """Return why the provider does not sell this choice, or not at this size, or None if it does."""
     store = choice.store
     broker = choice.broker
-    if store.sold == "nodes" and store.writes == "majority" and not choice.layout.is_wide and choice.layout.zones < 3:
+    if (
+        store.sold_by == "nodes"
+        and store.writes == "majority"
+        and not choice.layout.is_multi_region
+        and choice.layout.zones < 3
+    ):
         return "needs 3 zones for its 3 replicas"
     if store.technology == "cosmos-db" and choice.layout.zones == 2:
         return "runs in either 1 or 3 zones"
-    if request_units(load.store_writes, load.store_reads, load.record) * load.most > store.units:
+    if request_units(load.store_writes, load.store_reads, load.record_size) * load.sizing_factor > store.units:
         return f"allows at most {store.units:,.0f} request units per second"
     if choice.serverless and store.technology in ("rds", "aurora", "memorydb"):
         return "each Lambda instance opens its own database connections"
     if choice.serverless and ((broker and broker.is_log) or load.searches):
         return "archlint doesn't combine functions with a Kafka or search cluster"
-    if choice.serverless and store.is_table and choice.layout.zones < 3:
+    if choice.serverless and store.is_managed_table and choice.layout.zones < 3:
         return "functions and tables always run in all zones of a region"
     return None
 

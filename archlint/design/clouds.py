@@ -16,10 +16,11 @@ class Store:
     """A kind of store. It takes `writes` at the `leader` of a shard, by a `majority` of all copies, or `anywhere`.
 
     `care`: the share of an engineer that it takes; none where its provider runs it. `regions`: the most that it spans.
-    `failover`: seconds until it serves again without a node or zone, by `source`. `promotion`: the same without a
-    region, where other regions get writes later. `variant`: a setting that chooses other prices. `consistent`: the
-    setting with which a read sees the last write. `by_contract`: in one zone it has no standby, and counts with its
-    SLA. `units`: the most request units a second. `unpriced`: what a design uses of it that has no price.
+    `failover`: seconds until it serves again without a node or zone, by `source`. `promotion_time`: the same without a
+    region, where other regions get writes later. `variant`: a setting that chooses other prices. `strong_read_setting`:
+    the setting with which a read sees the last write. `lacks_same_zone_standby`: in one zone it has no standby, and
+    counts with its SLA. `units`: the most request units a second. `unpriced`: what a design uses of it that has no
+    price.
     """
 
     name: str
@@ -27,15 +28,15 @@ class Store:
     model: Literal["relational", "key-value", "time-series"]
     writes: Literal["leader", "majority", "anywhere"]
     machines: tuple[str, ...] = ()
-    sold: Literal["machines", "nodes", "requests", "units"] = "machines"
+    sold_by: Literal["machines", "nodes", "requests", "units"] = "machines"
     care: float = 0.0
     regions: int = 1
     failover: float = 10.0
     source: str = "clients switch nodes after two failed health checks; test it"
-    promotion: float | None = None
+    promotion_time: float | None = None
     variant: tuple[str, str] | None = None
-    consistent: tuple[str, str | bool] | None = None
-    by_contract: bool = False
+    strong_read_setting: tuple[str, str | bool] | None = None
+    lacks_same_zone_standby: bool = False
     units: float = math.inf
     unpriced: str | None = None
 
@@ -45,23 +46,23 @@ class Store:
         return not self.care
 
     @property
-    def leader(self) -> bool:
+    def has_leader(self) -> bool:
         """Return whether all writes of a shard go to one leader."""
         return self.writes == "leader"
 
     @property
     def is_postgresql(self) -> bool:
         """Return whether this is PostgreSQL, the only relational store with a leader that designs use."""
-        return self.leader and self.model == "relational"
+        return self.has_leader and self.model == "relational"
 
     @property
     def is_aurora(self) -> bool:
         return self.technology == "aurora"
 
     @property
-    def is_table(self) -> bool:
+    def is_managed_table(self) -> bool:
         """Return whether the store is sold by requests or request units, with no nodes that its users see."""
-        return self.sold in ("requests", "units")
+        return self.sold_by in ("requests", "units")
 
     @property
     def priced_as(self) -> str | None:
@@ -100,7 +101,7 @@ class Product:
     billed_as: str | None = None
 
     @property
-    def seller(self) -> str | None:
+    def price_list_name(self) -> str | None:
         """Return the product's name in the price list, or None if it runs on plain machines."""
         is_self_hosted = bool(self.care)  # only a self-hosted product takes engineers' time
         if is_self_hosted:
@@ -110,13 +111,13 @@ class Product:
 
 @dataclass(frozen=True, slots=True)
 class Broker:
-    """A queue that is paid by use and takes `most` messages a second, or a log on `machines`."""
+    """A queue that is paid by use and takes `max_rate` messages a second, or a log on `machines`."""
 
     name: str
     technology: str
     machines: tuple[str, ...] = ()
     care: float = 0.0
-    most: float = math.inf
+    max_rate: float = math.inf
 
     @property
     def is_log(self) -> bool:
@@ -124,7 +125,7 @@ class Broker:
         return bool(self.machines)
 
     @property
-    def seller(self) -> str | None:
+    def price_list_name(self) -> str | None:
         """Return the broker's name in the price list, or None if it runs on plain machines."""
         is_self_hosted = bool(self.care)  # only a self-hosted product takes engineers' time
         if is_self_hosted:
@@ -186,15 +187,16 @@ _GRAVITON = ("m8g.", "r8g.")
 RDS = Store(
     "Amazon RDS for PostgreSQL", "rds", "relational", "leader",
     ("db.t4g.small", "db.t4g.medium", *_with_largest("db.m8g.", "db.r8g.")),
-    failover=120.0, source="Amazon RDS user guide: 60 to 120s", promotion=PROMOTION, by_contract=True,
+    failover=120.0, source="Amazon RDS user guide: 60 to 120s", promotion_time=PROMOTION, lacks_same_zone_standby=True,
 )  # fmt: skip
 RDS_CLUSTER = Store(
     "Amazon RDS Multi-AZ cluster", "rds", "relational", "leader", ("db.m6gd.",), failover=35.0,
-    source="Amazon RDS user guide: typically under 35s", variant=("tier", "multi-az-cluster"), by_contract=True,
+    source="Amazon RDS user guide: typically under 35s", variant=("tier", "multi-az-cluster"),
+    lacks_same_zone_standby=True,
 )  # fmt: skip
 _AURORA = Store(
     "Amazon Aurora PostgreSQL", "aurora", "relational", "leader", _with_largest("db.r8g."),
-    regions=10, failover=60.0, source="Amazon Aurora user guide: less than 60s", promotion=120.0,
+    regions=10, failover=60.0, source="Amazon Aurora user guide: less than 60s", promotion_time=120.0,
 )  # fmt: skip
 MEMORYDB = Store(
     "Amazon MemoryDB", "memorydb", "key-value", "leader", ("db.r6g.",), failover=30.0, source="a guess; test it"
@@ -211,7 +213,7 @@ _AWS = Cloud(
         replace(_AURORA, name="Amazon Aurora I/O-Optimized", variant=("storage_type", "aurora-iopt1")),
         Store(
             "Amazon DynamoDB", "dynamodb", "key-value", "anywhere",
-            sold="requests", regions=ANY_REGIONS, consistent=("ConsistentRead", True),
+            sold_by="requests", regions=ANY_REGIONS, strong_read_setting=("ConsistentRead", True),
         ),
         MEMORYDB,
         *_self_hosted_stores(_GRAVITON, _with_largest(*_GRAVITON)),
@@ -238,12 +240,12 @@ _GOOGLE = Cloud(
     stores=(
         Store(
             "Cloud SQL for PostgreSQL", "cloud-sql", "relational", "leader", _CUSTOM, regions=3, failover=60.0,
-            source="Cloud SQL documentation: about 60s", promotion=PROMOTION, variant=("edition", "ENTERPRISE"),
-            by_contract=True,
+            source="Cloud SQL documentation: about 60s", promotion_time=PROMOTION, variant=("edition", "ENTERPRISE"),
+            lacks_same_zone_standby=True,
         ),
-        Store("Spanner", "spanner", "relational", "majority", sold="nodes", regions=ANY_REGIONS),
-        Store("Firestore", "firestore", "key-value", "anywhere", sold="requests"),
-        Store("Bigtable", "bigtable", "key-value", "anywhere", sold="nodes", regions=8),
+        Store("Spanner", "spanner", "relational", "majority", sold_by="nodes", regions=ANY_REGIONS),
+        Store("Firestore", "firestore", "key-value", "anywhere", sold_by="requests"),
+        Store("Bigtable", "bigtable", "key-value", "anywhere", sold_by="nodes", regions=8),
         *_self_hosted_stores(_AXION, _AXION),
     ),
     brokers=(Broker("Pub/Sub", "pubsub"), Broker("Kafka, run by you", "kafka", _AXION[:1], care=0.5)),
@@ -261,7 +263,7 @@ _GOOGLE = Cloud(
 _COBALT = ("Standard_D*ps_v6", "Standard_E*ps_v6")
 _COSMOS = Store(
     "Azure Cosmos DB", "cosmos-db", "key-value", "anywhere",
-    sold="units", regions=ANY_REGIONS, consistent=("consistency_level", "Strong"),
+    sold_by="units", regions=ANY_REGIONS, strong_read_setting=("consistency_level", "Strong"),
     unpriced="point-in-time backups, billed per GB in each region",
 )  # fmt: skip
 _AZURE = Cloud(
@@ -273,17 +275,17 @@ _AZURE = Cloud(
         Store(
             "Azure Database for PostgreSQL", "azure-postgresql", "relational", "leader",
             ("B_Standard_B1ms", "GP_Standard_D*ds_v5", "MO_Standard_E*ds_v4"), regions=3, failover=120.0,
-            source="Azure documentation: 60 to 120s", promotion=PROMOTION,
+            source="Azure documentation: 60 to 120s", promotion_time=PROMOTION,
         ),
         _COSMOS,
         replace(
             _COSMOS, name="Azure Cosmos DB serverless",
-            sold="requests", regions=1, variant=("capacity_mode", "serverless"), units=5000.0,
+            sold_by="requests", regions=1, variant=("capacity_mode", "serverless"), units=5000.0,
         ),
         *_self_hosted_stores(_COBALT, _COBALT),
     ),
     brokers=(
-        Broker("Azure Service Bus", "service-bus", most=300.0),  # 1,000 operations a second in the standard tier
+        Broker("Azure Service Bus", "service-bus", max_rate=300.0),  # 1,000 operations a second in the standard tier
         Broker("Kafka, run by you", "kafka", _COBALT[:1], care=0.5),
     ),
     balancer=Product("Azure Application Gateway", "application-gateway", settings=(("sku", "Standard_v2"),)),

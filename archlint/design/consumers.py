@@ -13,7 +13,8 @@ CATCHING_UP = 1.5
 class ConsumerGroup:
     """The consumers of `topic`. `rate`: the most messages a second. `time`: mean seconds for one message.
 
-    The messages of a `batch` are handled together. `groups` are the zones or regions, of which one may be lost.
+    The messages of a `batch` are handled together. `failure_domains` are the zones or regions, of which one may be
+    lost.
     """
 
     topic: str
@@ -21,17 +22,17 @@ class ConsumerGroup:
     rate: float
     time: float
     batch: int
-    groups: int
+    failure_domains: int
 
     @property
-    def pace(self) -> float:
+    def rate_per_consumer(self) -> float:
         """Return the messages a second that the consumer of one partition handles."""
         return self.batch / self.time
 
     @property
-    def needed(self) -> int:
+    def consumers_needed(self) -> int:
         """Return the number of consumers needed with a zone or region lost, the same number on each machine."""
         # Little's law: rate x time.
-        busy_consumers = CATCHING_UP * self.rate / self.pace
-        with_spares = count_to_survive_loss(busy_consumers, self.groups)
+        busy_consumers = CATCHING_UP * self.rate / self.rate_per_consumer
+        with_spares = count_to_survive_loss(busy_consumers, self.failure_domains)
         return ceil_to_multiple(with_spares, step=self.machines.fewest)

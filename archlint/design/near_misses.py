@@ -47,7 +47,9 @@ def what_to_measure(search: Search, candidate: ScoredPlan, miss: Miss) -> str:
         return _downtime_to_measure(search, candidate)
     limit = exact(getattr(plan.asked, miss.constraint), "duration")
     if miss.constraint == "rto":
-        return f"{plan.layout.group} recovery time (assumed {rounded_duration(plan.rto)}, but {limit} would pass)"
+        return (
+            f"{plan.layout.outage_scope} recovery time (assumed {rounded_duration(plan.rto)}, but {limit} would pass)"
+        )
     return (
         f"p99 request latency with {plan.choice.store.name} "
         f"(assumed {rounded_duration(plan.p99)}, but {limit} would pass)"

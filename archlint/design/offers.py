@@ -76,7 +76,7 @@ class Offers:
         usd = self.bill(technology, "vcpu", vcpu) + self.bill(technology, "memory", mib * 2**20)
         return Price(self.provider, "instance", name, usd, "month", technology, vcpu=vcpu, memory=mib * 2**20)
 
-    def listed(self, technology: str | None, pays: str, setting: str | None = None) -> Price | None:
+    def list_price(self, technology: str | None, pays: str, setting: str | None = None) -> Price | None:
         """Return a technology's price for a kind of charge (`pays`), such as "storage", or None.
 
         A price for `setting`, such as a storage class, wins over a general one, and the setting's price factor is
@@ -106,7 +106,7 @@ class Offers:
 
     def bill(self, technology: str | None, pays: str, used: float, setting: str | None = None) -> float:
         """Return USD for this many requests or bytes in a month, or 0 if the technology does not charge for them."""
-        price = self.listed(technology, pays, setting)
+        price = self.list_price(technology, pays, setting)
         return 0.0 if price is None else price.of_volume(used)
 
     @property
@@ -168,9 +168,9 @@ class Offers:
             return best
         if regions > 1 and "multi-region" in entry.modes:
             return self.limit(technology, "sla")
-        return self.least(technology, "sla")
+        return self.lowest_limit(technology, "sla")
 
-    def least(self, technology: str | None, name: str) -> float | None:
+    def lowest_limit(self, technology: str | None, name: str) -> float | None:
         """Return the lowest value of a limit that differs by edition, or None if it is not documented."""
         entry = self.knowledge.technology(technology) if technology else None
         return min((limit.amount for limit in entry.limits_named(name)), default=None) if entry else None

@@ -79,8 +79,8 @@ class Plan:
     """All sizes of a design. `write` and `read` are the latencies of the store as the farthest region sees them.
 
     `worker` handles the message of each write, `retrier` calls external services from the queue, `gateway` holds
-    connections. `held`: mean seconds of a request in an instance. `billed`: USD a
-    month at least. `work`: what people have to do, and how many engineers each takes.
+    connections. `held`: mean seconds of a request in an instance. `billed`: USD a month at least. `staff_tasks`: what
+    people have to do, and how many engineers each takes.
     """
 
     choice: Choice
@@ -101,7 +101,7 @@ class Plan:
     p50: float
     p99: float
     billed: float
-    work: tuple[tuple[str, float], ...]
+    staff_tasks: tuple[tuple[str, float], ...]
     consumers: tuple[ConsumerGroup, ...]
 
     @property
@@ -113,15 +113,15 @@ class Plan:
         return self.offers.cloud
 
     @property
-    def people(self) -> float:
+    def staff_cost(self) -> float:
         """Return USD a month for the engineers who operate the design."""
-        return OPERATOR_COST * math.fsum(share for _, share in self.work)
+        return OPERATOR_COST * math.fsum(share for _, share in self.staff_tasks)
 
     @property
     def usd(self) -> float:
         """Return a lower bound on the monthly cost in USD, with minimal data transfer and 0.5% off for rounding."""
         cheapest_region_factor = min(1.0, *map(factor_of, self.layout.regions))
-        return 0.995 * cheapest_region_factor * self.billed + self.people
+        return 0.995 * cheapest_region_factor * self.billed + self.staff_cost
 
     @property
     def cells(self) -> int:
@@ -130,12 +130,12 @@ class Plan:
         return ceil_to_multiple(max(self.service.count / max_instances, self.store.nodes / max_nodes))
 
     @property
-    def counts_by_sla(self) -> bool:
+    def is_capped_by_store_sla(self) -> bool:
         """Return whether the store has no standby, so that its SLA caps the plan's availability."""
-        return self.choice.store.by_contract and len(self.layout.places) == 1
+        return self.choice.store.lacks_same_zone_standby and len(self.layout.all_zones) == 1
 
     @property
-    def delivery(self) -> float:
+    def delivery_time(self) -> float:
         """Return the seconds until a write is pushed to a connected client, as the sum of each step's p99."""
         broker = QUEUED if self.log is None else 2 * self.offers.latency("msk").p99
         outbox = RELAY
@@ -155,7 +155,7 @@ class Plan:
         return [job for job, is_done in jobs.items() if is_done]
 
     @property
-    def restore(self) -> float:
+    def restore_time(self) -> float:
         """Return the seconds to restore a backup: 200 MB/s on each node that gets a part, and at least 30 minutes.
 
         A store without nodes counts as five nodes.
@@ -167,18 +167,18 @@ class Plan:
     def rto(self) -> float:
         """Return the seconds until the design serves again after the largest loss that it is built for."""
         # Losing the only zone means restoring a backup.
-        if len(self.layout.places) == 1:
-            return self.restore + 600.0
+        if len(self.layout.all_zones) == 1:
+            return self.restore_time + 600.0
         store = self.choice.store
-        return max(REROUTING, store.promotion or store.failover) if self.layout.is_wide else store.failover
+        return max(REROUTING, store.promotion_time or store.failover) if self.layout.is_multi_region else store.failover
 
     @property
     def rpo(self) -> float:
         """Return the seconds of writes that are lost in the largest loss that the design is built for."""
-        if len(self.layout.places) == 1:  # losing the only zone means restoring a backup
+        if len(self.layout.all_zones) == 1:  # losing the only zone means restoring a backup
             return LOG_ARCHIVE_LAG
-        loses_regional_log = self.layout.is_wide and self.load.streamed
-        return LAG if self.choice.copies_later or loses_regional_log else 0.0
+        loses_regional_log = self.layout.is_multi_region and self.load.streamed
+        return LAG if self.choice.replicates_async or loses_regional_log else 0.0
 
 
 def share_from_queue(external: External) -> float:
@@ -231,7 +231,12 @@ class Planner:
         layout = choice.layout
         # Keep only the options that affect the datastore, so that more choices share its cached size.
         store_choice = Choice(
-            layout, choice.store, choice.reads, homed=choice.homed, keys=choice.keys, extra_standby=choice.extra_standby
+            layout,
+            choice.store,
+            choice.reads,
+            has_home_regions=choice.has_home_regions,
+            keys=choice.keys,
+            extra_standby=choice.extra_standby,
         )
         store, monthly_usd = size_store(store_choice, self._store_load, self.offers)
 
@@ -243,12 +248,12 @@ class Planner:
         index = self._index(layout) if load.searches else None
         monthly_usd += 0.0 if index is None else index.usd(self.offers.disk("search"))
 
-        published_rate = load.writes if load.published else 0.0
-        worker = self._size_consumers(choice, published_rate, load.processor * BATCHED_CPU_SHARE)
+        published_rate = load.writes if load.publishes_writes else 0.0
+        worker = self._size_consumers(choice, published_rate, load.request_cpu_time * BATCHED_CPU_SHARE)
         external_timeout = QUEUED_TIMEOUT_FACTOR * max((external.p99 for external in self.asked.externals), default=0.0)
-        retrier = self._size_consumers(choice, self._deferred_rate, load.processor, external_timeout)
+        retrier = self._size_consumers(choice, self._deferred_rate, load.request_cpu_time, external_timeout)
         consumers = tuple(self._consumer_groups(choice, write, worker, retrier))
-        partitions = sum(group.needed for group in consumers)
+        partitions = sum(group.consumers_needed for group in consumers)
         log, broker_cost = self._size_broker(choice, self._deferred_rate + published_rate, partitions)
 
         gateway = self._size_gateway(layout)
@@ -268,17 +273,21 @@ class Planner:
         """Yield the consumer groups of the worker and of the retrier, for those that the plan has."""
         load = self._load_by_streamed[choice.streamed]
         if worker is not None:
-            cpu_time = load.processor * BATCHED_CPU_SHARE
+            cpu_time = load.request_cpu_time * BATCHED_CPU_SHARE
             push_time = load.fan_out * BATCHED_CPU_SHARE * HANDSHAKE
             write_time = load.queries * write.mean / records_per_write(choice) if load.streamed else 0.001
             index_time = search_latency(load).mean if load.searches else 0.0
             time = cpu_time + push_time + write_time + index_time
             batch = 1 if load.keeps_order else POLLED_MESSAGES
-            yield ConsumerGroup("changes", worker, load.writes * load.most, time, batch, choice.layout.groups)
+            yield ConsumerGroup(
+                "changes", worker, load.writes * load.sizing_factor, time, batch, choice.layout.failure_domains
+            )
         if retrier is not None:
             # An external's mean latency is taken to be a quarter of its p99.
-            time = load.processor + max(external.p99 for external in self.asked.externals) / 4
-            yield ConsumerGroup("deferred", retrier, self._deferred_rate * load.most, time, 1, choice.layout.groups)
+            time = load.request_cpu_time + max(external.p99 for external in self.asked.externals) / 4
+            yield ConsumerGroup(
+                "deferred", retrier, self._deferred_rate * load.sizing_factor, time, 1, choice.layout.failure_domains
+            )
 
     def _size_broker(self, choice: Choice, rate: float, partitions: int) -> tuple[StoreSize | None, float]:
         """Return the nodes of the log (None for a queue or no broker), and the broker's USD a month."""
@@ -288,9 +297,11 @@ class Planner:
             return None, 0.0
         if broker.is_log:
             log = self._log(choice.layout, broker, rate, choice.streamed, partitions)
-            return log, log.usd(self.offers.price(broker.seller, "storage"))
+            return log, log.usd(self.offers.price(broker.price_list_name, "storage"))
         sent = rate * self.load.mean_share * MONTH
-        return None, bill(broker.seller, "messages", sent) + bill(broker.seller, "data_in", sent * self.load.record)
+        return None, bill(broker.price_list_name, "messages", sent) + bill(
+            broker.price_list_name, "data_in", sent * self.load.record_size
+        )
 
     def _compute_entry_cost(self, edge: bool, serverless: bool) -> float:
         """Return USD a month for the traffic through the balancer or functions and the CDN, and for object storage."""
@@ -298,20 +309,20 @@ class Planner:
         cloud = self.offers.cloud
         bill = self.offers.bill
         peak_to_monthly = self.load.mean_share * MONTH
-        cdn = cloud.cdn.seller
-        objects = cloud.objects.seller
-        page_requests = (load.reads + load.pages) * peak_to_monthly if edge else 0.0
+        cdn = cloud.cdn.price_list_name
+        objects = cloud.objects.price_list_name
+        page_requests = (load.reads + load.cdn_served_reads) * peak_to_monthly if edge else 0.0
         if serverless:
             traffic = sum(
-                bill(product.seller, "requests", load.peak * peak_to_monthly)
+                bill(product.price_list_name, "requests", load.peak * peak_to_monthly)
                 for product in (cloud.functions, cloud.gateway)
                 if product
             )
         else:
-            traffic = bill(cloud.balancer.seller, "data", load.peak * load.record * peak_to_monthly)
-        traffic += bill(cdn, "requests", page_requests) + bill(cdn, "data", page_requests * load.record)
+            traffic = bill(cloud.balancer.price_list_name, "data", load.peak * load.record_size * peak_to_monthly)
+        traffic += bill(cdn, "requests", page_requests) + bill(cdn, "data", page_requests * load.record_size)
         traffic += bill(cdn, "requests", load.downloads * peak_to_monthly) + bill(
-            cdn, "data", load.downloads * load.file * peak_to_monthly
+            cdn, "data", load.downloads * load.file_size * peak_to_monthly
         )
         storage = bill(objects, "storage", load.files) + bill(objects, "storage", load.cold, cloud.cold[1])
         return traffic + storage + bill(objects, "writes", load.uploads * peak_to_monthly)
@@ -324,14 +335,18 @@ class Planner:
         load = self.load
         price = self.offers.price
         between_regions = load.store_writes * (len(layout.regions) - 1) * price(None, "to-region")
-        between_zones = 0.0 if layout.is_wide else load.peak * (1 - 1 / layout.zones) * self.offers.between_zones
-        return (between_regions + between_zones) * load.mean_share * load.record * MONTH
+        between_zones = (
+            0.0 if layout.is_multi_region else load.peak * (1 - 1 / layout.zones) * self.offers.between_zones
+        )
+        return (between_regions + between_zones) * load.mean_share * load.record_size * MONTH
 
     def _size_fleets(self, layout: RegionLayout, rate: float, surge: float, processor: float) -> list[FleetSize]:
         """Return a fleet for each machine type, cheapest first, for `rate` requests of `processor` CPU seconds."""
-        spread = Spread(layout.groups, len(layout.places), self.load.copies)
+        spread = Spread(layout.failure_domains, len(layout.all_zones), self.load.copies)
         machines = self.offers.machines(None, *self.offers.cloud.machines)
-        max_factor = max(self.load.most, 10.0 if self.load.needs & {"ElasticCapacity", "ElasticScale"} else 1.0)
+        max_factor = max(
+            self.load.sizing_factor, 10.0 if self.load.needs & {"ElasticCapacity", "ElasticScale"} else 1.0
+        )
         return fleets(rate, surge, max_factor, 1 / processor, machines, spread)
 
     def _size_consumers(
@@ -339,7 +354,7 @@ class Planner:
     ) -> FleetSize | None:
         """Return the cheapest instances that consume `rate` messages a second, or None if the rate is 0."""
         # They are faster than messages arrive, so that they catch up after an outage.
-        needed_rate = CATCHING_UP * rate * self.load.most
+        needed_rate = CATCHING_UP * rate * self.load.sizing_factor
         if not rate:
             return None
         if choice.serverless:
@@ -355,7 +370,7 @@ class Planner:
         if not load.connections:
             return None
         reconnect_rate = load.connections / RECONNECT
-        rate = (reconnect_rate + delivery_rate(load)) * load.most
+        rate = (reconnect_rate + delivery_rate(load)) * load.sizing_factor
         no_surge = 1.0
         cheapest_first = self._fleets(layout, rate, no_surge, HANDSHAKE)
         return cheapest_first[0]
@@ -365,9 +380,9 @@ class Planner:
         load = self.load
         writing = self.offers.latency("msk").mean if choice.streamed else load.queries * write.mean
         # An external's mean latency is taken to be a quarter of its p99.
-        waits = math.fsum(external.p99 / 4 for external in self.asked.waited) * load.calling
+        waits = math.fsum(external.p99 / 4 for external in self.asked.awaited_externals) * load.external_call_rate
         waits += load.searches * search_latency(load).mean
-        return load.processor + (load.writes * writing + load.store_reads * read.mean + waits) / load.peak
+        return load.request_cpu_time + (load.writes * writing + load.store_reads * read.mean + waits) / load.peak
 
     def _size_service(
         self, choice: Choice, write: Latency, read: Latency, service_time: float
@@ -389,9 +404,13 @@ class Planner:
         latencies = tuple(latencies for rate, latencies in flows if rate)
         size, p50, p99 = self._api_fleet(choice.layout, latencies, connection_hold if choice.store.machines else 0.0)
         if choice.serverless:  # enough of them also if each external takes its whole timeout
-            service_time += math.fsum(external.p99 for external in self.asked.waited) * load.calling / load.peak
+            service_time += (
+                math.fsum(external.p99 for external in self.asked.awaited_externals)
+                * load.external_call_rate
+                / load.peak
+            )
             return (
-                functions(self.offers.cloud.functions.name, load.peak * load.most, service_time),
+                functions(self.offers.cloud.functions.name, load.peak * load.sizing_factor, service_time),
                 p50,
                 p99 + COLD_START,
             )
@@ -406,16 +425,16 @@ class Planner:
         """
         load = self.load
         limit = self.asked.latency_p99 or math.inf
-        step = len(layout.places)
+        step = len(layout.all_zones)
         # Only the first flow calls the externals.
-        waits = [math.fsum(external.p99 for external in self.asked.waited), 0.0, 0.0]
+        waits = [math.fsum(external.p99 for external in self.asked.awaited_externals), 0.0, 0.0]
 
         def latency(size: FleetSize, count: int, tail: float = 0.01, wait_share: float = 1.0) -> float:
             """Return the seconds that the share `tail` of the slowest flow exceeds, with `count` instances."""
-            instance_rate = load.peak / count_after_loss(count, layout.groups)
+            instance_rate = load.peak / count_after_loss(count, layout.failure_domains)
             vcpu = int(size.machine.vcpu or 1)
             return max(
-                request_time(instance_rate, load.processor, vcpu, answers, tail) + wait * wait_share
+                request_time(instance_rate, load.request_cpu_time, vcpu, answers, tail) + wait * wait_share
                 for answers, wait in zip(flows, waits, strict=False)
             )
 
@@ -428,7 +447,7 @@ class Planner:
             return replace(size, fewest=count, count=max(count, size.count))
 
         headroom = max(load.surge, 1.01 / SCALING_TARGET)  # the peak stays just below the autoscaling target
-        sizes = self._fleets(layout, load.peak, headroom, load.processor)
+        sizes = self._fleets(layout, load.peak, headroom, load.request_cpu_time)
         # A store that is far away needs smaller instances.
         sizes = [size for size in sizes if size.each * waiting <= MAX_WAITING_REQUESTS] or [
             min(sizes, key=lambda size: size.each)
@@ -452,14 +471,14 @@ class Planner:
         (home, *other_regions) = choice.layout.regions
         replication = "none"
         if size.copies != 1:
-            replication = "sync" if store.leader else "quorum"
+            replication = "sync" if store.has_leader else "quorum"
         write = self.offers.latency(store.technology, replication)
         read = self.offers.latency(store.technology)
-        if not other_regions or choice.homed or store.writes == "anywhere":
+        if not other_regions or choice.has_home_regions or store.writes == "anywhere":
             return write, read
         round_trips = sorted(self.offers.round_trip(home, other) for other in other_regions)
         to_leader = round_trips[-1]
-        to_nearest_replica = 0.0 if choice.lags else round_trips[0]
+        to_nearest_replica = 0.0 if choice.has_cross_region_lag else round_trips[0]
         return write.farther(to_leader + to_nearest_replica), read if choice.from_replicas else read.farther(to_leader)
 
     def _staff_work(self, choice: Choice, size: StoreSize) -> Iterator[tuple[str, float]]:
@@ -470,9 +489,9 @@ class Planner:
             if is_sharded_by_hand(store, size):
                 tasks.append("route queries between shards in your code")
             yield " and ".join(tasks), store_staff(store, size, self.load)
-        if store.is_postgresql and not store.is_aurora and choice.layout.is_wide:
+        if store.is_postgresql and not store.is_aurora and choice.layout.is_multi_region:
             yield "build and test cross-region failover, which is not built in", FAILOVER_STAFF
-        if store.model == "key-value" and not self.load.by_key and self.load.data > MAX_SCANNED_BYTES:
+        if store.model == "key-value" and not self.load.looks_up_by_key and self.load.data > MAX_SCANNED_BYTES:
             yield "build indexes and joins, which a key-value store leaves to your code", QUERIES_STAFF
         if self.load.searches and (care := self.offers.cloud.search.care + index_staff(self._index(choice.layout))):
             yield "maintain the search index", care
@@ -480,9 +499,9 @@ class Planner:
             yield "maintain Kafka", choice.broker.care
         if choice.split > 1:
             yield "split hot keys in your code", SPLIT_STAFF
-        if choice.homed:
+        if choice.has_home_regions:
             yield "route users to their home regions", HOMES_STAFF
-        if choice.layout.is_wide:
+        if choice.layout.is_multi_region:
             yield "operate multiple regions", REGION_STAFF * (len(choice.layout.regions) - 1)
         if choice.reads != "store":
             yield "handle stale reads in your code", CACHE_STAFF if choice.cached else CACHE_STAFF / 2

@@ -101,8 +101,8 @@ def questions_of(plan: Plan) -> Iterator[RequirementQuestion]:
     yield from questions_on_kinds(plan.asked, plan.load)
     load = plan.load
     # Ask if a month of writes adds far more data than the declared size and growth account for.
-    added = load.writes * load.mean_share * load.record * MONTH
-    growth = load.data * (load.grown - 1) / GROWTH_MONTHS
+    added = load.writes * load.mean_share * load.record_size * MONTH
+    growth = load.data * (load.yearly_growth_factor - 1) / GROWTH_MONTHS
     if added > max(3 * growth, load.data / 4):
         yield RequirementQuestion(
             ("data",),
@@ -117,7 +117,7 @@ def questions_on_kinds(requirements: Requirements, load: Workload) -> Iterator[R
         yield RequirementQuestion(
             ("files", "cold"), "how much data is files, or is never read? Object storage costs 90% less. Assumed none"
         )
-    if not load.words & KNOWN_DOMAINS:
+    if not load.domain_words & KNOWN_DOMAINS:
         unknown = "" if requirements.domain is None else f"`{requirements.domain}` isn't recognised, so "
         examples = "payments, saas, news, feed, chat or iot"
         yield RequirementQuestion(
@@ -142,7 +142,7 @@ def _design_with_answer(plan: Plan, cost: float, key: str, value: float) -> Sizi
         size = counted(sum(partitions(resized, group) for group in resized.consumers), "partition")
     else:
         size = next(part.option for part in parts_of(resized) if part.kind == _PART_SIZED_BY.get(key, "store nodes"))
-    cost += resized.billed + resized.people - plan.billed - plan.people
+    cost += resized.billed + resized.staff_cost - plan.billed - plan.staff_cost
     misses = [miss.constraint for miss in misses_without_analysis(resized)]
     misses += ["budget"] if requirements.budget is not None and cost > requirements.budget else []
     return SizingCase(MEASUREMENTS[key].shown(value), size, cost, tuple(dict.fromkeys(misses)))

@@ -41,12 +41,12 @@ def parts_of(plan: Plan) -> Iterator[DesignChoice]:
     yield from _entry_parts(plan)
     yield from _data_parts(plan)
     yield from _messaging_parts(plan)
-    if plan.choice.keys is not None and plan.choice.makes_room:
+    if plan.choice.keys is not None and plan.choice.sized_for_hot_key:
         yield DesignChoice("keys", plan.choice.keys.name, _describe_key_handling(plan))
-    if plan.work:
-        engineers = sum(share for _, share in plan.work)
+    if plan.staff_tasks:
+        engineers = sum(share for _, share in plan.staff_tasks)
         staff = "1 engineer" if engineers == 1 else f"{engineers:.2g} engineers"
-        yield DesignChoice("people", staff, "; ".join(f"to {task}" for task, _ in plan.work))
+        yield DesignChoice("people", staff, "; ".join(f"to {task}" for task, _ in plan.staff_tasks))
 
 
 def _place_parts(plan: Plan) -> Iterator[DesignChoice]:
@@ -60,8 +60,8 @@ def _place_parts(plan: Plan) -> Iterator[DesignChoice]:
         f"enough for your requirements, but a zone outage takes everything down "
         f"(on average {written(time, 'duration')} every {1 / count:.0f} years)"
     )
-    yield DesignChoice("zones", options["zones"], risk if len(plan.layout.places) == 1 else "")
-    if plan.choice.homed:
+    yield DesignChoice("zones", options["zones"], risk if len(plan.layout.all_zones) == 1 else "")
+    if plan.choice.has_home_regions:
         yield DesignChoice(
             "homes", options["homes"], "serves its reads and writes, and replicates asynchronously to another region"
         )
@@ -73,9 +73,9 @@ def _entry_parts(plan: Plan) -> Iterator[DesignChoice]:
     """Yield the descriptions of the plan's edge, surge handling, balancer, service and gateway."""
     load = plan.load
     cloud = plan.cloud
-    if load.pages:
+    if load.cdn_served_reads:
         yield DesignChoice(
-            "edge", cloud.cdn.name, f"serves {written(load.pages, 'rate')} at {describe_edge_hits(load)}"
+            "edge", cloud.cdn.name, f"serves {written(load.cdn_served_reads, 'rate')} at {describe_edge_hits(load)}"
         )
     if plan.asked.excess:
         room = f"a waiting room in {cloud.cdn.name}" if plan.asked.excess == "wait" else "load shedding"
@@ -84,7 +84,9 @@ def _entry_parts(plan: Plan) -> Iterator[DesignChoice]:
         )
     if not plan.choice.serverless:
         yield DesignChoice(
-            "balancer", cloud.balancer.name, f"in each region, behind {cloud.router}" if plan.layout.is_wide else ""
+            "balancer",
+            cloud.balancer.name,
+            f"in each region, behind {cloud.router}" if plan.layout.is_multi_region else "",
         )
         yield DesignChoice("service", _describe_machines(plan.service), f"{written(plan.service.each, 'rate')} each")
     else:
@@ -104,10 +106,10 @@ def _entry_parts(plan: Plan) -> Iterator[DesignChoice]:
 def describe_edge_hits(load: Workload) -> str:
     """Return a text with the hit ratio of the edge, the number of cached answers, and how long they are kept."""
     # If the design has a CDN, its hits are already split off from the reads. Otherwise, estimate them.
-    rate = (load.reads + load.pages) * load.cacheable
-    hits = load.pages / rate if load.pages else load.edge_hits
+    rate = (load.reads + load.cdn_served_reads) * load.cacheable
+    hits = load.cdn_served_reads / rate if load.cdn_served_reads else load.edge_hits
     age = written(load.max_age, "duration")
-    return f"a hit ratio of {100 * hits:.2g}%, with {amount(load.answers)} responses cached for {age}"
+    return f"a hit ratio of {100 * hits:.2g}%, with {amount(load.distinct_responses)} responses cached for {age}"
 
 
 def _data_parts(plan: Plan) -> Iterator[DesignChoice]:
@@ -144,34 +146,34 @@ def _data_parts(plan: Plan) -> Iterator[DesignChoice]:
         search_reason = f"searches at {written(load.searches, 'rate')}, {written(INDEX_LAG, 'duration')} indexing lag"
         yield DesignChoice("search", cloud.search.name, search_reason)
         yield DesignChoice("search nodes", f"{plan.index.nodes:,} x {plan.index.machine.item}")
-    if load.file:
-        files = f"{written(load.files, 'bytes')} in files of {written(load.file, 'bytes')}"
+    if load.file_size:
+        files = f"{written(load.files, 'bytes')} in files of {written(load.file_size, 'bytes')}"
         products = cloud.objects.name
         if load.downloads:
             products += f" behind {cloud.cdn.name}"
             files += f"; assumes a hit ratio of {HIT_RATIO:.0%}"
-        if plan.layout.is_wide:
+        if plan.layout.is_multi_region:
             files += "; stored in one region, so unavailable while that region is down"
         yield DesignChoice("files", products, files)
     if load.cold:
-        packed = "" if load.file else f", compressed {COMPRESSION:g} to 1"
+        packed = "" if load.file_size else f", compressed {COMPRESSION:g} to 1"
         yield DesignChoice("cold data", f"{cloud.objects.name}, {cloud.cold[1]}", written(load.cold, "bytes") + packed)
 
 
 def _describe_store_billing(plan: Plan) -> str:
     """Return how a store that is sold by requests or request units is billed, or "" for any other store."""
     load = plan.load
-    if plan.choice.store.sold == "requests":
-        if not load.by_key and load.data <= MAX_SCANNED_BYTES:
+    if plan.choice.store.sold_by == "requests":
+        if not load.looks_up_by_key and load.data <= MAX_SCANNED_BYTES:
             return "billed per request; your code can handle joins on up to 1GB of data"
         return "billed per request"
-    if plan.choice.store.sold != "units":
+    if plan.choice.store.sold_by != "units":
         return ""
     units = provisioned_units(plan.choice, load)
     text = f"{units:,} request units per second in each region"
     partitions = cosmos_partitions(load)
     if partitions > 10:
-        room = "the busiest key" if load.hottest else "random variation but not a hot key"
+        room = "the busiest key" if load.hot_key_share else "random variation but not a hot key"
         text += f"; each of its {partitions:,} partitions gets {units // partitions:,}, with room for {room}"
     return text
 
@@ -234,7 +236,7 @@ def _describe_store_load(plan: Plan) -> str:
     shards = plan.store.shards
     busy = plan.store.busy(demand)
     data = written(demand.data, "bytes")
-    if shards > 1 and not plan.choice.homed:
+    if shards > 1 and not plan.choice.has_home_regions:
         return f"a single shard would be at {busy * shards:,.0%} utilisation with {data} of data"
     return f"up to {max(0.01, busy):.0%} utilisation with {data} of data"
 
@@ -254,8 +256,8 @@ def unpriced_of(plan: Plan) -> Iterator[str]:
     if needs_pooler(plan):
         yield "the connection pooler"
     if plan.asked.excess == "wait":
-        requests = (load.peak + load.pages) * (plan.asked.surge or 1.0) * 3600
-        hour = money(plan.offers.bill(plan.cloud.cdn.seller, "requests", requests))
+        requests = (load.peak + load.cdn_served_reads) * (plan.asked.surge or 1.0) * 3600
+        hour = money(plan.offers.bill(plan.cloud.cdn.price_list_name, "requests", requests))
         yield f"the waiting room, and {hour} in CDN charges per hour of surge"
 
 
@@ -263,26 +265,27 @@ def obligations_of(plan: Plan) -> Iterator[str]:
     """Yield an instruction for each thing that the owners must build or test, because only the real system shows it."""
     load = plan.load
     store = plan.choice.store
-    yield f"Load test at {written((load.peak + load.pages) * max(1.0, plan.asked.surge or 1.0), 'rate')}."
-    if len(plan.layout.places) > 1 and not (plan.choice.serverless and store.is_table):
-        yield f"Simulate a {plan.layout.group} outage, and confirm recovery within {written(plan.rto, 'duration')}."
-    yield f"Confirm that you can restore a backup within {written(plan.restore, 'duration')}."
-    if plan.layout.is_wide and store.is_postgresql:
+    yield f"Load test at {written((load.peak + load.cdn_served_reads) * max(1.0, plan.asked.surge or 1.0), 'rate')}."
+    if len(plan.layout.all_zones) > 1 and not (plan.choice.serverless and store.is_managed_table):
+        recovery_time = written(plan.rto, "duration")
+        yield f"Simulate a {plan.layout.outage_scope} outage, and confirm recovery within {recovery_time}."
+    yield f"Confirm that you can restore a backup within {written(plan.restore_time, 'duration')}."
+    if plan.layout.is_multi_region and store.is_postgresql:
         yield "Run a witness for cross-region failover in a separate region."
-    if plan.choice.homed:
+    if plan.choice.has_home_regions:
         yield "Route each user to the record's home region. Distant users will wait for the extra round trip."
-    elif plan.layout.is_wide and store.writes == "anywhere":
+    elif plan.layout.is_multi_region and store.writes == "anywhere":
         yield "Assign each record a home region, or merge conflicting writes."
-    if plan.layout.is_wide and store.sold == "nodes" and store.writes == "majority":
+    if plan.layout.is_multi_region and store.sold_by == "nodes" and store.writes == "majority":
         yield "Choose a datastore configuration that covers these regions, with a witness in a separate region."
     if plan.gateway is not None:
         yield "Assign connections to gateways by channel hash, and test dropping all connections."
     if is_sharded_by_hand(store, plan.store):
         yield "Use many small, movable logical shards, and rehearse moving one."
-    if plan.asked.waited and load.writes:
+    if plan.asked.awaited_externals and load.writes:
         yield "When a slow external call leaves a write pending, tell the user and set an expiry on its reservations."
     if plan.index is not None:
         yield "Test rebuilding the search index from the datastore."
-    if load.fresh and plan.choice.from_replicas:
+    if load.needs_fresh_reads and plan.choice.from_replicas:
         yield "Keep the commit position in the session, and read only from a replica that has reached it."
     yield from (f"{name}: confirm that {IN_CODE[name][1]}." for name in sorted(load.needs & IN_CODE.keys()))

@@ -96,13 +96,13 @@ class Requirements:
         return replace(self, **{constraint: () if isinstance(getattr(self, constraint), tuple) else None})
 
     @property
-    def allowed(self) -> list[Store]:
+    def allowed_stores(self) -> list[Store]:
         """Return the provider's stores that `stores` and `exclude` allow."""
         selected = (store for store in CLOUDS[self.provider].stores if not self.stores or store.is_one_of(self.stores))
         return [store for store in selected if not store.is_one_of(self.exclude)]
 
     @property
-    def waited(self) -> tuple[External, ...]:
+    def awaited_externals(self) -> tuple[External, ...]:
         """Return the external services that a request waits for."""
         return tuple(external for external in self.externals if not external.later)
 
@@ -205,7 +205,7 @@ def _provider_problems(requirements: Requirements) -> Iterator[Problem]:
     if unknown := [name for name in requirements.stores if name not in known]:
         message = f"archlint can't size `{unknown[0]}` on {cloud.name}; choose the closest of {', '.join(known)}"
         yield Problem("MAN002", message, ("stores",))
-    elif not requirements.allowed:
+    elif not requirements.allowed_stores:
         yield Problem("MAN002", "`exclude` rules out every datastore", ("exclude",))
 
 

@@ -319,14 +319,14 @@ def _proposal(candidate: ScoredPlan) -> Proposal:
     plan = candidate.plan
     score = candidate.score
     return Proposal(
-        tuple(parts_of(plan)), score.usd, plan.people, score.expected, score.p99, score.weight, score.at_slas
+        tuple(parts_of(plan)), score.usd, plan.staff_cost, score.expected, score.p99, score.weight, score.at_slas
     )
 
 
 def _answer_without_design(failed: Search) -> Design:
     """Return the answer for a search that found no design, with the constraints that conflict."""
     requirements = failed.asked
-    search = cache(failed.again)
+    search = cache(failed.with_requirements)
     clash = smallest_clash(requirements, _suspect_constraints(failed), search)
     # Measuring the assumed capacities can only resolve a conflict about cost, or about latency alone.
     depends_on_sizes = failed.plans and ("budget" in clash.named or clash.named == ("latency_p99",))
@@ -365,7 +365,7 @@ def _suspect_constraints(failed: Search) -> list[str]:
     if len(failed.failed_checks) >= MAX_FAILED_CHECKS:
         return []
     requirements = failed.asked
-    domain_constrains = failed.load.related or failed.load.scanned or "search" in failed.load.words
+    domain_constrains = failed.load.needs_joins or failed.load.needs_scans or "search" in failed.load.domain_words
     constraints = [name for name in requirements.constraints if name != "domain" or domain_constrains]
     if (requirements.data or 0.0) > USUAL_DATA:
         constraints.append("data")

@@ -20,16 +20,16 @@ def primitives_of(plan: Plan) -> list[str]:
     store = plan.choice.store
     size = plan.store
     used = {
-        "partitioning": size.shards > 1 or not store.leader,
+        "partitioning": size.shards > 1 or not store.has_leader,
         "replication": size.copies > 1,
         "durable log": plan.log,
         "specialised index": plan.index,
         "consensus": store.writes == "majority",
         "idempotency": plan.load.writes,
         "retry": plan.choice.broker,
-        "circuit breaker": plan.asked.waited and not plan.choice.serverless,
+        "circuit breaker": plan.asked.awaited_externals and not plan.choice.serverless,
         "bulkhead": (plan.asked.externals or plan.index or plan.gateway) and not plan.choice.serverless,
-        "caching": plan.cache or plan.load.pages or plan.load.downloads,
+        "caching": plan.cache or plan.load.cdn_served_reads or plan.load.downloads,
         "load shedding": plan.asked.excess,
     }
     return [name for name, is_used in used.items() if is_used]
@@ -38,7 +38,7 @@ def primitives_of(plan: Plan) -> list[str]:
 def patterns_of(plan: Plan) -> list[str]:
     """Return the names of the architecture patterns that the plan uses, such as `outbox`."""
     used = {
-        "leader-follower": plan.choice.store.leader and plan.store.copies > 1,
+        "leader-follower": plan.choice.store.has_leader and plan.store.copies > 1,
         "outbox": plan.choice.broker and not plan.load.streamed,
         "batch": plan.choice.store.model == "time-series",
         "cqrs": plan.index,
@@ -56,9 +56,9 @@ def not_tried(requirements: Requirements, load: Workload, offers: Offers) -> Ite
     """
     if load.surge >= 2:
         yield "a waiting room or load shedding for the surge: set `excess: wait` or `excess: shed`"
-    if requirements.waited and load.writes:
+    if requirements.awaited_externals and load.writes:
         yield (
-            f"a queue in front of {listed_names(external.name for external in requirements.waited)}: "
+            f"a queue in front of {listed_names(external.name for external in requirements.awaited_externals)}: "
             f"set `later: true` under `externals`"
         )
     if (
@@ -81,7 +81,7 @@ def not_tried(requirements: Requirements, load: Workload, offers: Offers) -> Ite
         others.append("the datastore's built-in text search")
     if offers.provider == "gcp":
         others += ["Cloud SQL Enterprise Plus", "AlloyDB"]
-    if load.words & {"feed", "timeline"}:
+    if load.domain_words & {"feed", "timeline"}:
         others.append("feeds built from many keys")
     others += ["containers", "multiple services or datastores", "a passive standby region", "reserved pricing"]
     yield f"{', '.join(others)}, and providers other than {offers.cloud.name}"
@@ -95,7 +95,7 @@ def why_impossible(requirements: Requirements, load: Workload, offers: Offers) -
     limit = requirements.latency_p99
     trip = max((offers.round_trip(*ends) for ends in itertools.combinations(regions, 2)), default=0.0)
     # A read and a write together take as long as one message between them (Lipton and Sandberg, 1988).
-    needs_global_consistency = load.strong and requirements.home_regions is False and load.writes
+    needs_global_consistency = load.needs_strong_reads and requirements.home_regions is False and load.writes
     one_way = trip / 2
     if limit is not None and needs_global_consistency and one_way > 2 * limit:
         return (

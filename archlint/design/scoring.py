@@ -91,9 +91,9 @@ class Scorer:
             self._scores[key] = self._bill_and_availability(plan)
         bill, expected, at_slas = self._scores[key]
         availability = min(expected, max_availability(plan))
-        if len(plan.layout.places) == 1:
+        if len(plan.layout.all_zones) == 1:
             availability = min(availability, at_slas)
-        return DesignScore(bill + plan.people, availability, plan.p99, weight_of(plan), expected, at_slas)
+        return DesignScore(bill + plan.staff_cost, availability, plan.p99, weight_of(plan), expected, at_slas)
 
     def analyses(self, plan: Plan) -> Analyses:
         """Return the analyses of the manifest that is written for a plan."""
@@ -101,18 +101,18 @@ class Scorer:
 
     def key_finding(self, plan: Plan) -> KeyFinding | None:
         """Return a finding that shows that the declared busiest key overloads the plan, or None."""
-        if not plan.load.hottest:
+        if not plan.load.hot_key_share:
             return None
         # Hundreds of plans share a few stores and logs, so the result is cached for each of the two.
         choice = plan.choice
         store_key = plan.load, choice.store, choice.split, plan.store, plan.cache
-        consumers = tuple((group.needed, group.machines, drops_key(plan, group)) for group in plan.consumers)
+        consumers = tuple((group.consumers_needed, group.machines, drops_key(plan, group)) for group in plan.consumers)
         log_key = plan.load, choice.broker, plan.log, consumers
         cached = self._key_findings
         if finding := cached.get(log_key) or cached.get(store_key):
             return finding
         if store_key not in cached or log_key not in cached:
-            findings = KeyTrials(manifest_of(plan), self.analyses_of).findings_at(plan.load.hottest)
+            findings = KeyTrials(manifest_of(plan), self.analyses_of).findings_at(plan.load.hot_key_share)
             certain = [finding for finding in findings if not finding.is_doubtful]
             cached[log_key] = next((finding for finding in certain if finding.part.startswith("log")), None)
             cached[store_key] = next((finding for finding in certain if not finding.part.startswith("log")), None)
@@ -144,7 +144,7 @@ def lowest_availability(run: Availability) -> float:
 def weight_of(plan: Plan) -> int:
     """Return the number of things to operate: each kind of manual work, each region beyond two, Kafka, search."""
     return (
-        len(plan.work)
+        len(plan.staff_tasks)
         + max(0, len(plan.layout.regions) - 2)
         + sum(cluster is not None for cluster in (plan.log, plan.index))
     )
@@ -156,12 +156,14 @@ def max_availability(plan: Plan) -> float:
     It counts only the loss of its single region or zone, the SLA of functions, and a store without a standby.
     """
     outages_per_year, outage_seconds = plan.offers.failures("region")
-    bound = 1.0 if plan.layout.is_wide else 1 - outages_per_year * outage_seconds / YEAR
+    bound = 1.0 if plan.layout.is_multi_region else 1 - outages_per_year * outage_seconds / YEAR
     if plan.layout.zones == 1:
         bound = ONE_ZONE_SLA - 1e-6
     if plan.choice.serverless:
         bound *= FUNCTIONS_SLA
-    if plan.counts_by_sla and not plan.load.streamed:  # streamed writes go to the log, not straight to the store
+    if (
+        plan.is_capped_by_store_sla and not plan.load.streamed
+    ):  # streamed writes go to the log, not straight to the store
         bound = min(bound, _store_sla(plan))
     return bound
 
@@ -169,7 +171,7 @@ def max_availability(plan: Plan) -> float:
 def _store_sla(plan: Plan) -> float:
     """Return the provider's SLA for the plan's store, or 1 if there is none."""
     technology = plan.choice.store.technology
-    single_zone_sla = plan.offers.limit(technology, "sla_single_az") if len(plan.layout.places) == 1 else None
+    single_zone_sla = plan.offers.limit(technology, "sla_single_az") if len(plan.layout.all_zones) == 1 else None
     return single_zone_sla or plan.offers.sla(technology, len(plan.layout.regions)) or 1.0
 
 
@@ -199,7 +201,7 @@ def _rate_limit_misses(plan: Plan) -> Iterator[Miss]:
     for external in requirements.externals:
         # A call that a request waits for is repeated from the queue if it times out.
         calls_per_write = 1 if external.later else 1 + LATE_SHARE
-        calls = (plan.load.writes * calls_per_write or plan.load.calling) * plan.load.surge
+        calls = (plan.load.writes * calls_per_write or plan.load.external_call_rate) * plan.load.surge
         if external.rate_limit is not None and exceeds(calls, external.rate_limit):
             yield Miss(
                 "externals",
@@ -212,8 +214,8 @@ def _duration_misses(plan: Plan) -> Iterator[Miss]:
     requirements = plan.asked
     for name, value, template in (
         ("latency_p99", plan.p99, "p99 {}"),
-        ("rpo", plan.rpo, f"loses {{}} of writes in a {plan.layout.group} outage"),
-        ("rto", plan.rto, f"takes {{}} to recover from a {plan.layout.group} outage"),
+        ("rpo", plan.rpo, f"loses {{}} of writes in a {plan.layout.outage_scope} outage"),
+        ("rto", plan.rto, f"takes {{}} to recover from a {plan.layout.outage_scope} outage"),
     ):
         if (limit := getattr(requirements, name)) is not None and exceeds(value, limit):
             ratio = value / limit if limit and name != "rpo" else math.inf
@@ -226,11 +228,11 @@ def _capability_misses(plan: Plan) -> Iterator[Miss]:
     for label in requirements.requires:
         if reason := why_not_provided(plan, label.partition("(")[0]):
             yield Miss(f"requires.{label}", reason)
-    if plan.load.words & STRONG_DOMAINS and (reason := why_not_provided(plan, "LinearizableWrite")):
+    if plan.load.domain_words & STRONG_DOMAINS and (reason := why_not_provided(plan, "LinearizableWrite")):
         yield Miss("domain", reason)
-    elif plan.load.related and plan.choice.store.model != "relational":
+    elif plan.load.needs_joins and plan.choice.store.model != "relational":
         yield Miss("domain", f"only supports key lookups, but '{requirements.domain}' needs joins and constraints")
-    elif plan.load.scanned and plan.choice.store.model == "key-value":
+    elif plan.load.needs_scans and plan.choice.store.model == "key-value":
         yield Miss("domain", f"only supports key lookups, but '{requirements.domain}' needs aggregations")
 
 
@@ -252,8 +254,8 @@ def _total_order_misses(plan: Plan) -> Iterator[Miss]:
     if "TotalOrder" not in plan.load.needs:
         return
     for group in plan.consumers:
-        if group.rate >= group.pace:
-            pace = f"{written(group.pace, 'rate')} ({written(group.time, 'duration')} each)"
+        if group.rate >= group.rate_per_consumer:
+            pace = f"{written(group.rate_per_consumer, 'rate')} ({written(group.time, 'duration')} each)"
             yield Miss(
                 "requires.TotalOrder", f"its only consumer handles {pace}, but receives {written(group.rate, 'rate')}"
             )
@@ -264,9 +266,9 @@ def _key_order_misses(plan: Plan) -> Iterator[Miss]:
     if not plan.load.keeps_order:
         return
     for group in plan.consumers:
-        rate = plan.load.hottest * group.rate / plan.load.most
-        if exceeds(rate, group.pace):
-            pace = written(group.pace, "rate")
+        rate = plan.load.hot_key_share * group.rate / plan.load.sizing_factor
+        if exceeds(rate, group.rate_per_consumer):
+            pace = written(group.rate_per_consumer, "rate")
             yield Miss(
                 "busiest_key",
                 f"one key needs {written(rate, 'rate')} processed in order, but a consumer handles {pace}",
@@ -276,9 +278,9 @@ def _key_order_misses(plan: Plan) -> Iterator[Miss]:
 def _key_shard_misses(plan: Plan) -> Iterator[Miss]:
     """Yield a miss if the leader of one shard gets more writes than it takes, because of the busiest key."""
     shards = plan.store.shards
-    if not plan.load.hottest or shards == 1:
+    if not plan.load.hot_key_share or shards == 1:
         return
-    writes = plan.load.store_writes * with_other_keys(plan.load.hottest / plan.choice.split, shards)
+    writes = plan.load.store_writes * with_other_keys(plan.load.hot_key_share / plan.choice.split, shards)
     shard_capacity = plan.store.writes / shards
     if exceeds(writes, shard_capacity):
         gets = f"the busiest key's shard receives writes at {written(writes, 'rate')}"
@@ -291,8 +293,8 @@ def _queue_misses(plan: Plan) -> Iterator[Miss]:
     if broker is None or broker.is_log:
         return
     # The queue also takes the deferred calls.
-    if sum(group.rate for group in plan.consumers) > broker.most:
-        yield Miss("peak", f"the queue's pay-per-use tier handles only {broker.most:,.0f} messages per second")
+    if sum(group.rate for group in plan.consumers) > broker.max_rate:
+        yield Miss("peak", f"the queue's pay-per-use tier handles only {broker.max_rate:,.0f} messages per second")
     # Each instance that sends or receives keeps a connection to the queue.
     clients = plan.service.count + sum(group.machines.count for group in plan.consumers)
     allowed = plan.offers.limit(broker.technology, "connections")
@@ -305,13 +307,13 @@ def _log_misses(plan: Plan) -> Iterator[Miss]:
     if plan.log is None:
         return
     # Kafka's only advice for a cluster dates from ZooKeeper: the KRaft number comes from a single benchmark.
-    advised = plan.offers.least("kafka", "partitions_per_cluster")
+    advised = plan.offers.lowest_limit("kafka", "partitions_per_cluster")
     # Each cell has its own cluster.
     count = math.ceil(sum(partitions(plan, group) for group in plan.consumers) / plan.cells)
     # Replicas count, as they do in the advice for a broker that comes with it.
     if advised is not None and count * plan.log.copies > advised:
         needs = f"needs {count:,} partitions x {plan.log.copies} replicas"
-        widest = max(plan.consumers, key=lambda group: group.needed)
+        widest = max(plan.consumers, key=lambda group: group.consumers_needed)
         # The topic `deferred` only exists for calls to external services.
         constraint = "externals" if widest.topic == "deferred" else "peak"
         yield Miss(constraint, f"{needs}, but the recommended maximum per Kafka cluster is {advised:,.0f}")
@@ -319,7 +321,7 @@ def _log_misses(plan: Plan) -> Iterator[Miss]:
 
 def staff_cost_remark(plan: Plan) -> str:
     """Return a remark such as " (incl. 6,000 for staff)", or an empty string if the plan needs no staff."""
-    return f" (incl. {money_digits(plan.people)} for staff)" if plan.people else ""
+    return f" (incl. {money_digits(plan.staff_cost)} for staff)" if plan.staff_cost else ""
 
 
 def _objective_misses(plan: Plan) -> Iterator[Miss]:

@@ -65,7 +65,7 @@ class Search:
             if twin is plan or twin.service != plan.service or is_needed_for_latency:
                 yield plan
 
-    def again(self, requirements: Requirements) -> Search:
+    def with_requirements(self, requirements: Requirements) -> Search:
         """Return a search for other requirements of the same system. Choices that failed a check stay rejected."""
         search = Search(requirements, self.scorer)
         search.failed_checks = self.failed_checks
@@ -198,7 +198,7 @@ def _store_and_region_count(plan: Plan) -> tuple[str, int]:
 def _structure(plan: Plan) -> tuple[object, ...]:
     """Return the features that plans must share to be equally available: store, regions, zones and design flags."""
     choice = plan.choice
-    flags = choice.streamed, choice.homed, choice.edge, choice.serverless, choice.extra_standby
+    flags = choice.streamed, choice.has_home_regions, choice.edge, choice.serverless, choice.extra_standby
     return *_store_and_region_count(plan), choice.store.failover, plan.layout.zones, *flags
 
 

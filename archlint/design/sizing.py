@@ -122,7 +122,7 @@ class Demand:
     writes: float
     reads: float
     data: float
-    hot: float = HOT_SHARE
+    share_in_memory: float = HOT_SHARE
     shards: int = 1
     of_one_key: float = 0.0
 
@@ -179,7 +179,9 @@ def size_with_leader(
     shards_for_load = (demand.writes / writes + demand.reads / reads) / min(
         MAX_BUSY, target_utilisation(sustained_vcpu(machine))
     )
-    shards_for_data = demand.data * max(demand.hot / (machine.memory or math.inf), DISK_HEADROOM / max_bytes)
+    shards_for_data = demand.data * max(
+        demand.share_in_memory / (machine.memory or math.inf), DISK_HEADROOM / max_bytes
+    )
     shards = ceil_to_multiple(max(demand.shards, demand.shards_for(shards_for_load), shards_for_data))
     disk = rounded_disk(demand.data * DISK_HEADROOM / shards)
     return StoreSize(machine, shards * copies, shards, copies, shards * reads, shards * writes, disk)
@@ -205,7 +207,7 @@ def sizes_without_leader(
         for_even_load = (demand.writes / writes + demand.reads / reads) / max_utilisation
         for_hot_key = copies * demand.shards_for(for_even_load / copies)
         for_outage = count_to_survive_loss(for_hot_key, spread.groups)
-        for_memory = total_bytes * demand.hot / (machine.memory or math.inf)
+        for_memory = total_bytes * demand.share_in_memory / (machine.memory or math.inf)
         for_disk = total_bytes * DISK_HEADROOM / MAX_NODE_BYTES
         for_machine_size = vcpu / 2 if vcpu > 8 else 0  # large machines are only used in large clusters
         nodes = ceil_to_multiple(max(copies, for_machine_size, for_memory, for_disk, for_outage), spread.places)

@@ -60,13 +60,15 @@ def demand_of(choice: Choice, load: Workload) -> Demand:
     memory_per_byte = HOT_SHARE
     if choice.store is MEMORYDB:  # all data is in memory, with room to spare
         memory_per_byte = 1 / (USABLE_MEMORY * 0.8)
-    elif load.events:
+    elif load.is_event_stream:
         memory_per_byte = HOT_SHARE / 10
     shards = 2 if "HorizontalScale" in load.needs else 1
-    shards = max(shards, len(choice.layout.regions) if choice.homed else 1)
-    data = stored_bytes(choice.store, load) * load.grown
-    of_one_key = load.hottest / choice.split if choice.makes_room else 0.0
-    return Demand(load.store_writes * load.most, reads * load.most, data, memory_per_byte, shards, of_one_key)
+    shards = max(shards, len(choice.layout.regions) if choice.has_home_regions else 1)
+    data = stored_bytes(choice.store, load) * load.yearly_growth_factor
+    of_one_key = load.hot_key_share / choice.split if choice.sized_for_hot_key else 0.0
+    return Demand(
+        load.store_writes * load.sizing_factor, reads * load.sizing_factor, data, memory_per_byte, shards, of_one_key
+    )
 
 
 def stored_bytes(store: Store, load: Workload) -> float:
@@ -76,9 +78,9 @@ def stored_bytes(store: Store, load: Workload) -> float:
 
 def ordered_nodes(choice: Choice, size: StoreSize) -> int:
     """Return the number of nodes to provision, as the provider counts them."""
-    uses_majority = choice.store.sold == "nodes" and choice.store.writes == "majority"
+    uses_majority = choice.store.sold_by == "nodes" and choice.store.writes == "majority"
     # Over several regions, one ordered node of Spanner includes all its copies.
-    return size.nodes // size.copies if uses_majority and choice.layout.is_wide else size.nodes
+    return size.nodes // size.copies if uses_majority and choice.layout.is_multi_region else size.nodes
 
 
 def provisioned_units(choice: Choice, load: Workload) -> int:
@@ -87,20 +89,20 @@ def provisioned_units(choice: Choice, load: Workload) -> int:
     regions = len(choice.layout.regions)
     # Each region takes all writes, and its share of the reads with one region lost.
     reads = demand.reads / max(1, regions - 1)
-    units_per_write = request_units(writes=1, reads=0, record=load.record)
-    units_per_read = request_units(writes=0, reads=1, record=load.record)
+    units_per_write = request_units(writes=1, reads=0, record=load.record_size)
+    units_per_read = request_units(writes=0, reads=1, record=load.record_size)
     mean = demand.writes * units_per_write + reads * units_per_read
     # Each partition is throttled alone, so leave room for four standard deviations of its load in a second.
     partitions = cosmos_partitions(load)
     deviation = math.sqrt(partitions * (demand.writes * units_per_write**2 + reads * units_per_read**2))
     # All partitions get the same units, so each gets what that of the busiest key needs.
-    mean *= 1 + (partitions - 1) * load.hottest / choice.split
+    mean *= 1 + (partitions - 1) * load.hot_key_share / choice.split
     return ceil_to_multiple(max(400, mean / MAX_BUSY, mean + 4 * deviation), 100)
 
 
 def cosmos_partitions(load: Workload) -> int:
     """Return the number of Cosmos DB partitions. Each holds up to 50 GB and gets an equal share of the units."""
-    return math.ceil(load.data * load.grown / 50e9)
+    return math.ceil(load.data * load.yearly_growth_factor / 50e9)
 
 
 def load_for_store(load: Workload) -> Workload:
@@ -114,19 +116,19 @@ def size_store(choice: Choice, load: Workload, offers: Offers) -> tuple[StoreSiz
     """Return the store size that is cheapest including staff, and the least USD a month that its provider bills."""
     store = choice.store
     demand = demand_of(choice, load)
-    if store.is_table:
+    if store.is_managed_table:
         return _size_table(choice, demand, load), _usage_cost(choice, load, offers)
-    if store.sold == "nodes":
+    if store.sold_by == "nodes":
         size = _size_managed_nodes(choice, demand, offers)
         return size, size.usd(0.0) + _usage_cost(choice, load, offers)
     seller = store.technology if store.managed else None
     disk_price = offers.price(seller, "storage") if has_disks(store) else 0.0
-    sizes_of = _sizes_with_leader if store.leader else _sizes_without_leader
+    sizes_of = _sizes_with_leader if store.has_leader else _sizes_without_leader
     sizes = sizes_of(choice, demand, load, offers)
 
     def rank(size: StoreSize) -> tuple[float, float, int]:
         usd = round(size.usd(disk_price) + OPERATOR_COST * store_staff(store, size, load), 2)
-        return size.overload_by_key(demand) if choice.makes_room else 0.0, usd, size.nodes
+        return size.overload_by_key(demand) if choice.sized_for_hot_key else 0.0, usd, size.nodes
 
     best = min(sizes, key=rank)
     return best, best.usd(disk_price) + _usage_cost(choice, load, offers)
@@ -134,19 +136,19 @@ def size_store(choice: Choice, load: Workload, offers: Offers) -> tuple[StoreSiz
 
 def has_disks(store: Store) -> bool:
     """Return whether the store's nodes have disks whose size the owners choose."""
-    return store.sold == "machines" and not store.is_aurora and store is not MEMORYDB
+    return store.sold_by == "machines" and not store.is_aurora and store is not MEMORYDB
 
 
 def _size_table(choice: Choice, demand: Demand, load: Workload) -> StoreSize:
     """Return the capacity of a store without nodes, which is sold by requests or request units."""
-    if choice.store.sold == "requests" and choice.store.units == math.inf:  # scales on demand
+    if choice.store.sold_by == "requests" and choice.store.units == math.inf:  # scales on demand
         reads = max(12e3, 4 * demand.reads)
         writes = max(4e3, 4 * demand.writes)
     else:
-        units = provisioned_units(choice, load) if choice.store.sold == "units" else choice.store.units
+        units = provisioned_units(choice, load) if choice.store.sold_by == "units" else choice.store.units
         regions_after_loss = max(1, len(choice.layout.regions) - 1)
-        reads = units * regions_after_loss / request_units(writes=0, reads=1, record=load.record)
-        writes = units / request_units(writes=1, reads=0, record=load.record)
+        reads = units * regions_after_loss / request_units(writes=0, reads=1, record=load.record_size)
+        writes = units / request_units(writes=1, reads=0, record=load.record_size)
     return StoreSize(machine=None, nodes=0, shards=1, copies=3, reads=reads, writes=writes, disk=0.0)
 
 
@@ -158,22 +160,22 @@ def _size_managed_nodes(choice: Choice, demand: Demand, offers: Offers) -> Store
     uses_majority = store.writes == "majority"
     if uses_majority:
         # A node of Spanner has its copies in one region. Over several regions it is paid three times or more.
-        replica_sets = max(3, len(layout.regions)) if layout.is_wide else 1
+        replica_sets = max(3, len(layout.regions)) if layout.is_multi_region else 1
         serving_sets = 1
     else:
         # Bigtable has a cluster in each of two zones, or in each region, and each cluster takes all writes.
-        replica_sets = len(layout.regions) if layout.is_wide else min(2, layout.zones)
+        replica_sets = len(layout.regions) if layout.is_multi_region else min(2, layout.zones)
         serving_sets = max(1, replica_sets - 1)
     writes = rates.writes or 1.0
     reads = (rates.reads or 1.0) * serving_sets
-    bytes_per_node = offers.least(store.technology, "storage_per_node") or MAX_NODE_BYTES
-    max_utilisation = 0.45 if uses_majority and layout.is_wide else 0.65  # what Google advises for Spanner
+    bytes_per_node = offers.lowest_limit(store.technology, "storage_per_node") or MAX_NODE_BYTES
+    max_utilisation = 0.45 if uses_majority and layout.is_multi_region else 0.65  # what Google advises for Spanner
     nodes_per_set = ceil_to_multiple(
         max((demand.writes / writes + demand.reads / reads) / max_utilisation, demand.data / bytes_per_node / MAX_BUSY)
     )
     copies = max(3, replica_sets) if uses_majority else replica_sets
     return StoreSize(
-        machine=offers.listed(store.technology, "node"),
+        machine=offers.list_price(store.technology, "node"),
         nodes=nodes_per_set * replica_sets,
         shards=1,
         copies=copies,
@@ -193,7 +195,7 @@ def store_staff(store: Store, size: StoreSize, load: Workload) -> float:
     sharding_staff, cluster_staff = 0.0, 0.0
     if is_sharded_by_hand(store, size):
         # Shards are made for writes and data: the more is read, the more queries have to cross them.
-        excess_reads = load.store_reads * load.most - READ_HEAVY
+        excess_reads = load.store_reads * load.sizing_factor - READ_HEAVY
         cross_shard_staff = min(MOST_CROSSING, max(0.0, excess_reads / CROSSING))
         sharding_staff = SHARDING_STAFF + SHARD_STAFF * size.shards + cross_shard_staff
         cluster_staff = CLUSTER_STAFF * (size.shards - 1)
@@ -207,9 +209,14 @@ def _usage_cost(choice: Choice, load: Workload, offers: Offers) -> float:
     month = load.mean_share * MONTH
     writes = month * load.store_writes
     reads = month * load.store_reads * (1 - HIT_RATIO if choice.cached else 1.0)
-    used = {"writes": regions * writes, "reads": reads, "requests": reads + writes, "data_in": writes * load.record}
+    used = {
+        "writes": regions * writes,
+        "reads": reads,
+        "requests": reads + writes,
+        "data_in": writes * load.record_size,
+    }
     used["storage"] = 0.0 if has_disks(choice.store) else regions * load.data
-    unit = offers.listed(choice.store.technology, "other") if choice.store.sold == "units" else None
+    unit = offers.list_price(choice.store.technology, "other") if choice.store.sold_by == "units" else None
     # Provisioned request units cost twice as much with several write regions.
     rented = 0.0 if unit is None else unit.of_units(regions * provisioned_units(choice, load)) * min(2, regions)
     bill = partial(offers.bill, choice.store.technology, setting=choice.store.priced_as)
@@ -229,7 +236,7 @@ def _sizes_with_leader(choice: Choice, demand: Demand, load: Workload, offers: O
         sizes = (size_with_leader(demand, machine, (write_rate, read_rate), min_copies) for machine in machines)
         yield from _with_few_nodes(sizes)
         return
-    rates = replace(led_rates(offers.knowledge.capacities, store.technology), reads=1 / load.query)
+    rates = replace(led_rates(offers.knowledge.capacities, store.technology), reads=1 / load.query_cpu_time)
     max_bytes = (offers.limit("aurora", "volume_size_older") or MAX_NODE_BYTES) if store.is_aurora else MAX_NODE_BYTES
     for machine in machines:
         if is_burstable(machine) and offers.provider == "azure" and (min_copies > 1 or choice.from_replicas):
@@ -255,7 +262,7 @@ def _copy_options(choice: Choice, min_copies: int) -> Iterator[tuple[int, int]]:
     regions = len(choice.layout.regions)
     if store is RDS_CLUSTER:
         min_copies = 3
-    elif layout.is_wide:  # the same number in each region, and at least two
+    elif layout.is_multi_region:  # the same number in each region, and at least two
         min_copies = ceil_to_multiple(max(min_copies, 2 * regions), regions)
     if not choice.from_replicas:
         yield min_copies, 1
@@ -266,10 +273,10 @@ def _copy_options(choice: Choice, min_copies: int) -> Iterator[tuple[int, int]]:
     min_copies = max(min_copies, 2 + idle)
     max_copies = 3 if store is RDS_CLUSTER else max(min_copies, MAX_READ_COPIES)
     for copies in range(min_copies, max_copies + 1, regions):
-        if choice.homed:
+        if choice.has_home_regions:
             yield copies, max(1, copies // regions - idle)
         else:
-            yield copies, count_after_loss(copies - idle, layout.groups)
+            yield copies, count_after_loss(copies - idle, layout.failure_domains)
 
 
 def _sizes_without_leader(choice: Choice, demand: Demand, load: Workload, offers: Offers) -> Iterator[StoreSize]:
@@ -280,16 +287,16 @@ def _sizes_without_leader(choice: Choice, demand: Demand, load: Workload, offers
     replica_sets = 1 if store.writes == "majority" else len(layout.regions)
     rates = offers.rates(store.technology)
     if store.model == "time-series":
-        writes = (rates.bytes or 1.0) / load.record
+        writes = (rates.bytes or 1.0) / load.record_size
         reads = rates.reads or 1.0
     elif store.writes == "majority":
         # The CPU time is measured for a transaction of several statements.
-        writes = STATEMENTS / load.transaction
+        writes = STATEMENTS / load.transaction_cpu_time
         reads = writes
     else:
         writes = rates.writes or 1.0
         reads = writes
-    spread = Spread(layout.groups, choice.store_zones, (2 * load.faults + 1) * replica_sets)
+    spread = Spread(layout.failure_domains, choice.store_zones, (2 * load.faults + 1) * replica_sets)
     machines = [machine for machine in offers.machines(None, *store.machines) if (machine.vcpu or 0) >= 4]
     return sizes_without_leader(demand, (writes / replica_sets, reads), machines, spread)
 
@@ -314,18 +321,22 @@ def _with_few_nodes(sizes: Iterable[StoreSize]) -> list[StoreSize]:
 
 def working_set(load: Workload) -> float:
     """Return the bytes in a cache: the records that misses load within one TTL, at most all data."""
-    return min(load.data, load.store_reads * (1 - HIT_RATIO) * TTL * load.record)
+    return min(load.data, load.store_reads * (1 - HIT_RATIO) * TTL * load.record_size)
 
 
 def size_cache(layout: RegionLayout, load: Workload, offers: Offers) -> FleetSize:
     """Return the cheapest cache nodes that serve the load and hold the working set."""
     # A node serves on one processor, however many it has.
     node_rate = offers.rates("redis").reads or 1.0
-    by_rate = count_to_survive_loss(load.peak * load.queries * load.most / (node_rate * MAX_BUSY), layout.groups)
+    by_rate = count_to_survive_loss(
+        load.peak * load.queries * load.sizing_factor / (node_rate * MAX_BUSY), layout.failure_domains
+    )
     sizes = []
     for machine in offers.machines(offers.cloud.cache.technology, *offers.cloud.cache.machines):
         # Each entry is on two nodes of a region.
-        by_data = 2 * working_set(load) * load.grown / (USABLE_MEMORY * 0.8 * (machine.memory or math.inf))
+        by_data = (
+            2 * working_set(load) * load.yearly_growth_factor / (USABLE_MEMORY * 0.8 * (machine.memory or math.inf))
+        )
         count = ceil_to_multiple(max(by_rate, by_data), 2 * len(layout.regions))
         sizes.append(FleetSize(machine, count, count, node_rate))
     small_sizes = [size for size in sizes if size.count <= MAX_CACHE_NODES] or sizes[-1:]
@@ -335,14 +346,22 @@ def size_cache(layout: RegionLayout, load: Workload, offers: Offers) -> FleetSiz
 def size_index(layout: RegionLayout, load: Workload, offers: Offers) -> StoreSize:
     """Return the cheapest OpenSearch nodes, with three or more copies in each region that all index every write."""
     copies = (2 * load.faults + 1) * len(layout.regions)
-    record_size_factor = min(1.0, 300 / load.record)  # records above 300 bytes are indexed proportionally slower
+    record_size_factor = min(1.0, 300 / load.record_size)  # records above 300 bytes are indexed proportionally slower
     writes_per_vcpu = (offers.rates("opensearch").writes or 1.0) * record_size_factor / copies
-    searches_per_vcpu = 1 / load.search
-    demand = Demand(load.writes * load.most, load.searches * load.most, load.indexed * load.grown, hot=3 * HOT_SHARE)
+    searches_per_vcpu = 1 / load.search_cpu_time
+    demand = Demand(
+        load.writes * load.sizing_factor,
+        load.searches * load.sizing_factor,
+        load.indexed * load.yearly_growth_factor,
+        share_in_memory=3 * HOT_SHARE,
+    )
     machines = offers.machines(None, *offers.cloud.search.machines)
     disk_price = offers.disk("search")
     sizes = sizes_without_leader(
-        demand, (writes_per_vcpu, searches_per_vcpu), machines, Spread(layout.groups, len(layout.places), copies)
+        demand,
+        (writes_per_vcpu, searches_per_vcpu),
+        machines,
+        Spread(layout.failure_domains, len(layout.all_zones), copies),
     )
     return min(sizes, key=lambda size: (round(size.usd(disk_price) + OPERATOR_COST * index_staff(size), 2), size.nodes))
 
@@ -355,7 +374,7 @@ def index_staff(size: StoreSize) -> float:
 def search_latency(load: Workload) -> Latency:
     """Return the assumed latency of a search, from the workload's CPU time for one."""
     source = "exponentially distributed with mean `search_time`, plus 1ms to reach the shards"
-    return Latency(load.search * math.log(2), load.search * math.log(100), source).farther(0.001)
+    return Latency(load.search_cpu_time * math.log(2), load.search_cpu_time * math.log(100), source).farther(0.001)
 
 
 def retention_days(load: Workload) -> int:
@@ -368,10 +387,12 @@ def size_log(
     layout: RegionLayout, broker: Broker, messages: float, load: Workload, offers: Offers, partitions: int = 0
 ) -> StoreSize:
     """Return the cheapest Kafka brokers for this many messages a second at peak, and this many partitions."""
-    rate = (offers.rates("kafka").bytes or 1.0) / load.record
-    retained_bytes = messages * load.grown * load.record * retention_days(load) * DAY
-    spread = Spread(layout.groups, places=3 * len(layout.regions), least=3)
-    demand = Demand(writes=messages * load.most, reads=0.0, data=retained_bytes, hot=0.0)
-    by_rate = sizes_without_leader(demand, (rate, rate), offers.machines(broker.seller, *broker.machines), spread)
+    rate = (offers.rates("kafka").bytes or 1.0) / load.record_size
+    retained_bytes = messages * load.yearly_growth_factor * load.record_size * retention_days(load) * DAY
+    spread = Spread(layout.failure_domains, places=3 * len(layout.regions), least=3)
+    demand = Demand(writes=messages * load.sizing_factor, reads=0.0, data=retained_bytes, share_in_memory=0.0)
+    by_rate = sizes_without_leader(
+        demand, (rate, rate), offers.machines(broker.price_list_name, *broker.machines), spread
+    )
     sizes = _with_few_nodes(_with_room_for_partitions(partitions, size, spread) for size in by_rate)
-    return min(sizes, key=lambda size: (size.usd(offers.price(broker.seller, "storage")), size.nodes))
+    return min(sizes, key=lambda size: (size.usd(offers.price(broker.price_list_name, "storage")), size.nodes))

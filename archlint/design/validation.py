@@ -126,7 +126,7 @@ def verdicts_of(
             yield RequirementVerdict(constraint, required, achieved, "open", (), assumes, obligation)
             continue
         codes = CHECKS[constraint]
-        is_open = undecided & {*codes} or (constraint == "domain" and not plan.load.words & KNOWN_DOMAINS)
+        is_open = undecided & {*codes} or (constraint == "domain" and not plan.load.domain_words & KNOWN_DOMAINS)
         verdict: Outcome = "met"
         if failed.intersection(codes):
             verdict = "missed"
@@ -174,7 +174,7 @@ def _constraint_rows(
     requirements = plan.asked
     layout = plan.layout
     yield from _load_rows(plan, *_weakest_part(plan, analyses, bottleneck))
-    loss = f"in a {layout.group} outage"
+    loss = f"in a {layout.outage_scope} outage"
     for name, achieved, assumes in (
         ("objective", f"{format_availability(score.expected)} expected", ("failures",)),
         (
@@ -200,7 +200,7 @@ def _constraint_rows(
         yield (
             "delivery",
             format_constraint(requirements, "latency_p99"),
-            f"about {rounded_duration(plan.delivery)} to reach a client",
+            f"about {rounded_duration(plan.delivery_time)} to reach a client",
             (),
         )
     for label in requirements.requires:
@@ -208,13 +208,13 @@ def _constraint_rows(
 
 
 def _describe_consistency(plan: Plan) -> str:
-    if plan.load.strong:
+    if plan.load.needs_strong_reads:
         return "reads see the latest write"
-    return "reads may be stale" if plan.load.words & KNOWN_DOMAINS else "unknown, so reads may be stale"
+    return "reads may be stale" if plan.load.domain_words & KNOWN_DOMAINS else "unknown, so reads may be stale"
 
 
 def _describe_external_calls(plan: Plan) -> str:
-    if not plan.asked.waited:
+    if not plan.asked.awaited_externals:
         return "called from a queue"
     return "slow calls are queued" if plan.retrier else "slow calls degrade the response"
 
@@ -222,10 +222,10 @@ def _describe_external_calls(plan: Plan) -> str:
 def _weakest_part(plan: Plan, analyses: Analyses, bottleneck: Bottleneck | None) -> tuple[float, str]:
     """Return the multiple of the peak that the design serves after a loss, and in brackets what limits it."""
     layout = plan.layout
-    after_loss = given(bottleneck_after_loss(analyses, layout.group))
+    after_loss = given(bottleneck_after_loss(analyses, layout.outage_scope))
     if bottleneck is not None and two_digits(bottleneck.times) < two_digits(after_loss.times):
         return bottleneck.times, f"({bottleneck.part})"  # a limit that no size shows, such as connections
-    loss = f", 1 {layout.group} down" if layout.groups > 1 else ""
+    loss = f", 1 {layout.outage_scope} down" if layout.failure_domains > 1 else ""
     return after_loss.times, f"({after_loss.part}{loss})"
 
 
@@ -257,7 +257,9 @@ def _load_rows(plan: Plan, factor: float, weakest: str) -> Iterator[Row]:
         )
         yield "surge", format_constraint(requirements, "surge"), excess_handling or written(factor, "multiple"), assumes
     if plan.gateway is not None:
-        room = count_after_loss(plan.gateway.fewest, plan.layout.groups) * plan.gateway.each - delivery_rate(load)
+        room = count_after_loss(plan.gateway.fewest, plan.layout.failure_domains) * plan.gateway.each - delivery_rate(
+            load
+        )
         yield (
             "connections",
             written(load.connections, "amount"),
@@ -267,7 +269,7 @@ def _load_rows(plan: Plan, factor: float, weakest: str) -> Iterator[Row]:
     if requirements.data is not None:
         yield _data_row(plan, requirements.data)
     if requirements.growth is not None:
-        year = f"sized for {written(load.grown, 'multiple')} after a year"
+        year = f"sized for {written(load.yearly_growth_factor, 'multiple')} after a year"
         yield "growth", written(requirements.growth, "growth"), year, assumes
 
 
@@ -278,5 +280,5 @@ def _data_row(plan: Plan, required_bytes: float) -> Row:
         usable_bytes = plan.store.disk * plan.store.nodes / plan.store.copies
         achieved = f"disks for {written(usable_bytes, 'bytes')}"
     else:
-        achieved = f"room for {written(required_bytes * plan.load.grown, 'bytes')}"
+        achieved = f"room for {written(required_bytes * plan.load.yearly_growth_factor, 'bytes')}"
     return "data", exact(required_bytes, "bytes"), achieved, ()

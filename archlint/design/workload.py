@@ -85,14 +85,17 @@ class Assumption:
 class Workload:
     """Rates a second at peak, `surge` the factor that must be survived, sizes in bytes.
 
-    `data` and `record` are what the database gets. Object storage gets `files`, of `file` bytes each, and `cold`.
-    `answers`: how many different ones the cacheable reads ask for, each kept for `max_age` seconds.
-    `pages`: reads that an edge answers in this design, which are no part of `reads` or `peak`.
-    `faults`: nodes of one part that may be down at once. `words` are those of the domain, `needs` the capabilities.
+    `data` and `record_size` are what the database gets. Object storage gets `files`, of `file_size` bytes each, and
+    `cold`.
+    `distinct_responses`: how many different ones the cacheable reads ask for, each kept for `max_age` seconds.
+    `cdn_served_reads`: reads that an edge answers in this design, which are no part of `reads` or `peak`.
+    `faults`: nodes of one part that may be down at once. `domain_words` are those of the domain, `needs` the
+    capabilities.
     `streamed`: in this design a log takes the writes first. `reads` are requests for the store, without `searches`.
     `queries`: the calls to the store that one read or write makes.
-    `key`: what records are grouped by. `hottest`: the share of the requests for its busiest value; 0 if not set.
-    `processor`, `query`, `transaction`, `search` and `partition` are the `MEASUREMENTS`.
+    `key`: what records are grouped by. `hot_key_share`: the share of the requests for its busiest value; 0 if not set.
+    `request_cpu_time`, `query_cpu_time`, `transaction_cpu_time`, `search_cpu_time` and `partition_throughput` are the
+    `MEASUREMENTS`.
     """
 
     writes: float
@@ -100,47 +103,47 @@ class Workload:
     searches: float
     queries: float
     key: str
-    hottest: float
+    hot_key_share: float
     indexed: float
     mean_share: float
     surge: float
     data: float
     growth: float
-    record: float
-    file: float
+    record_size: float
+    file_size: float
     files: float
     uploads: float
     downloads: float
     cold: float
     cacheable: float
-    answers: float
+    distinct_responses: float
     max_age: float
     connections: float
     fan_out: float
-    processor: float
-    query: float
-    transaction: float
-    search: float
-    partition: float
+    request_cpu_time: float
+    query_cpu_time: float
+    transaction_cpu_time: float
+    search_cpu_time: float
+    partition_throughput: float
     faults: int
     copies: int
-    words: frozenset[str]
+    domain_words: frozenset[str]
     needs: frozenset[str]
     assumptions: tuple[Assumption, ...]
     streamed: bool = False
-    pages: float = 0.0
+    cdn_served_reads: float = 0.0
 
     @property
     def edge_hits(self) -> float:
         """Return the share of the cacheable reads that an edge answers, at the mean rate."""
         # After a miss, all requests for that answer hit until it expires.
-        hits_per_miss = self.reads * self.cacheable * self.mean_share * self.max_age / self.answers
+        hits_per_miss = self.reads * self.cacheable * self.mean_share * self.max_age / self.distinct_responses
         return min(MAX_EDGE_HITS, hits_per_miss / (1 + hits_per_miss))
 
     def behind_edge(self) -> Workload:
         """Return the workload that remains when an edge answers the reads that it can."""
         missed = float(f"{self.reads * (1 - self.cacheable * self.edge_hits):.3g}") if self.cacheable else self.reads
-        return replace(self, reads=missed, pages=max(0.0, self.reads - missed))
+        return replace(self, reads=missed, cdn_served_reads=max(0.0, self.reads - missed))
 
     @property
     def peak(self) -> float:
@@ -158,34 +161,34 @@ class Workload:
         return self.reads * self.queries
 
     @property
-    def calling(self) -> float:
+    def external_call_rate(self) -> float:
         """Return the rate of the requests that call external services: the writes, if there are any."""
         return self.writes or self.reads or self.searches
 
     @property
-    def grown(self) -> float:
+    def yearly_growth_factor(self) -> float:
         """Return the factor by which load and data grow in a year."""
         return max(1.0, (1 + self.growth) ** GROWTH_MONTHS)
 
     @property
-    def most(self) -> float:
+    def sizing_factor(self) -> float:
         """Return the factor on the peak that parts are sized for: the surge or a year's growth, whichever is larger."""
-        return max(self.surge, self.grown)
+        return max(self.surge, self.yearly_growth_factor)
 
     @property
-    def strong(self) -> bool:
+    def needs_strong_reads(self) -> bool:
         """Return whether every read must see all earlier writes."""
-        return bool(self.words & STRONG_DOMAINS or self.needs & STRONG_NEEDS)
+        return bool(self.domain_words & STRONG_DOMAINS or self.needs & STRONG_NEEDS)
 
     @property
-    def fresh(self) -> bool:
+    def needs_fresh_reads(self) -> bool:
         """Return whether a read must at least see the writes of its own session."""
-        return self.strong or bool(self.needs & FRESH_NEEDS)
+        return self.needs_strong_reads or bool(self.needs & FRESH_NEEDS)
 
     @property
-    def related(self) -> bool:
+    def needs_joins(self) -> bool:
         """Return whether the domain joins its records and changes several at once."""
-        return _needs_joins(self.words)
+        return _needs_joins(self.domain_words)
 
     @property
     def keeps_order(self) -> bool:
@@ -193,27 +196,27 @@ class Workload:
         return bool(self.needs & {"PerKeyOrder", "TotalOrder", "CausalOrder"})
 
     @property
-    def scanned(self) -> bool:
+    def needs_scans(self) -> bool:
         """Return whether the domain scans many records in a query, as analytics does."""
-        return bool(self.words & SCANNING_DOMAINS)
+        return bool(self.domain_words & SCANNING_DOMAINS)
 
     @property
-    def by_key(self) -> bool:
+    def looks_up_by_key(self) -> bool:
         """Return whether the domain finds its data by a key."""
-        return bool(self.words & KEYED_DOMAINS)
+        return bool(self.domain_words & KEYED_DOMAINS)
 
     @property
-    def events(self) -> bool:
+    def is_event_stream(self) -> bool:
         """Return whether the domain mostly writes events, as telemetry does, and needs no strong consistency."""
-        return bool(self.words & EVENT_DOMAINS) and not self.words & STRONG_DOMAINS and self.writes > 0
+        return bool(self.domain_words & EVENT_DOMAINS) and not self.domain_words & STRONG_DOMAINS and self.writes > 0
 
     @property
     def may_stream(self) -> bool:
         """Return whether writes may go to a log first, and from there to the store."""
-        return self.events and not self.fresh and "BoundedStaleness" not in self.needs
+        return self.is_event_stream and not self.needs_fresh_reads and "BoundedStaleness" not in self.needs
 
     @property
-    def published(self) -> bool:
+    def publishes_writes(self) -> bool:
         """Return whether each write is also published as a message."""
         return self.streamed or (
             bool(self.needs & QUEUE_NEEDS or self.searches or self.connections) and self.writes > 0
@@ -266,7 +269,7 @@ def workload_of(requirements: Requirements, offers: Offers) -> Workload:
         source = f"{measurement.shown(value)} until you set `{key}`; {best} to {worst} in `archlint catalog capacities`"
         return or_assume(key, value, measurement.shown(value), source)
 
-    processor, query, transaction, search, partition = map(measured, MEASUREMENTS)
+    request_cpu, query_cpu, transaction_cpu, search_cpu, partition_throughput = map(measured, MEASUREMENTS)
     words = _words(requirements.domain or "")
     write_share, source = _share_of_writes(words)
     if requirements.reads is None:  # leave enough reads for the searches
@@ -312,32 +315,32 @@ def workload_of(requirements: Requirements, offers: Offers) -> Workload:
         searches=searches,
         queries=or_assume("queries_per_request", 1.0, "1"),
         key=requirements.partition_key or _usual_key(words, writes > 0),
-        hottest=requirements.busiest_key or 0.0,
+        hot_key_share=requirements.busiest_key or 0.0,
         indexed=or_assume("indexed", data, "all data") if searches else 0.0,
         mean_share=min(1.0, mean / (writes + reads)),
         surge=1.0 if requirements.excess else max(1.0, requirements.surge or 1.0),
         data=data,
         growth=or_assume("growth", 0.0, "none"),
-        record=row,
-        file=file_size,
+        record_size=row,
+        file_size=file_size,
         files=files,
         uploads=uploads,
         downloads=downloads,
         cold=(requirements.cold or 0.0) / (1.0 if file_size else COMPRESSION),
         cacheable=cacheable,
-        answers=or_assume("pages", page_count, page_count_text) if cacheable else 1.0,
+        distinct_responses=or_assume("pages", page_count, page_count_text) if cacheable else 1.0,
         max_age=or_assume("max_age", 60.0, "1m") if cacheable else 0.0,
         connections=requirements.connections or 0.0,
         fan_out=or_assume("fan_out", 2.0, "2") if requirements.connections else 0.0,
-        processor=processor,
-        query=query,
-        transaction=transaction,
-        search=search,
-        partition=partition,
+        request_cpu_time=request_cpu,
+        query_cpu_time=query_cpu,
+        transaction_cpu_time=transaction_cpu,
+        search_cpu_time=search_cpu,
+        partition_throughput=partition_throughput,
         faults=faults,
         # At four nines, a failure during maintenance must not stop it either.
         copies=max(faults + 1, 3 if (requirements.objective or 0.0) >= VERY_HIGH - 1e-12 else 2),
-        words=words,
+        domain_words=words,
         needs=frozenset(needs).union(*(IMPLIED.get(need, ()) for need in needs)),
         assumptions=tuple(assumed),
     )

@@ -29,7 +29,7 @@ PREFIX_WRITE_RATE = 700.0
 def buckets(plan: Plan) -> Iterator[tuple[str, Fields]]:
     """Yield the name and manifest fields of each bucket that the plan needs: `files`, `cold` and `archive`."""
     load = plan.load
-    if load.file:
+    if load.file_size:
         size = {"size": mark_if_assumed(plan, written(load.files, "bytes"), "data")} | growth_field(plan, load.files)
         yield (
             "files",
@@ -43,7 +43,7 @@ def buckets(plan: Plan) -> Iterator[tuple[str, Fields]]:
         yield "cold", _bucket(plan, "Cold data that requests never read", writes=1 / 3600, reads=0.0) | fields
     if plan.worker is not None and "FullAuditTrail" in load.needs:
         size_of_year = Assumed(
-            written(load.writes * load.mean_share * load.record * YEAR, "bytes"),
+            written(load.writes * load.mean_share * load.record_size * YEAR, "bytes"),
             "one year of retention (PCI DSS 10.5.1)",
         )
         archive = _bucket(plan, "Audit log, protected from deletion (Object Lock)", load.writes / BATCH, 0.0)
@@ -72,9 +72,9 @@ def _bucket(plan: Plan, description: str, writes: float, reads: float) -> Fields
     """Return the manifest fields of a bucket that gets these writes and reads a second at peak."""
     reads_without_cdn = reads / (1 - HIT_RATIO)
     write_equivalents = writes + reads_without_cdn / 5  # a prefix serves five times as many reads as writes
-    prefixes = ceil_to_multiple(write_equivalents * plan.load.most / PREFIX_WRITE_RATE)
+    prefixes = ceil_to_multiple(write_equivalents * plan.load.sizing_factor / PREFIX_WRITE_RATE)
     no_reads = {} if reads else {"reads": "0/s"}
-    capacity = written(max(3500.0, 2 * max(plan.load.peak, plan.load.downloads) * plan.load.most), "rate")
+    capacity = written(max(3500.0, 2 * max(plan.load.peak, plan.load.downloads) * plan.load.sizing_factor), "rate")
     return {
         "description": description,
         "owner": owner(plan, DATA_TEAM),

@@ -33,8 +33,10 @@ def balancer_zones(plan: Plan) -> list[str]:
     """Return the zones of the balancer: those of the layout, plus a spare one in each region that has only one."""
     layout = plan.layout
     # A managed balancer cannot be created in one zone, so it gets a second, in which nothing else runs.
-    spare = [next((zone for zone in zones_in(region) if zone not in layout.places), None) for region in layout.regions]
-    return sorted((*layout.places, *filter(None, spare))) if layout.zones == 1 else list(layout.places)
+    spare = [
+        next((zone for zone in zones_in(region) if zone not in layout.all_zones), None) for region in layout.regions
+    ]
+    return sorted((*layout.all_zones, *filter(None, spare))) if layout.zones == 1 else list(layout.all_zones)
 
 
 def networks_of_flow(plan: Plan, flow: str) -> list[str]:
@@ -87,7 +89,7 @@ def _user_calls(plan: Plan) -> Iterator[Fields]:
                 call
                 | {"rate": mark_if_assumed(plan, exact(rate, "rate"), key)}
                 | route
-                | size_fields(plan, access, load.file, "file_size")
+                | size_fields(plan, access, load.file_size, "file_size")
             )
 
 
@@ -105,10 +107,10 @@ def networks(plan: Plan) -> Iterator[tuple[str, Fields]]:
             "kind": "gateway",
             **product_fields(gateway),
         }
-        fields["zones"] = list(plan.layout.places)
+        fields["zones"] = list(plan.layout.all_zones)
         yield "edge", fields | _rate_limit_fields(plan, "shed")
     if load.downloads:
-        yield "cdn", _cdn(plan, "Files", load.downloads, load.file)
+        yield "cdn", _cdn(plan, "Files", load.downloads, load.file_size)
 
 
 def _rate_limit_fields(plan: Plan, excess: str) -> Fields:
@@ -120,7 +122,8 @@ def _balancer(plan: Plan) -> Fields:
     """Return the manifest fields of the load balancer."""
     balancer = plan.cloud.balancer
     return {
-        "description": balancer.name + (f" in each region, behind {plan.cloud.router}" if plan.layout.is_wide else ""),
+        "description": balancer.name
+        + (f" in each region, behind {plan.cloud.router}" if plan.layout.is_multi_region else ""),
         "owner": owner(plan, EDGE_TEAM),
         "kind": "balancer",
         **_balancer_billing_fields(plan),
@@ -135,7 +138,7 @@ def _balancer(plan: Plan) -> Fields:
 
 def _rerouting_fields(plan: Plan) -> Fields:
     """Return the `failover` by which traffic moves to another region's load balancer; nothing in one region."""
-    if not plan.layout.is_wide:
+    if not plan.layout.is_multi_region:
         return {}
     time = Assumed(written(REROUTING, "duration"), "rerouting to another region; test it")
     return {"failover": {"automatic": True, "time": time}}
@@ -146,7 +149,7 @@ def _balancer_billing_fields(plan: Plan) -> Fields:
     load = plan.load
     balancer = plan.cloud.balancer
     open_connections = load.connections * load.mean_share
-    bytes_per_second = load.peak * load.mean_share * load.record
+    bytes_per_second = load.peak * load.mean_share * load.record_size
     # AWS and Azure bill a unit for 3,000 or 2,500 open connections, and Azure also for 2.22 Mbit/s.
     if plan.offers.provider == "azure":
         units = max(open_connections / 2500, bytes_per_second / (2.22e6 / 8)) / len(plan.layout.regions)
@@ -161,19 +164,19 @@ def _page_cdn(plan: Plan) -> Fields:
     """Return the manifest fields of the CDN that caches pages or holds the waiting room."""
     load = plan.load
     purposes = []
-    if load.pages:
-        purposes.append(f"Serves {written(load.pages, 'rate')} from cache, which the flows exclude")
+    if load.cdn_served_reads:
+        purposes.append(f"Serves {written(load.cdn_served_reads, 'rate')} from cache, which the flows exclude")
     if plan.asked.excess == "wait":
         purposes.append("A waiting room admits users in order")
-    rate = load.pages + (load.peak if plan.asked.excess == "wait" else load.reads)
-    fields = _cdn(plan, ". ".join(purposes), rate, load.record) | {"zones": balancer_zones(plan)}
+    rate = load.cdn_served_reads + (load.peak if plan.asked.excess == "wait" else load.reads)
+    fields = _cdn(plan, ". ".join(purposes), rate, load.record_size) | {"zones": balancer_zones(plan)}
     return fields | _rate_limit_fields(plan, "wait")
 
 
 def _cdn(plan: Plan, purpose: str, rate: float, size: float) -> Fields:
     """Return the manifest fields of a CDN that serves `rate` responses a second of `size` bytes for a `purpose`."""
     cdn = plan.cloud.cdn
-    highest_rate = rate * max(plan.load.most, plan.asked.surge or 1.0)
+    highest_rate = rate * max(plan.load.sizing_factor, plan.asked.surge or 1.0)
     return {
         "description": f"{cdn.name}. {purpose}",
         "owner": owner(plan, EDGE_TEAM),

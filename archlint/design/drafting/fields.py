@@ -42,7 +42,7 @@ def access_of(flow: str) -> str:
 
 def peak_value(plan: Plan, rate: float, flow: str = "") -> Any:
     """Return a peak rate as a manifest value, marked as assumed if it rests on an assumption."""
-    if flow == "read" and plan.load.pages:
+    if flow == "read" and plan.load.cdn_served_reads:
         return Assumed(exact(rate, "rate"), "CDN misses, based on `cacheable`, `pages` and `max_age`")
     return mark_if_assumed(plan, exact(rate, "rate"), "reads", "searches")
 
@@ -57,14 +57,14 @@ def mean_value(plan: Plan, peak: float) -> Any:
 
 def size_fields(plan: Plan, access: str, size: float | None = None, key: str = "record") -> Fields:
     """Return the `payload` and `response` of a call: a record goes one way, a key or a receipt the other."""
-    record = mark_if_assumed(plan, exact(size or plan.load.record, "bytes"), key)
+    record = mark_if_assumed(plan, exact(size or plan.load.record_size, "bytes"), key)
     small = Assumed("100B", "a key or an acknowledgement")
     return {"payload": record, "response": small} if access == "write" else {"payload": small, "response": record}
 
 
 def growth_field(plan: Plan, size: float, key: str = "data") -> Fields:
     """Return the `growth` field, in bytes a month, for data of this size."""
-    added = written(size * (plan.load.grown - 1) / GROWTH_MONTHS, "bytes")
+    added = written(size * (plan.load.yearly_growth_factor - 1) / GROWTH_MONTHS, "bytes")
     return {"growth": mark_if_assumed(plan, f"{added}/month", "growth", key)}
 
 
@@ -90,9 +90,9 @@ def even_key_fields(plan: Plan, name: str, max_share: float = 1.0) -> Fields:
     """
     load = plan.load
     # Keep the busiest key below 100 operations per second, counting a large record as one for each kB.
-    operations = load.peak * load.queries * load.most * max(1.0, load.record / 1000)
+    operations = load.peak * load.queries * load.sizing_factor * max(1.0, load.record_size / 1000)
     hottest = min(max_share, 1e-4, 100 / operations)
-    count = max(1e6, 10 / hottest, load.data * load.grown / MAX_PARTITION_BYTES)
+    count = max(1e6, 10 / hottest, load.data * load.yearly_growth_factor / MAX_PARTITION_BYTES)
     return {
         "name": name,
         "cardinality": Assumed(written(count, "amount"), "a guess; count them"),
@@ -103,9 +103,9 @@ def even_key_fields(plan: Plan, name: str, max_share: float = 1.0) -> Fields:
 def partition_key_fields(plan: Plan, max_share: float = 1.0, split: int = 1) -> Fields:
     """Return the fields of the `partition_key` that places requests, with the busiest key if that is set."""
     load = plan.load
-    fields = even_key_fields(plan, load.key, min(max_share, load.hottest or 1.0))
-    if load.hottest:
-        fields["hottest"] = exact_share(load.hottest)
+    fields = even_key_fields(plan, load.key, min(max_share, load.hot_key_share or 1.0))
+    if load.hot_key_share:
+        fields["hottest"] = exact_share(load.hot_key_share)
     if split > 1:
         fields["split"] = split
     return fields

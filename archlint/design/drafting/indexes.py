@@ -35,16 +35,17 @@ def index(plan: Plan, size: StoreSize) -> Fields:
     capacity = {"reads": written(size.reads, "rate"), "writes": written(size.writes, "rate")}
     times = {"mean": latency.mean, "p99": latency.p99, "p999": latency.at(0.001)}
     return {
-        "description": search.name + (", one in each region" if plan.layout.is_wide else ""),
+        "description": search.name + (", one in each region" if plan.layout.is_multi_region else ""),
         "owner": owner(plan, DATA_TEAM),
         "tier": "critical",
         "technology": search.technology,
         "model": "search",
         "nodes": size.nodes,
         "shards": ceil_to_multiple(
-            max(2, load.indexed * load.grown / MAX_SHARD_BYTES), ceil_to_multiple(size.nodes / size.copies)
+            max(2, load.indexed * load.yearly_growth_factor / MAX_SHARD_BYTES),
+            ceil_to_multiple(size.nodes / size.copies),
         ),
-        "zones": plan.layout.filled(size.nodes),
+        "zones": plan.layout.zones_for_nodes(size.nodes),
         "settings": {"instance_type": size.machine.item},
         "disk": {"size": written(size.disk, "bytes"), "alert_at": "75%"},
         "capacity": Assumed(capacity, "based on `search_time` and `archlint catalog capacities`"),
@@ -60,7 +61,7 @@ def index(plan: Plan, size: StoreSize) -> Fields:
 
 
 def _replication_fields(plan: Plan, size: StoreSize) -> Fields:
-    if not plan.layout.is_wide:
+    if not plan.layout.is_multi_region:
         return {"replication": {"mode": "sync", "factor": size.copies}}
     # Each region has a cluster of its own, in which the higher version of a record wins.
     return {"replication": {"mode": "multi-leader", "factor": size.copies}, "conflict_resolution": "application"}

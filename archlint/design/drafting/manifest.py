@@ -38,7 +38,7 @@ from archlint.knowledge.planning.places import region_of
 
 def manifest_of(plan: Plan) -> Fields:
     """Return the sections of the plan's manifest, in the usual order of a manifest."""
-    operators = int(sum(share for _, share in plan.work) / len(team_names(plan)))
+    operators = int(sum(share for _, share in plan.staff_tasks) / len(team_names(plan)))
     size = Assumed(6 + operators, "a typical small team" + (", plus operations staff" if operators else ""))
     team = {"size": size, "on_call": True}
     sections = {
@@ -164,5 +164,5 @@ def _operations_section(plan: Plan) -> Fields:
         "monitoring": {"signals": signals, "out_of_band": True, "detection": detection},
         "response": Assumed({"acknowledge": "5m", "mitigate": "30m"}, source),
         "alerts": {"slo_burn": True, "runbooks": True},
-        **({"dns": {"ttl": "10s"}} if plan.layout.is_wide else {}),
+        **({"dns": {"ttl": "10s"}} if plan.layout.is_multi_region else {}),
     }

@@ -37,7 +37,7 @@ _QUEUES: dict[str, tuple[Fields, Fields]] = {
 def publishes(plan: Plan) -> Iterator[Fields]:
     """Yield the API's `publishes` entries: for the topics of changes and of deferred calls."""
     load = plan.load
-    size = mark_if_assumed(plan, exact(load.record, "bytes"), "record")
+    size = mark_if_assumed(plan, exact(load.record_size, "bytes"), "record")
     delivery = (
         {"via": "direct", "timeout": written(PUBLISH_TIMEOUT, "duration")} if load.streamed else {"via": "outbox"}
     )
@@ -78,11 +78,13 @@ def _consumer_count_and_rate(plan: Plan, group: ConsumerGroup) -> tuple[int, flo
     """Return the number of consumers, and the messages a second that each handles."""
     machines = group.machines
     if "TotalOrder" in plan.load.needs:
-        return 1, min(machines.each, group.pace)
+        return 1, min(machines.each, group.rate_per_consumer)
     # A consumer of a queue uses all workers of its machine.
     if plan.log is None:
         return machines.fewest, machines.each
-    return group.needed, min(group.pace, machines.each * machines.fewest / group.needed)
+    return group.consumers_needed, min(
+        group.rate_per_consumer, machines.each * machines.fewest / group.consumers_needed
+    )
 
 
 def brokers(plan: Plan) -> Fields:
@@ -92,7 +94,7 @@ def brokers(plan: Plan) -> Fields:
         return {}
     technology = broker.technology
     fields: Fields = {
-        "description": broker.name + (", one in each region" if plan.layout.is_wide else ""),
+        "description": broker.name + (", one in each region" if plan.layout.is_multi_region else ""),
         "owner": owner(plan, DATA_TEAM),
         "tier": "critical" if plan.load.streamed else "important",
         "technology": technology,
@@ -101,7 +103,7 @@ def brokers(plan: Plan) -> Fields:
     topics["dead"] = _partition_fields(plan, 3) | {
         "retention": "14d",
         "load": Assumed({"peak": "1/s", "mean": "1/m"}, MEASURE),
-        "message_size": mark_if_assumed(plan, exact(plan.load.record, "bytes"), "record"),
+        "message_size": mark_if_assumed(plan, exact(plan.load.record_size, "bytes"), "record"),
     }
     return {"log": fields | _broker_fields(plan, technology) | {"topics": topics}}
 
@@ -113,13 +115,13 @@ def _broker_fields(plan: Plan, technology: str) -> Fields:
         unordered, ordered = _QUEUES[technology]
         return ordered if _is_ordered(plan) else unordered
     capacity = {
-        "throughput": written(log.writes * plan.load.record, "throughput"),
-        "partition_throughput": written(plan.load.partition, "throughput"),
+        "throughput": written(log.writes * plan.load.record_size, "throughput"),
+        "partition_throughput": written(plan.load.partition_throughput, "throughput"),
     }
     return {
         "mode": "kraft",
         "nodes": log.nodes,
-        "zones": plan.layout.filled(log.nodes),
+        "zones": plan.layout.zones_for_nodes(log.nodes),
         "voters": 3,
         "settings": {
             "tier" if technology == "msk" else "instance_type": log.machine.item,
@@ -139,20 +141,20 @@ def _is_ordered(plan: Plan) -> bool:
 def partitions(plan: Plan, consumers: ConsumerGroup) -> int:
     """Return a topic's partition count: enough for its throughput and 2 per broker, divisible among consumers."""
     load = plan.load
-    by_rate = load.writes * load.most * load.record / (load.partition * MAX_BUSY)
-    count = ceil_to_multiple(max(by_rate, 0 if plan.log is None else 2 * plan.log.nodes), consumers.needed)
+    by_rate = load.writes * load.sizing_factor * load.record_size / (load.partition_throughput * MAX_BUSY)
+    count = ceil_to_multiple(max(by_rate, 0 if plan.log is None else 2 * plan.log.nodes), consumers.consumers_needed)
     return 1 if "TotalOrder" in load.needs else count
 
 
 def _largest_key_share(consumers: ConsumerGroup) -> float:
     """Return the share of messages at which one key takes `HOT_KEY` of a consumer's time."""
-    return HOT_KEY * consumers.pace / consumers.rate
+    return HOT_KEY * consumers.rate_per_consumer / consumers.rate
 
 
 def drops_key(plan: Plan, consumers: ConsumerGroup) -> bool:
     """Return whether a Kafka topic is partitioned without a key, because the busiest key is too hot for a consumer."""
-    may_drop = plan.log is not None and plan.choice.makes_room and not plan.load.keeps_order
-    return may_drop and plan.load.hottest > _largest_key_share(consumers)
+    may_drop = plan.log is not None and plan.choice.sized_for_hot_key and not plan.load.keeps_order
+    return may_drop and plan.load.hot_key_share > _largest_key_share(consumers)
 
 
 def _topic(plan: Plan, consumers: ConsumerGroup) -> Fields:

@@ -143,7 +143,7 @@ def _function_fields(plan: Plan, size: FleetSize, service_time: float) -> Fields
         "description": functions.name,
         **product_fields(functions),
         "replicas": {"min": 0, "max": size.count},
-        "zones": list(plan.layout.places),
+        "zones": list(plan.layout.all_zones),
         "autoscaling": Assumed(scaling, "the provider starts an instance whenever a request finds none idle"),
         "capacity": {"per_replica": written(size.each, "rate"), "concurrency": 1, "service_time": time},
         "latency": Assumed({"mean": time.value, "p99": written(COLD_START + 5 * service_time, "duration")}, MEASURE),
@@ -158,7 +158,7 @@ def _instance_fields(plan: Plan, size: FleetSize, service_time: float, concurren
     memory = size.machine.memory or 4 * 2**30
     per_request = written(min(1e6, memory / 8 / concurrency), "bytes")
     return {
-        "zones": list(plan.layout.places),
+        "zones": list(plan.layout.all_zones),
         "settings": {"instance_type": size.machine.item},
         "restart": "always",
         "capacity": {
@@ -181,7 +181,9 @@ def _api(plan: Plan) -> Fields:
     """Return the manifest fields of the service `api`."""
     size = plan.service
     needs = plan.load.needs
-    concurrency = _concurrency(size, plan.held) + sum(_bulkhead_size(plan, external) for external in plan.asked.waited)
+    concurrency = _concurrency(size, plan.held) + sum(
+        _bulkhead_size(plan, external) for external in plan.asked.awaited_externals
+    )
     # A slow log or search engine must leave workers for the other requests.
     concurrency += concurrent_searches(plan)
     if plan.load.streamed:
@@ -204,7 +206,7 @@ def _api(plan: Plan) -> Fields:
         "load_shedding": {"policy": "priority", "threshold": "90%"} if plan.asked.excess else None,
         "depends_on": None if plan.cache else [{"on": "store", "phase": "startup", "required": False}],
         "cells": {"count": plan.cells} if plan.cells > 1 else None,
-        "tenancy": {"isolation": "quota"} if "MultiTenancy" in needs or "tenant" in plan.load.words else None,
+        "tenancy": {"isolation": "quota"} if "MultiTenancy" in needs or "tenant" in plan.load.domain_words else None,
         "calls": list(_api_calls(plan)),
         "publishes": list(publishes(plan)),
     }
@@ -228,7 +230,7 @@ def _api_calls(plan: Plan) -> Iterator[Fields]:
     if plan.index is not None:
         yield search_call(plan)
     name = next(iter(flows))  # writes call the externals, or reads if there are no writes
-    for external in plan.asked.waited:
+    for external in plan.asked.awaited_externals:
         guards = {
             "circuit_breaker": _breaker(plan, flows[name]),
             "bulkhead": {"max_concurrent": _bulkhead_size(plan, external)},
@@ -249,12 +251,12 @@ def _store_call(plan: Plan, access: str, rate: float) -> Fields:
         "access": access,
         "timeout": written(timeout_of(plan.write if access == "write" else plan.read), "duration"),
         "deadline": "propagated",
-        **({"locality": "region"} if plan.choice.homed else {}),
+        **({"locality": "region"} if plan.choice.has_home_regions else {}),
         "retries": "none",
         "idempotency": "natural" if access == "read" else _IDEMPOTENCY_KEY,
         **({"pool": Assumed(pool, "held for the mean datastore latency")} if plan.choice.store.machines else {}),
         "per_request": _queries_value(plan, batch),
-        **size_fields(plan, access, batch * plan.load.record),
+        **size_fields(plan, access, batch * plan.load.record_size),
     }
 
 
@@ -299,7 +301,7 @@ def _external_call(plan: Plan, external: External, access: str, p99_multiple: in
 def _bulkhead_size(plan: Plan, external: External) -> int:
     """Return the concurrent calls that an instance needs to an external, if each takes its whole timeout."""
     load = plan.load
-    return 4 + math.ceil(plan.service.each * load.calling / load.peak * external.p99)
+    return 4 + math.ceil(plan.service.each * load.external_call_rate / load.peak * external.p99)
 
 
 def _breaker(plan: Plan, peak: float) -> Fields:
@@ -329,7 +331,7 @@ def _worker_calls(plan: Plan, size: FleetSize) -> Iterator[Fields]:
         yield push | size_fields(plan, "write")
     if "FullAuditTrail" in plan.load.needs:
         yield {"to": "archive", "access": "write", "per_request": 1 / BATCH, **no_retries} | size_fields(
-            plan, "write", BATCH * plan.load.record
+            plan, "write", BATCH * plan.load.record_size
         )
 
 

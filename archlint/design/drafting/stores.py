@@ -63,7 +63,7 @@ def _store(plan: Plan) -> Fields:
     }
     reads = load.store_reads if plan.cache is None else load.store_reads * (1 - HIT_RATIO)
     fields = {
-        "description": store.name + ("; each record has a home region" if plan.choice.homed else ""),
+        "description": store.name + ("; each record has a home region" if plan.choice.has_home_regions else ""),
         "owner": owner(plan, DATA_TEAM),
         "tier": "critical",
         "technology": store.technology,
@@ -72,16 +72,16 @@ def _store(plan: Plan) -> Fields:
         "nodes": ordered_nodes(plan.choice, size),
         "billing": {"total": {"node": size.nodes}} if ordered_nodes(plan.choice, size) < size.nodes else None,
         "shards": size.shards if size.shards > 1 else None,
-        "zones": plan.layout.filled(size.copies if store.leader else plan.choice.store_zones),
+        "zones": plan.layout.zones_for_nodes(size.copies if store.has_leader else plan.choice.store_zones),
         "settings": dict(_settings(plan)),
         "disk": {"size": written(size.disk, "bytes"), "alert_at": "80%"} if has_disks(store) else None,
-        "capacity": Assumed(capacity, _ON_DEMAND if store.sold == "requests" else _CAPACITY),
+        "capacity": Assumed(capacity, _ON_DEMAND if store.sold_by == "requests" else _CAPACITY),
         "connections": _connections(plan),
         **_limits(plan),
         **_replication_fields(plan),
         **_recovery(plan),
         "size": _size(plan),
-        "records": Assumed(amount(max(1.0, load.data / load.record)), "data / record"),
+        "records": Assumed(amount(max(1.0, load.data / load.record_size)), "data / record"),
         **growth_field(plan, stored_bytes(store, load)),
         "latency": Assumed({name: written(time, "duration") for name, time in times.items()}, latency.source),
         "backup": _backup(plan),
@@ -101,16 +101,16 @@ def _largest_key_share(plan: Plan) -> float:
     if limit is None or not plan.load.data:
         return 1.0
     if records := plan.offers.limit(technology, "values_per_partition"):
-        limit = min(limit, records * plan.load.record)
+        limit = min(limit, records * plan.load.record_size)
     # Halved, because it is later rounded up to one digit.
-    return MAX_BUSY * limit / (plan.load.data * plan.load.grown) / 2
+    return MAX_BUSY * limit / (plan.load.data * plan.load.yearly_growth_factor) / 2
 
 
 def _mode(plan: Plan) -> str | None:
     """Return the `mode` field of the store's technology, or None if it has no modes."""
     technology = plan.choice.store.technology
     if technology == "spanner":
-        return "multi-region" if plan.layout.is_wide else "regional"
+        return "multi-region" if plan.layout.is_multi_region else "regional"
     return _MODES.get(technology)
 
 
@@ -120,7 +120,7 @@ def _size(plan: Plan) -> object:
     size = stored_bytes(plan.choice.store, plan.load)
     if size < load.data:
         return Assumed(written(size, "bytes"), "with columnar compression; measure it")
-    if load.file and plan.asked.files is None:
+    if load.file_size and plan.asked.files is None:
         return Assumed(written(size, "bytes"), "one 1kB row per file")
     return mark_if_assumed(plan, exact(size, "bytes"), "data")
 
@@ -141,18 +141,18 @@ def _settings(plan: Plan) -> Iterator[tuple[str, object]]:
         yield "max_wal_senders", 2 * plan.store.copies
     if store.variant is not None:
         yield store.variant
-    if store.technology == "dynamodb" and plan.layout.is_wide:
+    if store.technology == "dynamodb" and plan.layout.is_multi_region:
         yield "tier", "global"
-    if store.technology == "cosmos-db" and plan.layout.zones > 1 and not plan.layout.is_wide:
+    if store.technology == "cosmos-db" and plan.layout.zones > 1 and not plan.layout.is_multi_region:
         yield "zone_redundant", True
-    if store.sold == "units":
+    if store.sold_by == "units":
         yield "throughput", provisioned_units(plan.choice, load)
-        if plan.layout.is_wide:
+        if plan.layout.is_multi_region:
             yield "multiple_write_locations_enabled", True
             yield "tier", "multi-write"
-    if store.consistent is not None and load.fresh:
-        key, strong_value = store.consistent
-        has_several_write_regions = store.sold == "units" and plan.layout.is_wide
+    if store.strong_read_setting is not None and load.needs_fresh_reads:
+        key, strong_value = store.strong_read_setting
+        has_several_write_regions = store.sold_by == "units" and plan.layout.is_multi_region
         yield key, "Session" if has_several_write_regions else strong_value
     if store.model == "key-value" and not store.managed:
         yield "consistency", "LOCAL_QUORUM"
@@ -176,7 +176,7 @@ def _connections(plan: Plan) -> Fields | None:
     """Return the store's `connections` field, or None for a store without machines."""
     if needs_pooler(plan):
         return {"max": Assumed(2 * store_connections(plan), "the limit of a connection pooler, such as PgBouncer")}
-    limit = max_connections(plan) if plan.choice.store.leader else Assumed(max_connections(plan), "4,096 per node")
+    limit = max_connections(plan) if plan.choice.store.has_leader else Assumed(max_connections(plan), "4,096 per node")
     return {"max": limit} if plan.choice.store.machines else None
 
 
@@ -184,7 +184,7 @@ def _limits(plan: Plan) -> Fields:
     """Return a `limits` field that raises the quotas which the store comes near, or nothing."""
     size = plan.store
     # A request takes one capacity unit per KiB. `_size_table` sizes on-demand tables at 4x the demand.
-    units = 1 + plan.load.record // 1024
+    units = 1 + plan.load.record_size // 1024
     return raised_limits(
         plan,
         plan.choice.store.technology,
@@ -208,27 +208,29 @@ def _replication_fields(plan: Plan) -> Fields:
     layout = plan.layout
     store = choice.store
     lag = Assumed(written(LAG, "duration"), MEASURE)
-    is_strong = not choice.from_replicas and (store.writes != "anywhere" or (choice.is_strong and plan.load.fresh))
+    is_strong = not choice.from_replicas and (
+        store.writes != "anywhere" or (choice.is_strong and plan.load.needs_fresh_reads)
+    )
     if is_strong:
         level = "serializable" if "SerializableTransaction" in plan.load.needs else "linearizable"
     else:
-        level = "session" if plan.load.fresh else "eventual"
+        level = "session" if plan.load.needs_fresh_reads else "eventual"
     consistency: Fields = {
         "consistency": level,
-        "on_partition": "serve" if store.writes == "anywhere" and layout.is_wide else "reject",
+        "on_partition": "serve" if store.writes == "anywhere" and layout.is_multi_region else "reject",
     }
     factor = {"factor": copies} if _has_nodes(plan) else {}
-    if store.writes == "anywhere" and layout.is_wide:
+    if store.writes == "anywhere" and layout.is_multi_region:
         replication = {"mode": "multi-leader", **factor, "lag_p99": lag}
         return consistency | {"replication": replication, "conflict_resolution": "application"}
     if not _has_nodes(plan):
         return consistency
-    if store.sold == "nodes" and store.writes == "anywhere":  # Bigtable
+    if store.sold_by == "nodes" and store.writes == "anywhere":  # Bigtable
         replication = {"mode": "multi-leader", "factor": copies, "lag_p99": lag}
         return consistency | ({"replication": replication, "conflict_resolution": "application"} if copies > 1 else {})
     if not store.machines:  # the provider manages the quorum
         return consistency | {"replication": {"mode": "quorum", "factor": copies}}
-    if not store.leader:
+    if not store.has_leader:
         quorum = {"mode": "quorum", "factor": copies, "write_quorum": copies // 2 + 1, "read_quorum": copies // 2 + 1}
         return consistency | {"replication": quorum, "durability": {"acknowledged_after": "quorum"}}
     return consistency | _leader_replication_fields(plan, lag, is_strong=is_strong)
@@ -239,14 +241,14 @@ def _leader_replication_fields(plan: Plan, lag: Assumed, *, is_strong: bool) -> 
     choice = plan.choice
     copies = plan.store.copies
     replication: Fields = {"mode": "sync", "factor": copies}
-    if choice.lags or not is_strong:
+    if choice.has_cross_region_lag or not is_strong:
         replication["lag_p99"] = lag
-    if choice.homed:  # each shard leads in its own region, and waits for the copy next to it
+    if choice.has_home_regions:  # each shard leads in its own region, and waits for the copy next to it
         replication["mode"] = "semi-sync"
-    elif choice.lags:
+    elif choice.has_cross_region_lag:
         replication["members"] = _members(plan)
     return {
-        **({} if choice.homed else {"primary": plan.layout.filled(1)[0]}),
+        **({} if choice.has_home_regions else {"primary": plan.layout.zones_for_nodes(1)[0]}),
         "reads_from": "primary" if is_strong else "any",
         "replication": replication if copies > 1 else "none",
         "durability": {"acknowledged_after": "fsync"},
@@ -271,14 +273,17 @@ def _recovery(plan: Plan) -> Fields:
     # Without required targets, allow twice the expected recovery time, and the expected data loss.
     rto = round(2 * plan.rto) if requirements.rto is None else requirements.rto
     rpo = plan.rpo if requirements.rpo is None else requirements.rpo
-    fields: Fields = {"rto": {layout.group: exact(rto, "duration")}, "rpo": {layout.group: exact(rpo, "duration")}}
+    fields: Fields = {
+        "rto": {layout.outage_scope: exact(rto, "duration")},
+        "rpo": {layout.outage_scope: exact(rpo, "duration")},
+    }
     if plan.store.copies > 1 and _has_nodes(plan):
-        is_single_zone = len(layout.places) == 1
-        source = "cross-region failover; test it" if layout.is_wide else store.source
+        is_single_zone = len(layout.all_zones) == 1
+        source = "cross-region failover; test it" if layout.is_multi_region else store.source
         time = Assumed(written(store.failover if is_single_zone else plan.rto, "duration"), source)
-        scope = "instance" if is_single_zone else layout.group
+        scope = "instance" if is_single_zone else layout.outage_scope
         fields["failover"] = {"automatic": True, "scope": scope, "fencing": True, "time": time}
-        if layout.is_wide and store.managed and plan.store.copies > len(layout.regions):
+        if layout.is_multi_region and store.managed and plan.store.copies > len(layout.regions):
             fields["failover"]["within_region"] = Assumed(written(store.failover, "duration"), store.source)
     return fields
 
@@ -292,7 +297,8 @@ def _backup(plan: Plan) -> Fields:
         "retention": "30d" if plan.choice.store.technology == "cosmos-db" else "35d",  # the longest that is sold
         "location": "other-account" if plan.asked.regions else "other-region",
         "restore_time": Assumed(
-            written(plan.restore, "duration"), "200MB/s per node or 1GB/s per managed table, and at least 30m; test it"
+            written(plan.restore_time, "duration"),
+            "200MB/s per node or 1GB/s per managed table, and at least 30m; test it",
         ),
     }
 
@@ -312,7 +318,7 @@ def caches(plan: Plan) -> Fields:
         "mode": "cluster",
         "nodes": size.count,
         "shards": size.count // 2,
-        "zones": plan.layout.filled(size.count),
+        "zones": plan.layout.zones_for_nodes(size.count),
         **raised_limits(plan, plan.cloud.cache.technology, nodes=(size.count, "")),
         "replication": Assumed({"mode": "async", "factor": 2, "lag_p99": "1s"}, MEASURE),
         "failover": Assumed({"automatic": True, "scope": "zone", "time": "30s"}, MEASURE),
@@ -331,9 +337,9 @@ def caches(plan: Plan) -> Fields:
         },
         "capacity": Assumed({"reads": capacity, "writes": capacity}, _CAPACITY),
         "connections": {"max": 65000 * plan.cells},
-        "keys": Assumed(amount(max(1.0, working_set(load) / load.record)), "working set / record"),
+        "keys": Assumed(amount(max(1.0, working_set(load) / load.record_size)), "working set / record"),
         "partition_key": partition_key_fields(plan, split=plan.choice.split),
-        "entry_size": mark_if_assumed(plan, exact(load.record, "bytes"), "record"),
+        "entry_size": mark_if_assumed(plan, exact(load.record_size, "bytes"), "record"),
         "zipf": Assumed(0.7, "Breslau et al., 1999: 0.64 to 0.83"),
     }
     return {"cache": cache}
