@@ -491,7 +491,7 @@ class Planner:
             yield " and ".join(tasks), store_staff(store, size, self.load)
         if store.is_postgresql and not store.is_aurora and choice.layout.is_multi_region:
             yield "build and test cross-region failover, which is not built in", FAILOVER_STAFF
-        if store.model == "key-value" and not self.load.looks_up_by_key and self.load.data > MAX_SCANNED_BYTES:
+        if store.model == "key-value" and not self.load.accesses_by_key and self.load.data > MAX_SCANNED_BYTES:
             yield "build indexes and joins, which a key-value store leaves to your code", QUERIES_STAFF
         if self.load.searches and (care := self.offers.cloud.search.care + index_staff(self._index(choice.layout))):
             yield "maintain the search index", care

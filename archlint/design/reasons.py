@@ -164,7 +164,7 @@ def _describe_store_billing(plan: Plan) -> str:
     """Return how a store that is sold by requests or request units is billed, or "" for any other store."""
     load = plan.load
     if plan.choice.store.sold_by == "requests":
-        if not load.looks_up_by_key and load.data <= MAX_SCANNED_BYTES:
+        if not load.accesses_by_key and load.data <= MAX_SCANNED_BYTES:
             return "billed per request; your code can handle joins on up to 1GB of data"
         return "billed per request"
     if plan.choice.store.sold_by != "units":

@@ -201,7 +201,7 @@ class Workload:
         return bool(self.domain_words & SCANNING_DOMAINS)
 
     @property
-    def looks_up_by_key(self) -> bool:
+    def accesses_by_key(self) -> bool:
         """Return whether the domain finds its data by a key."""
         return bool(self.domain_words & KEYED_DOMAINS)
 

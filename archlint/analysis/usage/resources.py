@@ -203,9 +203,9 @@ def _memory_usage(template: Usage, service: Service, load: Load) -> Iterator[Usa
         stated(service.spec, name) for name in (field, "memory.working_set", "memory.per_request")
     )
     request_seconds = usual_time(service)
-    if not isinstance(limit, float) or working_set is None or limit <= working_set:
-        return
     if not per_request or not request_seconds:
+        return
+    if not isinstance(limit, float) or working_set is None or limit <= working_set:
         return
     free_memory = limit - working_set
     max_in_flight = places_of(service)
