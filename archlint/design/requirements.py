@@ -96,13 +96,13 @@ class Requirements:
         return replace(self, **{constraint: () if isinstance(getattr(self, constraint), tuple) else None})
 
     @property
-    def allowed(self) -> list[Store]:
+    def allowed_stores(self) -> list[Store]:
         """Return the provider's stores that `stores` and `exclude` allow."""
         selected = (store for store in CLOUDS[self.provider].stores if not self.stores or store.is_one_of(self.stores))
         return [store for store in selected if not store.is_one_of(self.exclude)]
 
     @property
-    def waited(self) -> tuple[External, ...]:
+    def awaited_externals(self) -> tuple[External, ...]:
         """Return the external services that a request waits for."""
         return tuple(external for external in self.externals if not external.later)
 
@@ -158,13 +158,17 @@ def requirements_of(source: bytes, name: str) -> tuple[Requirements | None, Docu
 def _contradictions(values: Mapping[str, Any]) -> Iterator[Problem]:
     """Yield a problem for each declared value that contradicts another, or that needs a key which is missing."""
     requirements = _requirements(dict(values), "")
-    total = requirements.peak + (requirements.reads or 0.0)
-    if not total:
+    peak_requests = requirements.peak + (requirements.reads or 0.0)
+    if not peak_requests:
         yield Problem("MAN002", "`writes` or `reads` must be greater than 0", ("writes",))
-    for key, limit in (("mean", total), ("searches", total), ("writes", values.get("peak", total))):
+    for key, limit in (
+        ("mean", peak_requests),
+        ("searches", peak_requests),
+        ("writes", values.get("peak", peak_requests)),
+    ):
         if values.get(key, 0.0) > limit:
             yield Problem("MAN002", f"`{key}` can't exceed the peak request rate", (key,))
-    if requirements.reads is not None and total >= (requirements.searches or 0.0) > requirements.reads:
+    if requirements.reads is not None and peak_requests >= (requirements.searches or 0.0) > requirements.reads:
         yield Problem("MAN002", "`searches` can't exceed `reads`, because searches count as reads", ("searches",))
     if len({external.name for external in requirements.externals}) < len(requirements.externals):
         yield Problem("MAN002", "two externals have the same name", ("externals",))
@@ -201,7 +205,7 @@ def _provider_problems(requirements: Requirements) -> Iterator[Problem]:
     if unknown := [name for name in requirements.stores if name not in known]:
         message = f"archlint can't size `{unknown[0]}` on {cloud.name}; choose the closest of {', '.join(known)}"
         yield Problem("MAN002", message, ("stores",))
-    elif not requirements.allowed:
+    elif not requirements.allowed_stores:
         yield Problem("MAN002", "`exclude` rules out every datastore", ("exclude",))
 
 

@@ -104,11 +104,12 @@ def verdicts_of(
     obligations = unproven_requirements(plan)
     unverified = {row.capability for row in guarantees(analyses) if row.state != "holds"}
     failed = {finding.code for finding in report.findings if finding.severity == ERROR}
-    undecided = {group.code for group in report.not_evaluated} - {"CAP010"}  # each capability counts alone
+    undecided = {group.code for group in report.not_evaluated} - {"CAP010"}  # `unverified` covers that check
     assumed_keys = {assumption.of for assumption in open_assumptions(plan)} | {"failures", "latencies"}
     for constraint, required, achieved, assumes in _constraint_rows(plan, score, analyses, bottleneck):
         if constraint == "requires" and required in IN_CODE:
-            yield RequirementVerdict(constraint, required, achieved, "open", (), (), IN_CODE[required][1])
+            _, to_confirm = IN_CODE[required]  # only the application's code can provide this capability
+            yield RequirementVerdict(constraint, required, achieved, "open", (), (), to_confirm)
             continue
         if constraint == "requires" and required in unverified:
             yield RequirementVerdict(
@@ -125,7 +126,7 @@ def verdicts_of(
             yield RequirementVerdict(constraint, required, achieved, "open", (), assumes, obligation)
             continue
         codes = CHECKS[constraint]
-        is_open = undecided & {*codes} or (constraint == "domain" and not plan.load.words & KNOWN_DOMAINS)
+        is_open = undecided & {*codes} or (constraint == "domain" and not plan.load.domain_words & KNOWN_DOMAINS)
         verdict: Outcome = "met"
         if failed.intersection(codes):
             verdict = "missed"
@@ -173,7 +174,7 @@ def _constraint_rows(
     requirements = plan.asked
     layout = plan.layout
     yield from _load_rows(plan, *_weakest_part(plan, analyses, bottleneck))
-    loss = f"in a {layout.group} outage"
+    loss = f"in a {layout.outage_scope} outage"
     for name, achieved, assumes in (
         ("objective", f"{format_availability(score.expected)} expected", ("failures",)),
         (
@@ -199,7 +200,7 @@ def _constraint_rows(
         yield (
             "delivery",
             format_constraint(requirements, "latency_p99"),
-            f"about {rounded_duration(plan.delivery)} to reach a client",
+            f"about {rounded_duration(plan.delivery_time)} to reach a client",
             (),
         )
     for label in requirements.requires:
@@ -207,13 +208,13 @@ def _constraint_rows(
 
 
 def _describe_consistency(plan: Plan) -> str:
-    if plan.load.strong:
+    if plan.load.needs_strong_reads:
         return "reads see the latest write"
-    return "reads may be stale" if plan.load.words & KNOWN_DOMAINS else "unknown, so reads may be stale"
+    return "reads may be stale" if plan.load.domain_words & KNOWN_DOMAINS else "unknown, so reads may be stale"
 
 
 def _describe_external_calls(plan: Plan) -> str:
-    if not plan.asked.waited:
+    if not plan.asked.awaited_externals:
         return "called from a queue"
     return "slow calls are queued" if plan.retrier else "slow calls degrade the response"
 
@@ -221,10 +222,10 @@ def _describe_external_calls(plan: Plan) -> str:
 def _weakest_part(plan: Plan, analyses: Analyses, bottleneck: Bottleneck | None) -> tuple[float, str]:
     """Return the multiple of the peak that the design serves after a loss, and in brackets what limits it."""
     layout = plan.layout
-    after_loss = given(bottleneck_after_loss(analyses, layout.group))
+    after_loss = given(bottleneck_after_loss(analyses, layout.outage_scope))
     if bottleneck is not None and two_digits(bottleneck.times) < two_digits(after_loss.times):
         return bottleneck.times, f"({bottleneck.part})"  # a limit that no size shows, such as connections
-    loss = f", 1 {layout.group} down" if layout.groups > 1 else ""
+    loss = f", 1 {layout.outage_scope} down" if layout.failure_domains > 1 else ""
     return after_loss.times, f"({after_loss.part}{loss})"
 
 
@@ -256,7 +257,9 @@ def _load_rows(plan: Plan, factor: float, weakest: str) -> Iterator[Row]:
         )
         yield "surge", format_constraint(requirements, "surge"), excess_handling or written(factor, "multiple"), assumes
     if plan.gateway is not None:
-        room = count_after_loss(plan.gateway.fewest, plan.layout.groups) * plan.gateway.each - delivery_rate(load)
+        room = count_after_loss(plan.gateway.fewest, plan.layout.failure_domains) * plan.gateway.each - delivery_rate(
+            load
+        )
         yield (
             "connections",
             written(load.connections, "amount"),
@@ -264,17 +267,18 @@ def _load_rows(plan: Plan, factor: float, weakest: str) -> Iterator[Row]:
             assumes,
         )
     if requirements.data is not None:
-        size = plan.store
-        is_on_disks = (
-            has_disks(plan.choice.store) and load.data == requirements.data and plan.choice.store.model != "time-series"
-        )
-        room = size.disk * size.nodes / size.copies if is_on_disks else requirements.data * load.grown
-        yield (
-            "data",
-            exact(requirements.data, "bytes"),
-            f"{'disks' if is_on_disks else 'room'} for {written(room, 'bytes')}",
-            (),
-        )
+        yield _data_row(plan, requirements.data)
     if requirements.growth is not None:
-        year = f"sized for {written(load.grown, 'multiple')} after a year"
+        year = f"sized for {written(load.yearly_growth_factor, 'multiple')} after a year"
         yield "growth", written(requirements.growth, "growth"), year, assumes
+
+
+def _data_row(plan: Plan, required_bytes: float) -> Row:
+    """Return the row for `data`: the usable disk space if disks hold it all uncompressed, else its size in a year."""
+    store = plan.choice.store
+    if has_disks(store) and plan.load.data == required_bytes and store.model != "time-series":
+        usable_bytes = plan.store.disk * plan.store.nodes / plan.store.copies
+        achieved = f"disks for {written(usable_bytes, 'bytes')}"
+    else:
+        achieved = f"room for {written(required_bytes * plan.load.yearly_growth_factor, 'bytes')}"
+    return "data", exact(required_bytes, "bytes"), achieved, ()
