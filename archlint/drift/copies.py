@@ -51,7 +51,8 @@ def no_longer_stated(
 def _is_removed(citation: CitedField, missing: Path, manifest: Document, imported: Imported) -> bool:
     """Return whether a cited value was removed from its file. `missing` is the part around it that the draft lacks."""
     # The importer finds few of the calls and consumers in source code, so a missing one was most likely read by hand.
-    if is_source_code(citation.file) and (isinstance(missing[-1], int) or missing[-1] in EDGE_KEYS):
+    is_link_or_list_of_links = isinstance(missing[-1], int) or missing[-1] in EDGE_KEYS
+    if is_source_code(citation.file) and is_link_or_list_of_links:
         return False
     component_file = imported_from(manifest, citation.path[:2])
     if files := files_named(citation.file, imported):

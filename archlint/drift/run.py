@@ -64,24 +64,36 @@ def find_drift(
     unknown = [name for name in names if name not in _component_names(effective)]
     if unknown:
         raise UsageError(f"--map {unknown[0]}={names[unknown[0]]}: the manifest has no component '{unknown[0]}'")
-    reusable = (
-        joined.imported
-        if joined is not None and _is_same_import(joined.imported, sources, choice or Choice())
-        else None
-    )
-    imported = reusable or (import_sources(sources, flows=False, choice=choice, tree=tree) if sources else None)
+
+    imported = None
+    is_reused = False
+    if joined is not None and _is_same_import(joined.imported, sources, choice or Choice()):
+        imported = joined.imported
+        is_reused = True
+    elif sources:
+        imported = import_sources(sources, flows=False, choice=choice, tree=tree)
+
     drifts = _drift_from_files(written, effective, joined, imported, names) if imported else []
     if imported and (stale := _stale_copies(written, imported, names)):
-        # The manifest may be from a whole draft, which also has the stores that only applications name.
-        stale = stale if reusable else _stale_copies(written, import_sources(sources, choice=choice, tree=tree), names)
-        reported = {drift.route for drift in drifts}
-        drifts = sorted(
-            (*drifts, *(drift for drift in stale if drift.route not in reported)), key=lambda drift: drift.place
-        )
-    drifts += measured(effective) if measured else ()
+        if not is_reused:
+            # Confirm them with a full import, which also has the datastores that only applications name.
+            stale = _stale_copies(written, import_sources(sources, choice=choice, tree=tree), names)
+        drifts = _merged_by_route(drifts, stale)
+    if measured:
+        drifts += measured(effective)
+    return DriftResult(source.name, _without_ignored(drifts, ignored), imported)
+
+
+def _merged_by_route(drifts: Sequence[Drift], others: Sequence[Drift]) -> list[Drift]:
+    """Return the drifts, and the others that are at further routes, in the order of the manifest."""
+    reported = {drift.route for drift in drifts}
+    added = (drift for drift in others if drift.route not in reported)
+    return sorted((*drifts, *added), key=lambda drift: drift.place)
+
+
+def _without_ignored(drifts: Sequence[Drift], ignored: Iterable[str]) -> tuple[Drift, ...]:
     patterns = tuple(pattern.replace("[", "[[]") for pattern in ignored)  # match a route's brackets literally
-    remaining = (drift for drift in drifts if not any(fnmatchcase(drift.route, pattern) for pattern in patterns))
-    return DriftResult(source.name, tuple(remaining), imported)
+    return tuple(drift for drift in drifts if not any(fnmatchcase(drift.route, pattern) for pattern in patterns))
 
 
 def _is_same_import(imported: Imported, sources: Sequence[SourceRequest], choice: Choice) -> bool:
@@ -108,6 +120,7 @@ def _drift_from_files(
             why += f"; not read: {unread[0].form} {unread[0].path} ({unread[0].advice or unread[0].reason})"
         raise UsageError(f"no components found in the input files, so there is nothing to compare{why}")
     if joined is not None and _contributing_files(imported) <= {file.name for file in joined.imported.files}:
+        # The live manifest reads all these files itself, so joining them has already found the differences.
         drifts = list(live_manifest_drift(joined.document, joined.finished))
     else:
         drifts = list(_compare_with_draft(effective, imported, _draft_for(written, imported), names))

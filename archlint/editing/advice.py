@@ -51,7 +51,11 @@ def quick_fixes(finding: ReportedFinding, manifest: Document) -> Iterator[QuickF
 
 def _belongs_in(alternative: ReportedAlternative, file: str) -> bool:
     """Return whether all values are fields of this manifest, and no deployment file sets one of them."""
-    return all(value.file == file and value.place.rpartition(":")[0] in ("", file) for value in alternative.edits)
+    for value in alternative.edits:
+        current_file, _, _line = value.place.rpartition(":")  # where it is set today, if that is known
+        if value.file != file or current_file not in ("", file):
+            return False
+    return True
 
 
 class _QuickFixWriter:
@@ -72,10 +76,18 @@ class _QuickFixWriter:
                 added.append(path)
             elif not self._insertions.owns(path):
                 raise UnfitValueError("an alias shares the value")
-            elif fields.get(path) is REMOVE and value_at(changed, path[:-1]):
+            elif fields.get(path) is REMOVE and value_at(changed, path[:-1]):  # its mapping keeps other fields
                 removed.append(path)
             else:
                 edits.append(self._replacement(path, value_at(changed, path)))
+        edits += self._additions_and_removals(added, removed, changed)
+        return self._checked(sorted(edits))
+
+    def _additions_and_removals(self, added: list[Path], removed: list[Path], changed: object) -> list[Edit]:
+        """Return the edits that add and remove these fields. `changed` is the tree with the new values."""
+        document = self._document
+        removed = list(removed)
+        edits: list[Edit] = []
         for path in added:
             # A new field replaces a removed sibling in place, as when `any_of` replaces `to`.
             if old := next((other for other in removed if other[:-1] == path[:-1]), None):
@@ -85,7 +97,7 @@ class _QuickFixWriter:
                 raise UnfitValueError("an alias shares the mapping")
         edits += removals(document, removed)
         edits += (Edit(document.name, index, index, text) for index, text in self._insertions.by_index().items())
-        return self._checked(sorted(edits))
+        return edits
 
     def _first_change(self, path: Path) -> Path:
         """Return the shortest prefix of `path` whose value is new, or has to be rewritten as a whole."""
@@ -103,7 +115,8 @@ class _QuickFixWriter:
         node = spans.node(old)
         assert node is not None
         text = self._one_line(as_typed(field, self._document, [old]))[1:-1]  # without the braces
-        key_start = spans.nodes.starts[node - 1]
+        key_node = node - 1
+        key_start = spans.nodes.starts[key_node]
         _, value_end = spans.extent(node)
         return Edit(self._document.name, key_start, value_end, text)
 
@@ -115,17 +128,20 @@ class _QuickFixWriter:
             raise UnfitValueError("nothing would be left of the mapping")
         start, end = document.spans.extent(node)
         text = self._text_of(path, value)
-        is_block = node in document.spans.nodes.extents and document.text[start] not in "[{"
+        is_collection = node in document.spans.nodes.extents
+        is_block = is_collection and document.text[start] not in "[{"
         if is_block and isinstance(path[-1], str):
             # A block list may be unindented, but a bracketed value can't be, so move it up to the key's line.
-            start = document.spans.nodes.ends[node - 1]
+            key_node = node - 1
+            start = document.spans.nodes.ends[key_node]
             text = f": {text}"
         return Edit(document.name, start, end, text)
 
     def _text_of(self, path: Path, value: object) -> str:
         """Return a value on one line, in its short form if the manifest has one there."""
         if self._insertions.is_short_form(path) and isinstance(value, dict):
-            value = next((part for part in value.values() if long_form_at(path, part) == value), value)
+            short_forms = (part for part in value.values() if long_form_at(path, part) == value)
+            value = next(short_forms, value)
         return self._one_line(as_typed(value, self._document, [path]))
 
     def _one_line(self, value: object) -> str:

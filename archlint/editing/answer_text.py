@@ -44,7 +44,10 @@ def with_answers_written(before: Document, tree: dict[str, Any], answers: Sequen
 
 
 def _tree_as_typed(before: Document, tree: dict[str, Any], answers: Sequence[PastedAnswer]) -> dict[str, Any]:
-    """Return the tree with the answers in the user's spelling."""
+    """Return the tree with the answers in the user's spelling.
+
+    The tree has long forms, such as `pool: {size: 5}`. A new field that was typed as `pool: 5` gets that form back.
+    """
     typed = TreeCopy(tree)
     # Inner answers come first, so that an equal value of an outer one doesn't respell them.
     for answer in sorted(answers, key=lambda answer: -len(answer.path)):
@@ -79,13 +82,15 @@ def _expansions(document: Document, paths: Iterable[Path]) -> Iterator[Edit]:
         value = as_typed(value_at(document.data, path), document, [path])
         node = _child(document, holder, path[-1])
         if node is None:  # it comes from `<<`, so override it with an explicit key
-            insertions.field(path[:-1], str(path[-1]), value, ())
+            insertions.field(path[:-1], str(path[-1]), value, source=())
             continue
         start, end = spans.extent(node)
-        if spans.nodes.targets.get(node) in spans.nodes.mappings:
-            yield Edit(document.name, start, end, f"{{<<: {document.text[start:end]}}}")
+        is_alias_of_mapping = spans.nodes.targets.get(node) in spans.nodes.mappings
+        if is_alias_of_mapping:  # `*base` becomes `{<<: *base}`, which can take more keys
+            text = f"{{<<: {document.text[start:end]}}}"
         else:
-            yield Edit(document.name, start, end, as_json(value) if insertions.is_json else flow(value))
+            text = as_json(value) if insertions.is_json else flow(value)
+        yield Edit(document.name, start, end, text)
     yield from (Edit(document.name, index, index, text) for index, text in insertions.by_index().items())
 
 

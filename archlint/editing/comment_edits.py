@@ -62,16 +62,17 @@ def line_breaks(document: Document, number: int, pairs: Iterable[tuple[Place, Pl
     text = document.text
     breaks = sorted({index for pair in pairs if (index := _break_between(document, line.start(), *sorted(pair)))})
     comment = next((comment for comment in all_comments(document) if comment.place.line == number), None)
-    trailing = ""
+    trailing_comment = ""
     if comment and breaks:
         code = line[0][: comment.place.column - 1].rstrip()
-        trailing = line[0][len(code) :]
+        trailing_comment = line[0][len(code) :]
+        # Cut the comment off here. The first break writes it again.
         yield Edit(document.name, line.start() + len(code), line.end(), "")
     continuation = newline_of(text) + " " * (len(line["lead"]) + 2)
     for index in breaks:
         start = line.start() + len(text[line.start() : index].rstrip())
-        yield Edit(document.name, start, index, trailing + continuation)
-        trailing = ""
+        yield Edit(document.name, start, index, trailing_comment + continuation)
+        trailing_comment = ""
 
 
 def _break_between(document: Document, line_start: int, left: Place, right: Place) -> int | None:

@@ -68,7 +68,7 @@ class _CopyFinder:
         self._data = document.data or {}
         self._equal_copies = {copy.written: copy.by for copy in layers.copies if copy.is_same}
         around_links = {path[:end] for path in layers.declared_links for end in range(2, len(path) + 1)}
-        self._only_declared = around_links - layers.shared
+        self._only_in_manifest = around_links - layers.shared
         """The mappings and lists that may hold copies, but that the files don't have."""
         self._origins = origins_of(document)
         self._insertions = Insertions(document, FinishedDraft({}))
@@ -111,9 +111,15 @@ class _CopyFinder:
         """Return the paths of the copies at or below `path`: `path` itself if all of its content can be removed."""
         if path in self._equal_copies:
             return [path] if self._is_editable(path) and self._is_imported(path) else []
-        may_hold_copies = len(path) == 1 or path in self._layers.shared or path in self._only_declared
+        is_section = len(path) == 1
+        is_also_in_files = path in self._layers.shared
+        may_hold_copies = is_section or is_also_in_files or path in self._only_in_manifest
         if not isinstance(value, dict | list) or not may_hold_copies:
             return []
+        return self._removable_in_collection(path, value)
+
+    def _removable_in_collection(self, path: Path, value: Any) -> list[Path]:
+        """Return `[path]` if a whole mapping or list can be removed, or else the removable paths inside it."""
         steps = [step for step in value if step != ORIGINS] if isinstance(value, dict) else list(range(len(value)))
         naming_keys = [step for step in steps if step in _IDENTIFYING and _is_element(path)]
         # Keys such as `to` only identify the element, so they're removed with it or not at all.
@@ -124,6 +130,8 @@ class _CopyFinder:
         is_all_removable = {(*path, step) for step in content_steps} == set(inner)
         if is_all_removable and self._can_remove_collection(path, naming_keys, is_empty=not inner):
             return [path]
+
+        # The collection stays, so it must keep its required fields and at least one entry.
         if not self._insertions.owns(path):
             return []
         inner = [removable for removable in inner if removable[:-1] != path or not _is_required(removable)]
@@ -135,11 +143,14 @@ class _CopyFinder:
 
     def _can_remove_collection(self, path: Path, naming_keys: list[Any], is_empty: bool) -> bool:
         """Return whether a mapping or list may be removed whole, once all of its content is removable."""
-        if path == ("system",) or path in self._only_declared or not self._is_editable(path):
+        if path == ("system",) or path in self._only_in_manifest or not self._is_editable(path):
             return False
         if len(path) == 2 and path[0] in COMPONENTS and self._layers.drafted.get(path) != path:
             return False  # the manifest gives it another name or section
-        return not is_empty or self._is_imported((*path, *naming_keys[:1]))
+        if not is_empty:
+            return True
+        # With no copies inside, as in `{to: db}`, only the origin of its name shows whether a person wrote it.
+        return self._is_imported((*path, *naming_keys[:1]))
 
     def _is_editable(self, path: Path) -> bool:
         """Return whether the value is not shared by an alias, and has no comment or ignore that must stay."""
@@ -155,10 +166,11 @@ class _CopyFinder:
         return any(start <= comment and not text[end:comment].strip(" \t,") for comment in self._comment_starts)
 
     def _is_imported(self, path: Path) -> bool:
-        """Return whether `origins` or a `# from` comment says that the value was imported."""
+        """Return whether the value was copied by an import, going by its `origins` entry or its `# from` comment."""
         origin = self._origins.get(path)
         if path in self._layers.overridden_leases:
-            # Even an unmarked copy would hide the file's next value. One from the consumer's code is not a copy.
+            # A consumer's lease overrides the deployment files, and would hide later edits there. So it counts as a
+            # copy even without an origin, unless it was read from the consumer's code.
             file = origin.source_file if origin else imported_from(self._document, path)
             return not (file and is_source_code(file))
         if origin is None:
@@ -171,9 +183,14 @@ class _CopyFinder:
         return is_read_by_importer and not self._cites_other_code(path, origin.source_file)
 
     def _cites_other_code(self, path: Path, file: str) -> bool:
-        """Return whether a value cites source code other than the file from which the importer has it."""
+        """Return whether `file`, which a value cites, is source code in which the importer didn't find that value."""
         place = self._layers.line_of(self._equal_copies.get(path, path))
-        return is_source_code(file) and (place is None or basename(place[0]) != basename(file))
+        if not is_source_code(file):
+            return False
+        if place is None:
+            return True
+        imported_file, _ = place
+        return basename(imported_file) != basename(file)
 
 
 def _is_element(path: Path) -> bool:

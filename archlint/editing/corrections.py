@@ -18,11 +18,12 @@ from archlint.yaml_scalars import resolve
 
 def edit_for(correction: Correction, document: Document) -> Edit | None:
     """Return one edit that makes the whole correction; None where an alias or an emptied mapping is in the way."""
-    if not correction.removed and correction.replaces != "addition":
+    is_plain_replacement = not correction.removed and correction.replaces != "addition"
+    if is_plain_replacement:
         return _replacement(correction, document)
     if not all(_can_remove(path, correction, document) for path in correction.removed):
         return None
-    text = _with_line(correction, document)
+    text = _text_before_removals(correction, document)
     if text is None:
         return None
     changed = read(text.encode(), document.name)
@@ -65,8 +66,8 @@ def _key_edit(path: Path, key: str, document: Document) -> Edit | None:
 def _value_edit(path: Path, text: str, document: Document) -> Edit | None:
     """Return the edit that replaces a value. The quotes around a text stay."""
     word = value_at(document.data, path)
-    stays_text = isinstance(word, str) and scalar(resolve(text)) == resolve(text)
-    inside_quotes = span_of_word(word, document, path) if stays_text else None
+    replaces_text_with_plain_text = isinstance(word, str) and scalar(resolve(text)) == resolve(text)
+    inside_quotes = span_of_word(word, document, path) if replaces_text_with_plain_text else None
     span = inside_quotes or _span(document, path, "value")
     if span is None:
         return None
@@ -121,11 +122,12 @@ def _has_only_own_entries(holder: Path, document: Document) -> bool:
     return isinstance(mapping, dict) and all(document.spans.node((*holder, key)) is not None for key in mapping)
 
 
-def _with_line(correction: Correction, document: Document) -> str | None:
+def _text_before_removals(correction: Correction, document: Document) -> str | None:
     """Return the text with the correction's line written, before its removals; None if that is not possible."""
     if correction.replaces != "addition":
         edit = _replacement(correction, document)
         return None if edit is None else edited(document.text, [edit])
+    # Parse the entry inside a dummy document, so that its value keeps its spelling.
     entry = read(f"value: {{{correction.text}}}".encode(), "correction")
     key, value = written_entry(correction)
     value = as_typed(value, entry, [("value", key)])

@@ -30,18 +30,11 @@ def recorded(document: Document, results: Iterable[ExperimentResult]) -> tuple[s
     for result in dict.fromkeys(results):
         control = _control_of(document, result)
         date_field = "proven" if result.works else "failed"
-        values: dict[str, Any] = {date_field: result.date}
+
         existing_date = "" if control is None else value_at(document.data, (*control, date_field))
         if isinstance(existing_date, str) and existing_date > result.date.isoformat():
             continue  # an old journal must not overwrite a newer date
-        if result.rate is not None:
-            # Round up to three decimals, ignoring floating-point noise.
-            rounded_up = math.ceil(result.rate * 1000 - 1e-6) / 1000
-            values["peak"] = f"{rounded_up:.3f}".rstrip("0").rstrip(".") + "/s"
-            if control is not None and value_at(document.data, (*control, "duration")) is not ABSENT:
-                values["duration"] = f"{LOAD_SECONDS // 3600}h"  # replaces the previous test's duration
-        if result.works:
-            values["fingerprint"] = f"{result.date}-{result.fingerprint}"
+        values = {date_field: result.date} | _details_of(result, document, control)
         for key, value in values.items():
             text = None if control is None else _text_with_value(document, (*control, key), value)
             if text is None:
@@ -49,6 +42,20 @@ def recorded(document: Document, results: Iterable[ExperimentResult]) -> tuple[s
                 break
             document = _load_valid(text, document.name)
     return document.text, unrecorded
+
+
+def _details_of(result: ExperimentResult, document: Document, control: Path | None) -> dict[str, Any]:
+    """Return the fields to write beside a result's date: a load test's peak and duration, and a fingerprint."""
+    values: dict[str, Any] = {}
+    if result.rate is not None:
+        # Round up to three decimals, ignoring floating-point noise.
+        rounded_up = math.ceil(result.rate * 1000 - 1e-6) / 1000
+        values["peak"] = f"{rounded_up:.3f}".rstrip("0").rstrip(".") + "/s"
+        if control is not None and value_at(document.data, (*control, "duration")) is not ABSENT:
+            values["duration"] = f"{LOAD_SECONDS // 3600}h"  # replaces the previous test's duration
+    if result.works:
+        values["fingerprint"] = f"{result.date}-{result.fingerprint}"
+    return values
 
 
 def _control_of(document: Document, result: ExperimentResult) -> Path | None:

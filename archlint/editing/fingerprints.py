@@ -50,15 +50,20 @@ def _edits(locator: Locator) -> Iterator[Edit]:
         # Lines shift too often to renumber them. Only a citation that would lead elsewhere gets a new place.
         if not _leads_to(citation, span, value, locator):
             citation = citation_for(span, value, locator)
-        old_text = value.text[value.start : value.end]
-        start, end = _extent_of_origin(value, document)
-        # An origin may contain the same citation several times, so skip to this occurrence.
-        earlier_copies = value.text.count(old_text, 0, value.start)
-        index = start - 1
-        for _ in range(earlier_copies + 1):
-            index = document.text.find(old_text, index + 1, end)
-        if index >= 0:
-            yield Edit(document.name, index, index + len(old_text), str(citation))
+        if edit := _citation_edit(value, citation, document):
+            yield edit
+
+
+def _citation_edit(value: CitedValue, citation: CodeCitation, document: Document) -> Edit | None:
+    """Return the edit that replaces the value's citation, or None if its text isn't found in the manifest."""
+    old_text = value.text[value.start : value.end]
+    start, end = _extent_of_origin(value, document)
+    # An origin may contain the same citation several times, so skip to this occurrence.
+    earlier_copies = value.text.count(old_text, 0, value.start)
+    index = start - 1
+    for _ in range(earlier_copies + 1):
+        index = document.text.find(old_text, index + 1, end)
+    return Edit(document.name, index, index + len(old_text), str(citation)) if index >= 0 else None
 
 
 def _accepted_code(audited: AuditedCitation, locator: Locator) -> CodeSpan | None:
@@ -87,4 +92,7 @@ def _extent_of_origin(value: CitedValue, document: Document) -> tuple[int, int]:
         start = document.text.index("# from ", spans.lines.begin(value.comment_line))
         return start, start + len("# from") + len(value.text)
     node = spans.node(supplied_by(document.data or {}, value.origin_path) or value.origin_path)
-    return (0, 0) if node is None else spans.extent(spans.nodes.targets.get(node, node))
+    if node is None:
+        return 0, 0
+    written_node = spans.nodes.targets.get(node, node)  # an alias's text is at its anchor
+    return spans.extent(written_node)

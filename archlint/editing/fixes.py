@@ -85,10 +85,14 @@ class Fixer:
         unanswered = [recordings[source].unanswered if source in recordings else source for source in self.sources]
         old_report = self._check_unfiltered(without_typos(unanswered, self.request))
         self.questions = old_report.questions
+
+        # Apply the answers, and move each ignore along with its finding.
         for source, recording in recordings.items():
             recordings[source] = without_printed_comments(recording, self.questions, self.request)
         answered = [recordings[source].answered if source in recordings else source for source in self.sources]
         answered = self._keep_ignores(old_report, without_typos(answered, self.request))
+
+        # `result` appends the pasted lines that couldn't be recorded.
         for index, source in enumerate(self.sources):
             if source in recordings:
                 recordings[source] = replace(recordings[source], answered=answered[index])
@@ -127,11 +131,15 @@ class Fixer:
 
     def _check(self, sources: Sequence[Source], settings_of: SettingsOf) -> Report:
         """Check the user's manifests together with other teams' systems, whose load may cause an ignored finding."""
-        if self._last_run is None or self._last_run[:2] != (list(sources), settings_of):
-            others = self.request.others
-            report = check_sources([*sources, *others.copies], self.request, settings_of, self._registry)
-            self._last_run = list(sources), settings_of, without_findings_in_copies(report, others)
-        return self._last_run[2]
+        if self._last_run is not None:
+            last_sources, last_settings_of, last_report = self._last_run
+            if (last_sources, last_settings_of) == (list(sources), settings_of):
+                return last_report
+        others = self.request.others
+        report = check_sources([*sources, *others.copies], self.request, settings_of, self._registry)
+        own_report = without_findings_in_copies(report, others)
+        self._last_run = list(sources), settings_of, own_report
+        return own_report
 
 
 def fixes_of_answers(documents: Iterable[Document], request: Request) -> Iterator[Fix]:
@@ -179,7 +187,8 @@ def fixes_of_copies(sources: Iterable[Source], request: Request, report: Report)
         ignored = [finding for finding in report.with_subsumed if finding.suppressed]
         # An ignore may be on the line of the finding's component (depth 2), or on that of its field.
         in_use = {manifest_line(joined, depth, finding) or 0 for finding in ignored for depth in (2, None)}
-        text = without_copies(written, joined.layers, in_use if _is_complete_run(report) else None)
+        # After an incomplete run, any ignore may be in use.
+        text = without_copies(written, joined.layers, in_use=in_use if _is_complete_run(report) else None)
         if text != written.text:
             place = written.spans.place_of((FROM,), "key")
             yield Fix(

@@ -34,11 +34,14 @@ def with_ignores_kept(old: Report, edited: Sequence[Source], check: RunChecks) -
     """Move ignore comments so that they still cover the findings of `old`. Return the manifests and notes."""
     if not old.ignore_uses:
         return list(edited), []
+    # 1. An ignore covers a whole line, so first put the findings that it must not cover on other lines.
     breaks = list(_SuppressionComparison(old, check(edited), edited).separating_breaks())
     separated = [_with_layout_edits(source, breaks) for source in edited]
+    # 2. Move the comments.
     comparison = _SuppressionComparison(old, check(separated), separated)
     edits = [*comparison.additions(), *comparison.removals()]
     moved = [_with_layout_edits(source, edits) for source in separated]
+    # 3. Report the moves, and each ignore that still covers more than before.
     changed = {after.name for before, after in zip(separated, moved, strict=True) if before != after}
     notes = [note for note in comparison.notes_on_moves() if note.file in changed]
     notes += _SuppressionComparison(old, check(moved), moved).notes_on_widening()
@@ -85,7 +88,7 @@ class _SuppressionComparison:
                 or self._is_for_one_production(use)
             ):
                 continue
-            # One comment covers all places of a cause.
+            # One comment covers all findings with the same cause, so other elements only need it once for each cause.
             causes = {(use.comment_id, cause) for cause in finding.causes}
             if finding.subject == use.finding.subject or moved_causes.isdisjoint(causes):
                 moved_causes |= causes
@@ -103,29 +106,29 @@ class _SuppressionComparison:
         if finding.file in self._documents:
             return finding.file, finding.place.line
         for name, document in self._documents.items():
-            if line := manifest_line(document, None, finding):
+            if line := manifest_line(document, depth=None, finding=finding):
                 return name, line
         return None
 
     def separating_breaks(self) -> Iterator[Edit]:
         """Yield line breaks between a suppressed finding and the others of its check on the same line."""
-        on_line = defaultdict(list)
-        for finding in self._new.with_subsumed:
-            if finding.file in self._documents:
-                on_line[finding.file, finding.place.line, finding.code].append(finding)
-        pairs: dict[tuple[str, int], list[tuple[Place, Place]]] = defaultdict(list)
+        # Only break the lines that will get a moved ignore, or whose ignore now covers too much.
         risky_lines = {line for _, _, line in self._lost}
         risky_lines |= {(use.finding.file, use.finding.place.line) for use in self._widened_uses()}
-        for (file, line, _), findings in on_line.items():
-            if (file, line) not in risky_lines:
-                continue
+        by_line_and_check = defaultdict(list)
+        for finding in self._new.with_subsumed:
+            if finding.file in self._documents and (finding.file, finding.place.line) in risky_lines:
+                by_line_and_check[finding.file, finding.place.line, finding.code].append(finding)
+
+        places_to_separate: dict[tuple[str, int], list[tuple[Place, Place]]] = defaultdict(list)
+        for (file, line, _), findings in by_line_and_check.items():
             for first, second in combinations(findings, 2):
-                if self._is_accepted(first) != self._is_accepted(second):
-                    pairs[file, line].append((first.place, second.place))
-        for (file, line), places in pairs.items():
+                if self._was_suppressed(first) != self._was_suppressed(second):
+                    places_to_separate[file, line].append((first.place, second.place))
+        for (file, line), places in places_to_separate.items():
             yield from line_breaks(self._documents[file], line, places)
 
-    def _is_accepted(self, finding: ReportedFinding) -> bool:
+    def _was_suppressed(self, finding: ReportedFinding) -> bool:
         return finding.fingerprint in self._accepted_fingerprints
 
     def _widened_uses(self) -> Iterator[IgnoreUse]:
@@ -133,7 +136,7 @@ class _SuppressionComparison:
         in_use = {(use.name, use.reason) for use in self._old.ignore_uses}
         shown = {finding.fingerprint for finding in self._new.findings}
         for use in self._new.ignore_uses:
-            is_added = use.finding.fingerprint in shown and not self._is_accepted(use.finding)
+            is_added = use.finding.fingerprint in shown and not self._was_suppressed(use.finding)
             if is_added and (use.name, use.reason) in in_use:
                 yield use
 
@@ -147,7 +150,7 @@ class _SuppressionComparison:
 
     def removals(self) -> Iterator[Edit]:
         """Yield the edits that take each moved name out of its old comment, unless it is still needed there."""
-        needed = {(use.file, use.place, use.name) for use in self._new.ignore_uses if self._is_accepted(use.finding)}
+        needed = {(use.file, use.place, use.name) for use in self._new.ignore_uses if self._was_suppressed(use.finding)}
         moved = defaultdict(set)
         for use, _, _ in self._lost:
             moved[use.comment_id].add(use.name)
@@ -155,7 +158,8 @@ class _SuppressionComparison:
             for comment in directives(document):
                 line = commented_line(comment, document)
                 path = document.spans.path_on(line) if line else None
-                names = moved.get((file, f"{comment.mark} {comment.text}", path or ()), set())
+                comment_id = file, f"{comment.mark} {comment.text}", path or ()
+                names = moved.get(comment_id, set())
                 if unused := {name for name in names if (file, comment.place, name) not in needed}:
                     yield ignore_removal(document, comment.place, unused)
 

@@ -62,20 +62,26 @@ class Insertions:
         self._newline = line_break.group() if line_break else "\n"
         self._ends_with_newline = self._text.endswith(("\n", "\r"))
         self.is_json = _is_json(self._text)
-        self._shared = [(node, self._spans.nodes.after(node)) for node in set(self._spans.nodes.targets.values())]
+        anchors_in_use = set(self._spans.nodes.targets.values())
+        self._aliased_node_ranges = [(node, self._spans.nodes.after(node)) for node in anchors_in_use]
         self.count = 0
 
     def field(self, target: Path, name: str, value: Any, source: Path) -> bool:
-        """Add a field to the mapping at `target`. Return False if an alias or a short form prevents that."""
+        """Add a field to the mapping at `target`. Return False if an alias or a short form prevents that.
+
+        `source` is the mapping's path in the draft, which has the origins of its values.
+        """
         node = self._unshared_node(target)
         if node is None or not self.can_extend(target):
             return False
         self.count += 1
         if self.is_short_form(target):
-            self._long_forms.setdefault(target, []).append(self._flow_text({name: value})[1:-1])
-        elif self._text[self._spans.extent(node)[0]] == "{":
-            text = self._flow_text({name: value})[1:-1]
-            if isinstance(value, dict) and len(text) > _MAX_LINE and self._may_wrap(self._spans.extent(node)[1]):
+            self._long_forms.setdefault(target, []).append(self._flow_entry(name, value))
+            return True
+        start, end = self._spans.extent(node)
+        if self._text[start] == "{":
+            text = self._flow_entry(name, value)
+            if isinstance(value, dict) and len(text) > _MAX_LINE and self._may_wrap(end):
                 text = self._multiline_mapping(node, name, value)
             self._insert_in_braces(node, target, text, name, self._finished.origin((*source, name)))
         else:
@@ -103,7 +109,8 @@ class Insertions:
     def is_short_form(self, path: Path) -> bool:
         """Return whether the mapping at `path` is written as a single value, as in `pool: 5`."""
         node = self._spans.node(path)
-        is_scalar = node is not None and node not in self._spans.nodes.extents
+        collection_nodes = self._spans.nodes.extents
+        is_scalar = node is not None and node not in collection_nodes
         return is_scalar and isinstance(value_at(self._document.data, path), dict)
 
     def can_extend(self, path: Path) -> bool:
@@ -149,13 +156,17 @@ class Insertions:
     def _unshared_node(self, path: Path) -> int | None:
         """Return the node at `path`; None if it is an alias, comes from one, or is inside an anchor that one uses."""
         node = self._spans.node(path)
-        if node is None or any(start <= node < end for start, end in self._shared):
+        if node is None or any(start <= node < end for start, end in self._aliased_node_ranges):
             return None
         return node
 
     def _flow_text(self, value: dict[str, Any]) -> str:
         """Return a mapping on one line: as JSON in a JSON manifest, else as YAML in braces."""
         return as_json(value) if self.is_json else flow(value)
+
+    def _flow_entry(self, name: str, value: Any) -> str:
+        """Return `name: value` on one line, without the braces around it."""
+        return self._flow_text({name: value})[1:-1]
 
     # -- blocks
 
@@ -165,21 +176,28 @@ class Insertions:
         indent = " " * self._indent_of_block(start)
         text = self._newline.join(indent + line for line in lines)
         last = self._last_leaf(node)
-        if not target and self._ends_with_newline and not _DOCUMENT_MARKER.search(self._text, end):
+        # The top-level mapping reaches the end of the file, unless a `---` or `...` follows it.
+        ends_the_file = not target and not _DOCUMENT_MARKER.search(self._text, end)
+        if ends_the_file and self._ends_with_newline:
+            # A blank line would become part of a `|+` scalar.
             self._append_to_file(text, spaced=not self._keeps_breaks(last))
         elif not self._can_follow(last):
             self._prepend_to_block(start, text, indent)
-        elif target or _DOCUMENT_MARKER.search(self._text, end):
-            self._pieces.append((self._end_of_comments(end, len(indent)), len(target), self._newline + text))
-        else:
+        elif ends_the_file:
             self._append_to_file(text, spaced=True)
+        else:
+            depth = len(target)
+            self._pieces.append((self._end_of_comments(end, len(indent)), depth, self._newline + text))
 
     def _end_of_comments(self, end: int, indent: int) -> int:
         """Return the end of the comments after a block's last entry that are indented deeper than the block."""
         index = self._line_end(end)
         while comment := _NEXT_COMMENT.match(self._text, index):
+            spaces_before_hash, spaces_after_hash = comment.groups()
+            is_inside_block = len(spaces_before_hash + spaces_after_hash) > indent
             # An ignore acts on the next line, however it is indented.
-            if len(comment[1] + comment[2]) <= indent or MARK in comment[0]:
+            is_ignore = MARK in comment.group()
+            if not is_inside_block or is_ignore:
                 break
             index = comment.end()
         return index
@@ -197,24 +215,33 @@ class Insertions:
 
     def _append_to_file(self, text: str, spaced: bool) -> None:
         """Add a section at the end of the file, after the last comment."""
-        lead = ("" if self._ends_with_newline else self._newline) + (self._newline if spaced else "")
-        self._pieces.append((len(self._text), 0, lead + text + (self._newline if self._ends_with_newline else "")))
+        end_of_last_line = "" if self._ends_with_newline else self._newline
+        blank_line = self._newline if spaced else ""
+        final_newline = self._newline if self._ends_with_newline else ""
+        depth = 0
+        self._pieces.append((len(self._text), depth, end_of_last_line + blank_line + text + final_newline))
 
     def _indent_of_block(self, start: int) -> int:
         """Return the column of a block's first key, from 0. An anchor or a tag on its line counts as the key."""
         line_start = self._spans.lines.begin(self._spans.lines.position(start)[0])
         column = start - line_start
         words = list(_WORD.finditer(self._text[line_start:start]))
-        while words and words[-1][0][0] in "&!":
+        while words and words[-1].group().startswith(("&", "!")):
             column = words.pop().start()
         return column
 
     def _last_leaf(self, node: int) -> int:
         """Return the last scalar or bracketed collection inside a block."""
         nodes = self._spans.nodes
-        while nodes.after(node) > node + 1 and self._text[self._spans.extent(node)[0]] not in "[{":
+        while True:
+            # Nodes are numbered in text order, and `after` skips all that a node contains.
+            has_children = nodes.after(node) > node + 1
+            if not has_children:
+                return node
+            start, _ = self._spans.extent(node)
+            if self._text[start] in "[{":
+                return node
             node = self._spans.last_child(node)
-        return node
 
     def _can_follow(self, leaf: int) -> bool:
         """Return whether text can be inserted after a node without changing its value.
@@ -267,19 +294,24 @@ class Insertions:
         """Return (index, depth, text) for each insertion into one bracketed collection, including commas."""
         close = braces.end - 1
         texts = [text for text, _, _ in braces.added]
-        if braces.last is None:
+        if braces.last is None:  # the collection is empty
             return [(close, braces.depth, ", ".join(texts))]
         has_comma = "," in _COMMENTED.sub("", self._text[braces.last : close])
         if self._closes_on_own_line(braces):
             lead = [] if has_comma else [(braces.last, braces.depth, ",")]
             return [*lead, (self._line_start(close), braces.depth, self._added_lines(braces))]
-        # A closing bracket on the line of the last child, or after a comma that begins its own line.
+        return [self._piece_before_bracket(braces, texts, has_comma=has_comma)]
+
+    def _piece_before_bracket(self, braces: _Braces, texts: list[str], *, has_comma: bool) -> _Piece:
+        """Return the insertion before a closing bracket that shares its line. Wrap it if that line gets too long."""
+        close = braces.end - 1
         index = braces.start + len(self._text[braces.start : close].rstrip(" \t"))
         width = self._line_end(index) - self._line_start(index) + len(", ".join(texts))
-        has_comment = any(origin is not None for _, _, origin in braces.added)  # it only covers one line
+        has_comment = any(origin is not None for _, _, origin in braces.added)  # `# from` only covers one line
         wraps = width > _MAX_LINE and not has_comment and self._may_wrap(braces.end)
         gap = self._continuation(braces.start) if wraps else " "
-        return [(index, braces.depth, ("" if has_comma else ",") + ",".join(gap + text for text in texts))]
+        leading_comma = "" if has_comma else ","
+        return index, braces.depth, leading_comma + ",".join(gap + text for text in texts)
 
     def _may_wrap(self, end: int) -> bool:
         """Return whether text that is added before `end` may get lines of its own."""
@@ -307,7 +339,8 @@ class Insertions:
         return "".join(lines)
 
     def _line_start(self, index: int) -> int:
-        return self._spans.lines.begin(self._spans.lines.position(index)[0])
+        line, _ = self._spans.lines.position(index)
+        return self._spans.lines.begin(line)
 
     def _origin_comments(self) -> list[_Piece]:
         """Return a comment on the origin of the added fields, for each line in braces that has no comment yet."""
@@ -315,11 +348,15 @@ class Insertions:
         for braces in self._braces.values():
             end = self._line_end(braces.end)
             has_own_lines = braces.last is not None and self._closes_on_own_line(braces)
-            if self.is_json or has_own_lines or self._text[braces.end : end].strip(" \t]},"):
+            if self.is_json or has_own_lines:  # JSON has no comments, and added lines get their own
+                continue
+            has_text_after_brackets = bool(self._text[braces.end : end].strip(" \t]},"))
+            if has_text_after_brackets:
                 continue
             for _, name, origin in braces.added:
                 if origin is not None:
-                    names_by_line.setdefault(end, {}).setdefault(origin_comment(origin.noted("")), []).append(name)
+                    comment = origin_comment(origin.noted(""))  # only the file and line
+                    names_by_line.setdefault(end, {}).setdefault(comment, []).append(name)
         pieces = []
         for end, names_by_comment in names_by_line.items():
             # Each "  # from FILE:LINE" becomes "NAMES: from FILE:LINE".

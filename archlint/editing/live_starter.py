@@ -349,7 +349,10 @@ def _stores(system: System, server: Service | None) -> list[Component]:
 
 
 def _is_database(store: Component) -> bool:
-    """Return whether connections limit the store. Also true for a datastore whose technology is unknown."""
+    """Return whether a datastore has a connection limit to ask about: it is relational, or of unknown technology.
+
+    A partitioned store that its provider spreads over zones doesn't count.
+    """
     if does(store, "spreads-over-zones") and runs(store, *word_list("partitioned store")):
         return False
     is_relational = stated(store.spec, "model") == "relational" or runs(store, "postgresql", "mysql", "mariadb")

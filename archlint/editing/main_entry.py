@@ -91,7 +91,9 @@ def _main_name_score(component: Component) -> int:
     """
     words = _own_words(component)
     main_words = word_set("main entry")
-    return 2 if words <= main_words else int(not main_words.isdisjoint(words))
+    if words <= main_words:  # the system's own name leaves no words at all
+        return 2
+    return 0 if main_words.isdisjoint(words) else 1
 
 
 def _weight(component: Component) -> tuple[int, int, int]:

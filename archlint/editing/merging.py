@@ -117,12 +117,12 @@ class _Merging:
     def __init__(self, document: Document, finished: FinishedDraft, names: Mapping[str, str]) -> None:
         self._document = document
         self._names = names
-        self._filled = merge_defaults(document.data or {})
+        self._data_with_defaults = merge_defaults(document.data or {})
         self.insertions = Insertions(document, finished)
         self.left_out: list[str] = []
         self.origins: dict[Path, Origin] = {}
         """The origins of added values that weren't read directly from a file, by their path in the manifest."""
-        self._with_basis = {path: origin for path, origin in finished.origins.items() if origin.basis}
+        self._indirect_origins = {path: origin for path, origin in finished.origins.items() if origin.basis}
 
     def mapping(self, drafted: dict[str, Any], source: Path, stated: dict[str, Any], target: Path) -> None:
         """Add the missing fields of the draft's mapping at `source` to the manifest's mapping at `target`."""
@@ -139,13 +139,15 @@ class _Merging:
 
     def _add_new(self, name: str, value: Any, source: Path, target: Path, stated: dict[str, Any]) -> None:
         """Add a field, a section or a component, but no component that the manifest has under another section."""
-        if len(source) == 1 and isinstance(value, dict):
+        is_section = len(source) == 1
+        is_component = len(source) == 2
+        if is_section and isinstance(value, dict):
             value = {component: part for component, part in value.items() if not self._is_in_any_section(component)}
             if not value:
                 return
-        if len(source) == 2 and self._is_in_any_section(name):
+        if is_component and self._is_in_any_section(name):
             return
-        value = _without_defaulted(value, value_at(self._filled, (*target, name)))
+        value = _without_defaulted(value, value_at(self._data_with_defaults, (*target, name)))
         if value is ABSENT:
             return
         if self.insertions.field(target, name, value, source[:-1]):
@@ -156,14 +158,15 @@ class _Merging:
     def _note_origins(self, value: Any, source: Path, target: Path) -> None:
         """Record the origins of the scalars in an added value, under their paths in the manifest."""
         for leaf_path, _ in _leaves(value, ()):
-            if origin := self._with_basis.get((*source, *leaf_path)):
+            if origin := self._indirect_origins.get((*source, *leaf_path)):
                 self.origins[*target, *leaf_path] = origin
 
     def _stated_key(self, name: str, stated: dict[str, Any], source: Path) -> str | None:
         """Return the manifest's key for a drafted key, or None. Names of components may differ in case and in `_`."""
         if name in stated:
             return name
-        if len(source) != 1:
+        is_component_name = len(source) == 1  # its mapping is a top-level section
+        if not is_component_name:
             return None
         manifest_name = self._names.get(normal(name), name)
         return next((key for key in stated if normal(key) == normal(manifest_name)), None)

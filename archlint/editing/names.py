@@ -138,8 +138,10 @@ class _OccurrenceFinder:
         head = _START_OF_ROUTE.match(route)
         if head and head[1] in _SECTIONS:
             # The pattern's groups are the section (1), the element (2) and an optional topic (3).
-            for group, name in ((2, head[2]), (3, f"{head[2]}/{head[3]}")):
-                if (symbol := Symbol(self._system, _SECTIONS[head[1]], name)) in self._defined:
+            section, element, topic = head.groups()
+            for group, name in ((2, element), (3, f"{element}/{topic}")):
+                symbol = Symbol(self._system, _SECTIONS[section], name)
+                if symbol in self._defined:
                     yield Occurrence(symbol, self._document.name, start + head.start(group), start + head.end(group))
         link = item_of(route, EDGE_KEYS)
         if link is not None and link.name != "*":

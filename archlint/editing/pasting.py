@@ -48,7 +48,8 @@ class Recording:
 
     @property
     def changes_file(self) -> bool:
-        return bool(self.recorded) or self.unanswered != self.rest
+        has_corrected_typos = self.unanswered != self.rest
+        return bool(self.recorded) or has_corrected_typos
 
     @property
     def result(self) -> Source:
@@ -70,13 +71,17 @@ def record_answers(sources: Iterable[Source], request: Request) -> dict[Source, 
 
 
 def without_printed_comments(recording: Recording, questions: Iterable[Question], request: Request) -> Recording:
-    """Return the recording without the thresholds that were pasted along with its answers. They would go stale."""
+    """Drop the comments below the answers that were only copied from a report, because they would go stale."""
     printed = {comment for question in questions for comment in _possible_comments(question)}
     dropped = []
     for line in recording.recorded:
         below = _COMMENTS_BELOW.match(recording.document.text, line.end)
-        if below and " ".join(word for word in below[0].split() if word != "#") in printed:
-            start = line.end + below[0].index("#")
+        if not below:
+            continue
+        comment_lines = below.group()
+        comment_text = " ".join(word for word in comment_lines.split() if word != "#")
+        if comment_text in printed:
+            start = line.end + comment_lines.index("#")
             dropped.append(PastedLine(start, 0, recording.document.text[start : below.end()]))
     return _record(recording.rest, recording.document, recording.parts, request, dropped) if dropped else recording
 
@@ -102,6 +107,7 @@ def unchanged_examples(recording: Recording, questions: Iterable[Question]) -> I
     for line, answer in recording.recorded.items():
         fields = _fields(line.route, answer.value).items()
         examples = (example.items() for field, _ in fields for example in examples_by_field.get(field, ()))
+        # Either may be a subset of the other, because the user may have added or deleted fields.
         if any(example <= fields or fields <= example for example in examples):
             yield line
 
@@ -139,7 +145,9 @@ def _record(
     if loaded.manifest is None:
         rejection = RejectionError("the manifest has other errors, so fix those first")
         rejected = {part: rejection for part in parts if part.route}
-        return Recording(document, parts, rest, unanswered, unanswered, {}, rejected, dropped)
+        return Recording(
+            document, parts, rest, unanswered, answered=unanswered, recorded={}, rejected=rejected, dropped=dropped
+        )
     recorder = AnswerRecorder(read(unanswered.content, source.name), drafts.join_of(source.name), with_answers_written)
     rejected = recorder.record(parts)
     answered = _with_text(source, recorder.manifest.text)
@@ -159,9 +167,13 @@ def _without(text: str, parts: Sequence[PastedLine]) -> str:
         after = _LINE_BREAK.sub("", gap) if is_whole_line else gap
         # A text block at the end of the manifest would swallow an indented comment.
         if _ONLY_COMMENTS.match(after):
-            after = re.sub(r"(?<![^\r\n]) +", "", after)
+            after = re.sub(r"(?<![^\r\n]) +", "", after)  # unindent each line
         kept.append(after.rstrip(" "))
-    text = "".join(kept)
+    return _without_final_blank_lines("".join(kept))
+
+
+def _without_final_blank_lines(text: str) -> str:
+    """Return the text without the blank lines at its end, unless they belong to a value."""
     content = text.rstrip()
     rest_of_last_line = text[len(content) :].splitlines(keepends=True)[:1]
     trimmed = "".join([content, *rest_of_last_line])

@@ -47,7 +47,8 @@ def _is_helper(service: Service) -> bool:
     names = (service.name, *(consume.topic.name for consume in service.consumes if consume.topic))
     if not word_set("chore of a platform").isdisjoint(words_of_name(" ".join(names), digits="attach")):
         return True
-    if not does(service, "runs-requests-apart") and not runs(service, "step-functions"):
+    is_function_or_workflow = does(service, "runs-requests-apart") or runs(service, "step-functions")
+    if not is_function_or_workflow:
         return False
     return not _uses_queue_or_database(service)
 

@@ -126,29 +126,12 @@ class Project:
         Raises UsageError if a manifest would be invalid afterwards, or a use may be missed.
         """
         uses = self.uses_of(symbol)
-        broker, slash, old_name = symbol.name.rpartition("/")
-        new_symbol = Symbol(name if symbol.kind == "system" else symbol.system, symbol.kind, broker + slash + name)
-        defining = next(
-            (
-                candidate
-                for candidate in map(_parse_cached, self._sources.values())
-                if system_of(candidate) == symbol.system
-            ),
-            None,
-        )
+        _, _, old_name = symbol.name.rpartition("/")
+        manifests = map(_parse_cached, self._sources.values())
+        defining = next((manifest for manifest in manifests if system_of(manifest) == symbol.system), None)
         drafted = dict(self._drafted_symbols(defining)) if defining else {}
-        if slash and symbol in drafted:
-            raise UsageError(f"the topic '{symbol.name}' is defined in the deployment files; rename it there")
-        if symbol not in drafted and not any(use.is_definition for use in uses):
-            raise UsageError(f"no manifest in this folder defines '{symbol.name}'")
-        # YAML must read the name as a string, which rules out names such as `true` and `12`.
-        if not ELEMENT_NAME.fullmatch(name) or name == "none" or read(f"a: {name}".encode(), "").data != {"a": name}:
-            raise UsageError(not_a_name(name))
-        if name != old_name and (new_symbol in drafted or any(use.is_definition for use in self.uses_of(new_symbol))):
-            raise UsageError(f"a {symbol.kind} named '{name}' already exists")
-        for document in map(_parse_cached, self._sources.values()):
-            if document.data is None and old_name in document.text:
-                raise UsageError(f"{document.name} can't be read and may refer to '{old_name}'; fix it first")
+        self._verify_renaming(symbol, name, uses, drafted)
+
         edits = [Edit(use.file, use.start, use.end, name) for use in uses]
         if defining is None or symbol not in drafted or name == old_name:
             return edits
@@ -161,20 +144,42 @@ class Project:
             _deployed_as(old_name, defining, edits, (section, name)),
         ]
 
+    def _verify_renaming(
+        self, symbol: Symbol, name: str, uses: Sequence[Occurrence], drafted: dict[Symbol, TreePath]
+    ) -> None:
+        """Raise UsageError if the symbol can't get this name. `drafted` are the symbols of the deployment files."""
+        broker, slash, old_name = symbol.name.rpartition("/")
+        new_symbol = Symbol(name if symbol.kind == "system" else symbol.system, symbol.kind, broker + slash + name)
+        if slash and symbol in drafted:
+            raise UsageError(f"the topic '{symbol.name}' is defined in the deployment files; rename it there")
+        if symbol not in drafted and not any(use.is_definition for use in uses):
+            raise UsageError(f"no manifest in this folder defines '{symbol.name}'")
+        # YAML must read the name as a string, which rules out names such as `true` and `12`.
+        if not ELEMENT_NAME.fullmatch(name) or name == "none" or read(f"a: {name}".encode(), "").data != {"a": name}:
+            raise UsageError(not_a_name(name))
+        if name != old_name and (new_symbol in drafted or any(use.is_definition for use in self.uses_of(new_symbol))):
+            raise UsageError(f"a {symbol.kind} named '{name}' already exists")
+        for document in map(_parse_cached, self._sources.values()):
+            if document.data is None and old_name in document.text:
+                raise UsageError(f"{document.name} can't be read and may refer to '{old_name}'; fix it first")
+
     def _drafted_symbols(self, manifest: Document) -> Iterator[tuple[Symbol, TreePath]]:
-        """Yield the components and topics of a live manifest's files, under the names that the manifest gives them."""
+        """Yield the components and topics of a live manifest's files, under the names that the manifest gives them.
+
+        A component's `deployed` field has its name in the files. Those with `deployed: none` are left out.
+        """
         if not reads_files(manifest.data):
             return
-        renamed: dict[str, tuple[str, object]] = {}
+        by_deployed_name: dict[str, tuple[str, object]] = {}
         for symbol, path in definitions(manifest):
             deployed = value_at(manifest.data, (*path, DEPLOYED))
             if symbol.kind == "component":
-                in_files = symbol.name if deployed in (ABSENT, ELSEWHERE, "none") else str(deployed)
-                renamed[normal(in_files)] = symbol.name, deployed
+                name_in_files = symbol.name if deployed in (ABSENT, ELSEWHERE, "none") else str(deployed)
+                by_deployed_name[normal(name_in_files)] = symbol.name, deployed
         last_import = self._request.imports.last.get(manifest.name)  # the manifest may be invalid by now
         for symbol, path in definitions(replace(manifest, data=last_import.finished.data if last_import else {})):
             component, slash, topic = symbol.name.partition("/")
-            name, deployed = renamed.get(normal(component), (component, None))
+            name, deployed = by_deployed_name.get(normal(component), (component, None))
             if symbol.kind == "component" and deployed != "none":
                 yield Symbol(system_of(manifest), "component", name + slash + topic), path
 
@@ -191,31 +196,35 @@ class Project:
                 if _CURSOR in value:
                     is_messaging = not {"publishes", "consumes", "dead_letter"}.isdisjoint(path)
                     wants_topics = is_messaging and "against" not in path
-                    names = list(
-                        self._reference_candidates(kind, marked, excluded=path[1:2], wants_topics=wants_topics)
-                    )
+                    own_name = path[1:2]  # an element doesn't refer to itself
+                    names = list(self._reference_candidates(kind, marked, excluded=own_name, wants_topics=wants_topics))
                     return start, names
             if names := self._undeclared_drafted_names(marked):
                 return start, names
         return start, []
 
     def _undeclared_drafted_names(self, marked: Document) -> list[str]:
-        """Return the imported names that the manifest lacks, if the cursor is at a component's name or `deployed`."""
+        """Return the imported names that the manifest lacks, if the cursor is at a component's name or `deployed`.
+
+        `marked` is the manifest with `_CURSOR` in place of the name that is being typed.
+        """
         declared = {symbol: path for symbol, path in definitions(marked) if symbol.kind == "component"}
-        unused = {
+        undeclared = {
             drafted.name: path
             for drafted, path in self._drafted_symbols(marked)
             if drafted not in declared and len(path) == 2
         }
         for path in declared.values():
             if value_at(marked.data, (*path, DEPLOYED)) == _CURSOR:
-                return [*sorted(unused, key=lambda name: unused[name][0] != path[0]), ELSEWHERE, "none"]
-        sections = [
+                own_section = path[0]
+                same_section_first = sorted(undeclared, key=lambda name: undeclared[name][0] != own_section)
+                return [*same_section_first, ELSEWHERE, "none"]
+        sections_at_cursor = [
             key
             for key, content in (marked.data or {}).items()
             if content == _CURSOR or (key, _CURSOR) in declared.values()
         ]
-        return [name for name, path in unused.items() if path[0] in sections]
+        return [name for name, path in undeclared.items() if path[0] in sections_at_cursor]
 
     def _reference_candidates(
         self, kind: Kind, document: Document, excluded: Sequence[object], wants_topics: bool

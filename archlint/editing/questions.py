@@ -86,14 +86,16 @@ def _route(component: str, field: str) -> str:
     """Return the route at which to set a field that a check needs for a component."""
     # Some checks name the field from the top level.
     route = field if split_route(field)[0] in SECTIONS else f"{component}.{field}"
+    # A field of list items gets a wildcard: `calls.timeout` becomes `calls[*].timeout`.
     return _ITEMS.sub(r"\1[*].", route)
 
 
 def _route_with_wildcards(route: str) -> str:
     """Return the route with `*` in place of the names of components, topics, operations and list items."""
     match = _SIMPLE_ROUTE.fullmatch(route)
-    if match is not None and match[1] in _NAMED_SECTIONS:  # nearly all of them
-        return f"{match[1]}.*.{match[2]}"
+    if match is not None and match[1] in _NAMED_SECTIONS:  # a fast path for `services.web.replicas`
+        section, field_path = match.groups()
+        return f"{section}.*.{field_path}"
     try:
         parts = parse_route(route.replace("[*]", '["*"]'))
     except FieldPathError:
@@ -101,9 +103,10 @@ def _route_with_wildcards(route: str) -> str:
     words: list[str] = []
     for part in parts:
         is_after_list = bool(words) and words[-1] in _LISTS
+        is_after_section = len(words) == 1 and words[0] in _NAMED_SECTIONS
         if is_after_list and part.bracketed:
             words[-1] += "[*]"
-        elif (len(words) == 1 and words[0] in _NAMED_SECTIONS) or words[-1:] in (["topics"], ["operations"]):
+        elif is_after_section or words[-1:] in (["topics"], ["operations"]):
             words.append("*")
         else:
             words.append(part.name or "*")
@@ -137,7 +140,7 @@ def with_gaps_accepted(
     `text` is `checked_text` with a longer heading. `ignored` are findings that the sources accept: these stay accepted.
     """
     reasons_by_line: dict[int, dict[str, str]] = {}
-    severities = _shown_by_sources(checked_text, report, configured)
+    severities = _severities_as_imported(checked_text, report, configured)
     reasons_of = {
         (accepted.code, accepted.path, accepted.key): accepted.suppressed.reason
         for accepted in ignored
@@ -152,6 +155,7 @@ def with_gaps_accepted(
                 "the imported files don't show what uses it"
             )
         elif finding.severity <= severities.get(finding.fingerprint, INFO):
+            # The deployment files give the same finding, so it is no gap of the import.
             continue
         elif is_beyond_sources(finding.unstated, finding.component, configured):
             reason = f"`{finding.unstated}` can't be imported, so set it by hand and remove this line"
@@ -159,8 +163,13 @@ def with_gaps_accepted(
         else:
             reason = "the imported files don't confirm this finding; remove this line if it applies"
             reasons_by_line.setdefault(finding.place.line, {})[finding.selector] = reason
-    lines = text.split("\n")
     extra_heading_lines = text.count("\n") - checked_text.count("\n")
+    return _with_ignore_comments(text, reasons_by_line, extra_heading_lines)
+
+
+def _with_ignore_comments(text: str, reasons_by_line: dict[int, dict[str, str]], extra_heading_lines: int) -> str:
+    """Return the text with an ignore above each of these lines, whose reasons are given by selector."""
+    lines = text.split("\n")
     for number, reasons in reasons_by_line.items():
         line = lines[extra_heading_lines + number - 1]
         margin = line[: len(line) - len(line.lstrip())]
@@ -169,7 +178,7 @@ def with_gaps_accepted(
     return "\n".join(lines)
 
 
-def _shown_by_sources(text: str, report: Report, configured: frozenset[str]) -> dict[str, Severity]:
+def _severities_as_imported(text: str, report: Report, configured: frozenset[str]) -> dict[str, Severity]:
     """Return the severity that `check --from` gives each finding, by fingerprint.
 
     Only the checks that warn in `report` are run again.
@@ -182,6 +191,7 @@ def _shown_by_sources(text: str, report: Report, configured: frozenset[str]) -> 
     request = Request(today=report.today, select=codes)
     registry = load_registry(deferred=True)
     document = read(text.encode(), "draft")
+    # Mark every value as imported, so that the checks treat the text like deployment files, and not like a manifest.
     drafted = {path: path for path, _ in DraftNode.of(document.data).walk()}
     draft = load_document(replace(document, layers=Layers(drafted, configured=configured)))
     linked = link_files([draft], request, load_catalogue(request))

@@ -114,9 +114,12 @@ def _keeps_extension_blocks(before: Document, after: Document, new_keys: _NewKey
 
 
 def _holds_anchor_in_use(document: Document, path: Path) -> bool:
+    """Return whether an alias refers to the value at `path`, or to something inside it."""
     node = document.spans.node(path)
     nodes = document.spans.nodes
-    return node is not None and any(node <= anchor < nodes.after(node) for anchor in nodes.targets.values())
+    anchors_in_use = nodes.targets.values()
+    # Nodes are numbered in text order, and `after` skips all that a node contains.
+    return node is not None and any(node <= anchor < nodes.after(node) for anchor in anchors_in_use)
 
 
 def _comments_with_fields(document: Document, new_keys: _NewKeys) -> list[tuple[str, Path]]:

@@ -41,10 +41,17 @@ def edited(manifest: Loaded, values: Mapping[Path, object]) -> EditedManifest:
     changed = {path: value for path, value in changed.items() if path not in left_out}
     if not changed:
         return EditedManifest(manifest, left_out)
+    text = _text_with_values(document, changed, insertions)
+    return EditedManifest(verified(document, text, changed), left_out)
+
+
+def _text_with_values(document: Document, changed: Mapping[Path, object], insertions: Insertions) -> str:
+    """Return the document's text with the existing values replaced, and then the new ones inserted."""
     added = {path: value for path, value in changed.items() if value_at(document.data, path) is ABSENT}
     replaced = {_written_path(insertions, path): value for path, value in changed.items() if path not in added}
     texts = {path: _text_in_same_style(document, path, value) for path, value in replaced.items()}
     trees = _group_by_holder(document, added)
+    # A component written as `{}` is replaced by a block with its new fields.
     blocks = {
         holder: _fields_as_block(document, holder, tree)
         for holder, tree in trees.items()
@@ -52,8 +59,7 @@ def edited(manifest: Loaded, values: Mapping[Path, object]) -> EditedManifest:
     }
     trees = {holder: tree for holder, tree in trees.items() if holder not in blocks}
     text = _replace_values(document, texts | blocks)
-    text = _with_added(read(text.encode(), document.name), trees)
-    return EditedManifest(verified(document, text, changed), left_out)
+    return _with_added(read(text.encode(), document.name), trees)
 
 
 def _longest_existing_prefix(document: Document, path: Path) -> Path:
@@ -92,7 +98,11 @@ def _replace_values(document: Document, texts: Mapping[Path, str]) -> str:
 
 def _is_empty_component(document: Document, path: Path) -> bool:
     """Return whether the path is a component written as `{}` at the end of a line in a block."""
-    if len(path) != 2 or value_at(document.data, path) != {} or document.text[_extent(document, path[:1])[0]] == "{":
+    is_component = len(path) == 2
+    if not is_component or value_at(document.data, path) != {}:
+        return False
+    section_start, _ = _extent(document, path[:1])
+    if document.text[section_start] == "{":
         return False
     start, end = _extent(document, path)
     # The braces may hold a comment or an `x-` block, which the tree doesn't have.

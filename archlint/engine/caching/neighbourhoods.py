@@ -84,6 +84,8 @@ class _WorkspaceGraph:
         for index, outline in enumerate(outlines):
             self._first_file_of_system.setdefault(outline.system, index)
         systems = {index: outlines[index] for index in self._first_file_of_system.values()}
+
+        # Index the components. A file is one bit of a mask, and a consumer group belongs to no file.
         self._components_by_file = {
             index: _qualified_names(outline, outline.components) for index, outline in systems.items()
         }
@@ -96,6 +98,8 @@ class _WorkspaceGraph:
         self._services = {name for outline in systems.values() for name in _qualified_names(outline, outline.services)}
         self._clients = {name for outline in systems.values() for name in _qualified_names(outline, outline.clients)}
         self._topics = {name for outline in systems.values() for name in _qualified_names(outline, outline.topics)}
+
+        # Build the graph of the links between known components, in both directions.
         self._links = [link for outline in systems.values() for link in outline.links]
         self._links += _links_to_only_topics(self._links, systems.values())
         edges = [(link.source, target) for link in self._links for target in link.targets]
@@ -106,6 +110,8 @@ class _WorkspaceGraph:
         ]
         down = Graph(self._file_by_component, edges)
         up = Graph(self._file_by_component, (edge[::-1] for edge in edges))
+
+        # For each component, collect the files that it reaches and those that reach it.
         lowest_first = list(strongly_connected_components(down))
         self._downstream = _reachable_files(lowest_first, down, self._file_by_component)
         self._upstream = _reachable_files(lowest_first[::-1], up, self._file_by_component)
@@ -133,7 +139,11 @@ class _WorkspaceGraph:
             name for link in outline.links for name in link.targets if name not in self._file_by_component
         ]
         unresolved = (*unknown_targets, *(name for name in outline.named_topics if name not in self._topics))
-        return outline.sound and self._system_counts[outline.system] == 1 and not _union(map(self._file_of, unresolved))
+        has_unique_name = self._system_counts[outline.system] == 1
+        if not outline.sound or not has_unique_name:
+            return False
+        # An unknown name is only an error if its system is part of the run.
+        return not _union(map(self._file_of, unresolved))
 
     def files_needed_by_each(self) -> list[FileSet]:
         """Return for each file the set of files that its results depend on, except through shared quotas."""
@@ -146,28 +156,39 @@ class _WorkspaceGraph:
         )
 
     def _needs_from_links(self) -> Iterator[tuple[FileSet, FileSet]]:
-        """Yield (files, files that they also depend on) for fan-outs, client calls, non-plain links and cycles."""
+        """Yield bit masks of (files, files that they also depend on) for each link and each cycle of calls."""
         for link in self._links:
-            source_file = self._file_of(link.source)
-            needed_by_callers = source_file | self._downstream_of_upstream.get(link.source, 0)
-            if link.fans_out:
-                yield source_file, needed_by_callers
-            if link.source in self._clients:
-                yield self._downstream[link.source], _union_for(link.targets, self._upstream)
-            if not link.plain or (link.is_call and not self._services.issuperset(link.targets)):
-                readers = source_file | _union_for(link.targets, self._downstream)
-                if readers.bit_count() > 1:
-                    other_senders = _union_for(link.targets, self._upstream_of_downstream)
-                    yield readers, source_file | other_senders | self._downstream.get(link.source, 0)
-                    if len(link.targets) > 1:  # after a loss, the load on one depends on what else fails
-                        yield readers, needed_by_callers
+            yield from self._needs_from_link(link)
         calls = ((link.source, target) for link in self._links if link.is_call for target in link.targets)
         for cycle in cyclic_components(Graph((), calls)):
+            # The first caller of a cycle decides where paths through it are cut, so all callers depend on each other.
             upstream = _union_for(cycle, self._upstream)
             yield upstream, upstream
 
+    def _needs_from_link(self, link: OutlineEdge) -> Iterator[tuple[FileSet, FileSet]]:
+        """Yield bit masks of (files, files that they also depend on) if checks look beyond the link's two ends."""
+        source_file = self._file_of(link.source)
+        needed_by_callers = source_file | self._downstream_of_upstream.get(link.source, 0)
+        if link.fans_out:  # it is compared with the whole latency of the flows above it
+            yield source_file, needed_by_callers
+        if link.source in self._clients:  # a client is weighed by the SLOs of its target's other callers
+            yield self._downstream[link.source], _union_for(link.targets, self._upstream)
+
+        depends_on_other_load = not link.plain or (link.is_call and not self._services.issuperset(link.targets))
+        if not depends_on_other_load:
+            return
+        affected_files = source_file | _union_for(link.targets, self._downstream)
+        if affected_files.bit_count() > 1:
+            other_senders = _union_for(link.targets, self._upstream_of_downstream)
+            yield affected_files, source_file | other_senders | self._downstream.get(link.source, 0)
+            if len(link.targets) > 1:  # after an outage, the load on one target depends on what else fails
+                yield affected_files, needed_by_callers
+
     def _needs_from_large_flows(self) -> Iterator[tuple[FileSet, FileSet]]:
-        """Yield (file, files that load its dependencies) for files whose flows are followed with other flows."""
+        """Yield (file, files that also use its dependencies) for each file whose flows reach very many components.
+
+        To save time, such flows are analysed together with others, so their results depend on those.
+        """
         for index, components in self._components_by_file.items():
             downstream = chosen(self._outlines, _union_for(components, self._downstream))
             size = sum(outline.size for outline in downstream)
@@ -192,23 +213,32 @@ class _WorkspaceGraph:
 
         Such a loss is a single point of failure, or a region whose loss exceeds an error budget of the caller.
         """
+        region_losses = self._region_losses()
+        for index, components in self._components_by_file.items():
+            outline = self._outlines[index]
+            dependencies = file_sets[index]
+            hurt_files = _union(over_budget for exposed, over_budget in region_losses if exposed & dependencies)
+            callers = _union_for(components, self._upstream)
+            yield callers & hurt_files, dependencies
+            callers_of_single_points = _union_for(_qualified_names(outline, outline.single_points), self._upstream)
+            yield callers_of_single_points, dependencies
+
+    def _region_losses(self) -> list[tuple[FileSet, FileSet]]:
+        """Return two bit masks for each region outage: the files it applies to, and those whose budget it uses up."""
         files_by_loss: dict[Failure, FileSet] = defaultdict(int)
         files_by_budget: dict[Budget, FileSet] = defaultdict(int)
         for index, outline in enumerate(self._outlines):
+            # A region's declared availability counts in all systems.
             files_by_loss.update(dict.fromkeys(outline.stated_regions, _ALL_FILES))
             if outline.region_loss is not None:
                 files_by_loss[outline.region_loss] |= 1 << index
             for budget in outline.budgets:
                 files_by_budget[budget] |= 1 << index
-        hurt_by_loss = {
-            loss: _union(budget_files for budget, budget_files in files_by_budget.items() if budget.spent(loss) >= 1)
-            for loss in files_by_loss
-        }
-        for index, components in self._components_by_file.items():
-            outline = self._outlines[index]
-            hurt_files = _union(hurt_by_loss[loss] for loss, files in files_by_loss.items() if files & file_sets[index])
-            yield _union_for(components, self._upstream) & hurt_files, file_sets[index]
-            yield _union_for(_qualified_names(outline, outline.single_points), self._upstream), file_sets[index]
+        losses = []
+        for loss, exposed in files_by_loss.items():
+            over_budget = _union(files for budget, files in files_by_budget.items() if budget.spent(loss) >= 1)
+            losses.append((exposed, over_budget))
+        return losses
 
     def _file_of(self, component: str) -> FileSet:
         """Return the bit of the file with the system of `system/name`, even if it has no such component; else 0."""
@@ -221,14 +251,19 @@ def _links_to_only_topics(links: Sequence[OutlineEdge], outlines: Iterable[Outli
     topics = (name for outline in outlines for name in _qualified_names(outline, outline.only_topics))
     topic_of = {topic.rpartition("/")[0]: topic for topic in topics}
     publishes = {(link.source, link.targets[0]) for link in links if link.plain and not link.is_call}
-    # The link of a consumer, a publisher or a topic to its broker sends nothing more.
-    return [
-        OutlineEdge(link.source, (topic_of[broker],), plain=False)
-        for link in links
-        for broker in link.targets
-        if broker in topic_of and (link.is_call or not link.plain)
-        if (link.source, topic_of[broker]) not in publishes and link.source.rpartition("/")[0] != broker
-    ]
+    added = []
+    for link in links:
+        is_publish_or_consume = link.plain and not link.is_call
+        if is_publish_or_consume:
+            continue
+        for broker in link.targets:
+            if broker not in topic_of:
+                continue
+            already_publishes = (link.source, topic_of[broker]) in publishes
+            is_own_topic = link.source.rpartition("/")[0] == broker
+            if not already_publishes and not is_own_topic:
+                added.append(OutlineEdge(link.source, (topic_of[broker],), plain=False))
+    return added
 
 
 def _qualified_names(outline: Outline, components: Iterable[str]) -> list[str]:
@@ -287,14 +322,17 @@ class _SharedFacts:
         seen_systems: set[str | None] = set()
         for index, outline in enumerate(outlines):
             for name, fact in outline.facts:
-                # A second system of one name is not linked.
+                # A second system of the same name isn't linked, so only the credentials in its text matter.
                 if outline.system not in seen_systems or fact == CREDENTIALS:
                     self._facts_by_name[name].append((fact, index))
             seen_systems.add(outline.system)
         self._cached_witnesses = cache(self._witnesses_and_digest)
 
     def neighbourhood_of(self, file_set: FileSet) -> Neighbourhood:
-        """Return the neighbourhood of these files, with the shared facts that they use and the witnesses of these."""
+        """Return these files' neighbourhood, with the run-wide facts that they use, such as a region's values.
+
+        Its witnesses are the files that have to be linked too, because they declare those facts.
+        """
         files = chosen(range(len(self._names)), file_set)
         names = sorted({ALL_SYSTEMS}.union(*(self._names[index] for index in files)))
         witnessed = [self._cached_witnesses(name) for name in names]
@@ -303,7 +341,10 @@ class _SharedFacts:
 
     def _witnesses_and_digest(self, name: str) -> tuple[set[int], str]:
         """Return the first and last file that set each fact of this name, and a digest of these facts in order."""
-        last = dict(self._facts_by_name[name])
-        first = dict(reversed(self._facts_by_name[name]))
-        has_several_systems = [first[fact] != index for fact, index in last.items() if fact == SYSTEM]
-        return {*first.values(), *last.values()}, digest((name, list(first), list(last), has_several_systems))
+        facts_with_files = self._facts_by_name[name]
+        last_file_of = dict(facts_with_files)
+        first_file_of = dict(reversed(facts_with_files))
+        # Every system declares the fact SYSTEM, so its first and last file differ if the run has several.
+        has_several_systems = [first_file_of[SYSTEM] != last_file_of[SYSTEM]] if SYSTEM in last_file_of else []
+        witnesses = {*first_file_of.values(), *last_file_of.values()}
+        return witnesses, digest((name, list(first_file_of), list(last_file_of), has_several_systems))

@@ -152,6 +152,7 @@ def _max_entry_count(system: System) -> int:
     slo_scope = SloScope({system.name: system})
     components = system.components.values()
     needed = slo_scope.graph.needed_by(slo_scope.flows, with_alternatives=True)
+    # Without flows that have an SLO, any component may count.
     extra_entries = (
         component
         for component in components
@@ -188,6 +189,18 @@ def _qualified_name(component: Component) -> str:
 def _links(system: System, sound: bool) -> Iterator[OutlineEdge]:
     """Yield the links along which the system's components can affect each other or those of other systems."""
     yield from _message_links(system)
+    yield from _dependency_links(system)
+    yield from _gateway_links(system)
+    # In these cases the links may be incomplete, so connect all components through one node for the whole system.
+    if not sound or system.manifest.shadow or any(name in system.outside for name in _named_without_edge(system)):
+        whole_system = f"{system.name}/{WHOLE_SYSTEM}"
+        members = (*map(_qualified_name, system.components.values()), *system.outside)
+        yield OutlineEdge(whole_system, members, plain=False)
+        yield from (OutlineEdge(member, (whole_system,), plain=False) for member in members)
+
+
+def _dependency_links(system: System) -> Iterator[OutlineEdge]:
+    """Yield a link for each dependency other than messaging, to its targets and fallbacks."""
     for edge in system.dependencies:
         if edge.kind in ("publish", "consume"):
             continue
@@ -206,6 +219,10 @@ def _links(system: System, sound: bool) -> Iterator[OutlineEdge]:
         # Load also runs against an edge: from a store to its replicas and read models.
         if edge.kind in ("replica_of", "projection"):
             yield OutlineEdge(targets[0], (_qualified_name(edge.source),), plain=False)
+
+
+def _gateway_links(system: System) -> Iterator[OutlineEdge]:
+    """Yield links in both directions between each flow's entry and the networks in front of it."""
     for flow in system.flows.values():
         if flow.entry is not None and flow.through:
             yield from (
@@ -213,11 +230,6 @@ def _links(system: System, sound: bool) -> Iterator[OutlineEdge]:
                 for network in flow.through
             )
             yield OutlineEdge(_qualified_name(flow.entry), tuple(map(_qualified_name, flow.through)), plain=False)
-    if not sound or system.manifest.shadow or any(name in system.outside for name in _named_without_edge(system)):
-        whole_system = f"{system.name}/{WHOLE_SYSTEM}"
-        members = (*map(_qualified_name, system.components.values()), *system.outside)
-        yield OutlineEdge(whole_system, members, plain=False)
-        yield from (OutlineEdge(member, (whole_system,), plain=False) for member in members)
 
 
 def _message_links(system: System) -> Iterator[OutlineEdge]:
@@ -305,9 +317,9 @@ def _needs_assumed_values(system: System) -> bool:
 
 
 def _provider_facts(losses: Losses) -> Iterator[tuple[str, str]]:
-    """Yield the label of each provider that a component uses, with a digest of what the component declares about it.
+    """Yield each provider's label, with a digest of what a component that uses it declares about it.
 
-    The fields of a provider's externals count for the provider, unless it also runs something else.
+    An external service is the provider's own, so all its fields count. For other components only their placement does.
     """
     for component in losses.components:
         for domain in losses.shares(component):

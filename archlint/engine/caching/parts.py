@@ -37,6 +37,7 @@ if TYPE_CHECKING:
     from archlint.engine.system_checks import SystemChecker
     from archlint.engine.trials import LinkedManifests
     from archlint.files.discovery import Source
+    from archlint.plugin import System
 
 Admitted = tuple[tuple[tuple[str, ...], str], ...]
 """Ignores and waivers, each with whether it counted."""
@@ -100,27 +101,30 @@ def parts_of(
     route = cache(subject_route)
     questions = report.questions
     assert isinstance(questions, Questions)
+
+    def result_of(system: System) -> SystemResult:
+        """Return a system's results other than findings. Most don't count for another team's system."""
+        groups = unevaluated.get(system, {}).items()
+        is_own = not system.is_other
+        return SystemResult(
+            system=system.name,
+            sound=system.name in report.scope.systems,
+            components=len(system.components) if is_own else 0,
+            clear=checker.clear_in[system],
+            fired=checker.fired_in[system],
+            unevaluated=tuple((code, needs, tuple(map(route, elements))) for (code, needs), elements in groups),
+            gaps=questions.gaps_of(system.name) if is_own else _NO_GAPS,
+            admitted=tuple((identity, standing) for identity, standing in admitted if identity[1] == system.name),
+            uncompared_ceilings=tuple(uncompared_ceilings(system, linked.analyses)) if is_own else (),
+            unknown_limits=tuple(unknown_limits(system, linked.analyses)) if is_own else (),
+            missing_fields=tuple(missing_fields(unevaluated.get(system, {}))),
+            has_workload=is_own and system.has_workload,
+            dated_facts=linked.dated_facts([system], settings_of) if is_own else (),
+        )
+
     for document in (loaded.document for loaded in linked.files if loaded.document.name in files):
         system = systems.get(document.name)
-        verdict = None
-        if system is not None:
-            groups = unevaluated.get(system, {}).items()
-            is_own = not system.is_other
-            verdict = SystemResult(
-                system=system.name,
-                sound=system.name in report.scope.systems,
-                components=len(system.components) if is_own else 0,
-                clear=checker.clear_in[system],
-                fired=checker.fired_in[system],
-                unevaluated=tuple((code, needs, tuple(map(route, elements))) for (code, needs), elements in groups),
-                gaps=questions.gaps_of(system.name) if is_own else _NO_GAPS,
-                admitted=tuple((identity, standing) for identity, standing in admitted if identity[1] == system.name),
-                uncompared_ceilings=tuple(uncompared_ceilings(system, linked.analyses)) if is_own else (),
-                unknown_limits=tuple(unknown_limits(system, linked.analyses)) if is_own else (),
-                missing_fields=tuple(missing_fields(unevaluated.get(system, {}))),
-                has_workload=is_own and system.has_workload,
-                dated_facts=linked.dated_facts([system], settings_of) if is_own else (),
-            )
+        verdict = None if system is None else result_of(system)
         ties = tuple(sorted(other.document.name for source, other in checker.ties if source is system))
         file = document.name
         name = system_name_in(document.data)

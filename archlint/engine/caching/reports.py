@@ -114,24 +114,26 @@ class ReportCache:
         self._registry = registry
         is_cacheable = not (registry.has_plugins or request.is_what_if or request.stdin)
         memory = memory_for(request) if is_cacheable and (request.revision is None or request.revision.commit) else None
-        self._memory = memory if memory is not None and memory.store is not None else None
+        self._cache = memory if memory is not None and memory.store is not None else None
         self._key = self._key_of(sources, request)
-        self._report = self._report_for_both_sides()
-        self._base: _CheckedSide | None = None
-        if self._memory is None:
+        self._cached_report = self._report_for_both_sides()
+        self._base_with_same_key: _CheckedSide | None = None
+        if self._cache is None:
             debug("cache: no report is kept%s", ", because a plugin is installed" if registry.has_plugins else "")
         else:
-            debug("cache: %s for the report", "miss" if self._report is None else "hit")
+            debug("cache: %s for the report", "miss" if self._cached_report is None else "hit")
 
     def __call__(self, sources: Sequence[Source], request: Request, admits: Admits) -> CheckedRevision:
         """Return one checked side: from the cache if possible, else by running the checks and caching the report."""
-        if self._report is not None:
-            return CheckedRevision(self._report, sources, {}, request)
-        if self._memory is None or not (sources is self._sources and request.tree is self._request.tree):
+        if self._cached_report is not None:
+            return CheckedRevision(self._cached_report, sources, {}, request)
+        # Only the head's report is stored. The other sides are the base and edited copies.
+        is_head = sources is self._sources and request.tree is self._request.tree
+        if self._cache is None or not is_head:
             return self._cached_base(sources, request, admits) or self._run_checks(sources, request, admits).side
         checked = self._reuse_base(request) or self._run_checks(sources, request, admits)
         if self._key and self._depends_only_on_files(checked):
-            self._store(self._key, to_json_data(self._to_cache_entry(checked)), checked.side.drafts, self._memory)
+            self._store(self._key, to_json_data(self._to_cache_entry(checked)), checked.side.drafts, self._cache)
         return checked.side
 
     def _store(self, key: object, entry: object, drafts: Mapping[str, JoinedManifest], memory: Memory) -> None:
@@ -148,15 +150,15 @@ class ReportCache:
 
         They are cached separately from the report, which a passing gate writes too.
         """
-        if self._memory is None or not self._key:
+        if self._cache is None or not self._key:
             return try_fixes()
         key = self._key, list(fingerprints), self._settings_keys(source.name for source in self._sources)
         # Where the report had to be made again, something that the trials rest on has changed.
-        may_reuse = self._report is not None and not self._request.select
-        if may_reuse and (cached := self._memory.get_with_reads(key, Recording(self._request.tree))) is not None:
+        may_reuse = self._cached_report is not None and not self._request.select
+        if may_reuse and (cached := self._cache.get_with_reads(key, Recording(self._request.tree))) is not None:
             return [from_json_data(TriedFix, fix) for fix in cached]
         fixes = try_fixes()
-        self._store(key, to_json_data(fixes), _draft_live_manifests(self._sources, self._request), self._memory)
+        self._store(key, to_json_data(fixes), _draft_live_manifests(self._sources, self._request), self._cache)
         return fixes
 
     def _run_checks(self, sources: Sequence[Source], request: Request, admits: Admits) -> _CheckedSide:
@@ -177,15 +179,16 @@ class ReportCache:
             self._check_side(settings_of, self._registry, sources, request, record_admission), names, standings
         )
         if self._key and request.is_base and self._key_of(sources, request) == self._key:
-            self._base = checked
+            self._base_with_same_key = checked
         return checked
 
     def _reuse_base(self, request: Request) -> _CheckedSide | None:
         """Return the result of the base revision if this side has the same manifests and drafts, else None."""
-        base = self._base
+        base = self._base_with_same_key
         if base is None or not all(draft.reads.holds_for(request.tree) for draft in base.side.drafts.values()):
             return None
         drafts = _draft_live_manifests(self._sources, request)
+        # A draft that is reused keeps the very same record of file reads.
         is_same = all(
             name in drafts and drafts[name].reads is old_draft.reads for name, old_draft in base.side.drafts.items()
         )
@@ -193,7 +196,7 @@ class ReportCache:
 
     def _key_of(self, sources: Sequence[Source], request: Request) -> str:
         """Return the cache key of a run, without the files that its drafts read. Return "" if it must not be cached."""
-        if self._memory is None:
+        if self._cache is None:
             return ""
         live = [source for source in sources if is_live(source)]
         if request.stand_in is None and any(load(source.content, source.name).manifest is None for source in live):
@@ -204,7 +207,7 @@ class ReportCache:
         except (JoinError, OSError):
             return ""
         texts = [(source.name, source.content, source.is_other) for source in sources]
-        return self._memory.key((options, draft_keys, texts))
+        return self._cache.key((options, draft_keys, texts))
 
     def _settings_keys(self, names: Iterable[str]) -> tuple[tuple[str, str], ...]:
         """Return each file name with the digest of its settings."""
@@ -212,18 +215,21 @@ class ReportCache:
         return tuple(zip(settings, settings_keys(list(settings.values())), strict=True))
 
     def _depends_only_on_files(self, checked: _CheckedSide) -> bool:
-        """Return whether every run on these files gives this report, whatever it compares with or allows."""
+        """Return whether the report can be cached: it is complete, and doesn't depend on the base revision."""
         side = checked.side
         report = checked.side.report
         checks = all_checks(self._settings_of(source.name) for source in self._sources)
         change_codes = {check.code for check in checks if check.subject in CHANGE_SUBJECTS}
-        is_joined = len(side.drafts) == sum(map(is_live, self._sources))
-        if not is_joined or report.faults or report.summary.no_verdict or not report.summary.components:
+        has_all_drafts = len(side.drafts) == sum(map(is_live, self._sources))
+        if not has_all_drafts or report.faults or report.summary.no_verdict or not report.summary.components:
             return False
-        is_compared = any(finding.code in change_codes for finding in report.with_subsumed)
-        is_compared |= any(group.code in change_codes for group in report.not_evaluated)
+
+        # The checks of changes compare with a base, and a new ignore or waiver only counts in some runs.
+        has_change_results = any(finding.code in change_codes for finding in report.with_subsumed)
+        has_change_results |= any(group.code in change_codes for group in report.not_evaluated)
+        has_only_old_suppressions = set(checked.standings.values()) <= {"old"}
         is_repeatable = all(draft.reads.is_repeatable for draft in side.drafts.values())
-        return not is_compared and is_repeatable and set(checked.standings.values()) <= {"old"}
+        return not has_change_results and has_only_old_suppressions and is_repeatable
 
     def _to_cache_entry(self, checked: _CheckedSide) -> _CachedReport:
         side = checked.side
@@ -259,7 +265,7 @@ class ReportCache:
 
     def _load_entry(self, key: str, reads: Recording, changed: Collection[str] = ()) -> _CachedReport | None:
         """Return the cached report for the key, or None if there is none, or its files or settings have changed."""
-        if self._memory is None or not key or (data := self._memory.get_with_reads(key, reads, changed)) is None:
+        if self._cache is None or not key or (data := self._cache.get_with_reads(key, reads, changed)) is None:
             return None
         cached = from_json_data(_CachedReport, data)
         return cached if cached.settings == self._settings_keys(name for name, _ in cached.settings) else None
@@ -283,12 +289,12 @@ class ReportCache:
     def _is_valid_today(self, cached: _CachedReport) -> bool:
         """Return whether the cached report can be used today.
 
-        A full report must be from today and have its questions.
+        A run that shows all findings needs today's report, with its questions. One that only shows new findings can use
+        an earlier report, unless a waiver has expired since.
         """
         today = self._request.today.isoformat()
         if not self._request.shows_only_new:
             return cached.day == today and cached.questions is not None
-        # If both sides are equal, no finding is new on any day, unless a waiver has ended.
         waiver_ends = (finding.suppressed.until for finding in cached.findings if finding.suppressed)
         return cached.day <= today and all(end is None or today <= end for end in waiver_ends)
 
@@ -306,7 +312,8 @@ class ReportCache:
         cached = self._load_entry(key, reads)
         if cached is None or cached.day != request.today.isoformat():  # what only the date brings must not look new
             return None
-        if any(admits(identity) != "old" for identity in cached.admitted):
+        has_only_old_suppressions = all(admits(identity) == "old" for identity in cached.admitted)
+        if not has_only_old_suppressions:
             return None
         debug("cache: hit for the report on the older revision")
         return CheckedRevision(self._rebuild_report(cached, sources), sources, drafts, request)

@@ -98,6 +98,7 @@ class _PartitionedRun:
         batches = [set(parts), *map(set, shares)]
         fresh = self._check_in_parallel(shares)
         parts |= {index: from_json_data(ReportPart, data) for index, data in fresh.items()}
+
         groups = self._tied_groups(parts)
         # Files that turn out to be tied, but were in different batches, are checked again together.
         split_files = [index for index, group in sorted(groups.items()) if not any(group <= batch for batch in batches)]
@@ -105,13 +106,21 @@ class _PartitionedRun:
             fresh |= self._check_in_parallel([split_files])
             parts |= {index: from_json_data(ReportPart, fresh[index]) for index in split_files}
         for index in fresh:
-            self._is_admitted(parts[index])  # `admits` may note what it is asked, and a worker has only a copy of it
-        if fresh and self.store is not None and not any(part.faults for part in parts.values()):
-            for index, data in fresh.items():
-                tied_keys = [self._part_keys[other] for other in sorted(groups[index])]
-                self.store.put(self._part_keys[index], [tied_keys, data])
-            self.store.trim()
+            # Called for its side effect: it records the ignores and waivers, which a worker only did in its own copy.
+            self._is_admitted(parts[index])
+        self._store_parts(fresh, parts, groups)
         return [parts[index] for index in range(len(self._sources))]
+
+    def _store_parts(
+        self, fresh: Mapping[int, Any], parts: Mapping[int, ReportPart], groups: Mapping[int, set[int]]
+    ) -> None:
+        """Cache the `fresh` JSON data of each file with the keys of its tied group, unless any check has failed."""
+        if not fresh or self.store is None or any(part.faults for part in parts.values()):
+            return
+        for index, data in fresh.items():
+            tied_keys = [self._part_keys[other] for other in sorted(groups[index])]
+            self.store.put(self._part_keys[index], [tied_keys, data])
+        self.store.trim()
 
     def processes(self, files: Sequence[int]) -> int:
         """Return how many processes the size of these files justifies, at most the number of cores."""
@@ -128,16 +137,22 @@ class _PartitionedRun:
         count = self.processes(files)
         shares: dict[int, list[int]] = {}
         for index, end in zip(files, ends, strict=True):
-            shares.setdefault(end * count // (size + 1), []).append(index)
+            # Cut the total size into `count` equal ranges. A file goes to the range with its last byte.
+            batch = end * count // (size + 1)
+            shares.setdefault(batch, []).append(index)
         return list(shares.values())
 
     def _is_densely_connected(self) -> bool:
         """Return whether most systems need most others. Each worker would then repeat the analyses of all of them."""
         reached = sum(len(neighbourhood.files) for neighbourhood in self._neighbourhoods)
+        # With rule files every neighbourhood has all files, so its size says nothing about the links.
         return not self._request.rules and reached > len(self._sources) ** 2 * 0.9
 
     def _cached_parts(self) -> dict[int, ReportPart]:
-        """Return the valid cached parts by file index. A part is valid only if all parts tied to it are valid too."""
+        """Return the valid cached parts by file index. A part is valid only if all parts tied to it are valid too.
+
+        Parts are tied if a finding involves both files. Each entry lists the keys of its whole tied group.
+        """
         if self.store is None:
             return {}
         parts = {}

@@ -24,14 +24,20 @@ _STATEMENT = re.compile(r"""^(?=[ \t]*(?:\[|(?:[\w.-]+|"[^"\n]*")[ \t]*=))""", r
 
 
 def without_added_suppressions(file: ConfigurationFile, base_files: Files) -> ConfigurationFile:
-    """Return the file without the settings that can hide a finding, unless its broken older version has them too."""
+    """Return the file without the settings that can hide a finding, unless its broken older version has them too.
+
+    A change that repairs the configuration is checked with it, and must not use that to hide its own findings.
+    """
     old = _readable_part(file, base_files)
     data = dict(file.data)
     for key in data.keys() & _COLLECTION_KEYS:
         data[key] = _common_entries(data[key], old.get(key), _STRICT_VALUES.get(key, ()))
     for key in _SINGLE_CHOICE_KEYS:
-        if key in old and not any(mistakes({key: old[key]})):
-            data[key] = [*old[key], *data.get(key, ())] if key == "select" else old[key]
+        has_valid_old_value = key in old and not any(mistakes({key: old[key]}))
+        if has_valid_old_value and key == "select":  # selecting more checks hides nothing
+            data[key] = [*old[key], *data.get(key, ())]
+        elif has_valid_old_value:
+            data[key] = old[key]
         elif data.get(key) not in _STRICT_VALUES.get(key, ()):
             data.pop(key, None)
     if data.get("baseline") != file.data.get("baseline"):  # only the new path is known to lie in the repository

@@ -105,7 +105,7 @@ class Configurations:
     def __init__(
         self, only: str | None = None, isolated: bool = False, places: Iterable[str] = (), files: Files = DISK
     ) -> None:
-        self._only = only
+        self._explicit_file = only
         self._isolated = isolated
         self._places = (os.curdir, *places)
         self._files = files
@@ -118,11 +118,11 @@ class Configurations:
         """Return the configuration that `only` or `isolated` sets for all folders, or None if it is searched for."""
         if self._isolated:
             return NO_CONFIGURATION
-        return None if self._only is None else self._load_named_file(self._only)
+        return None if self._explicit_file is None else self._load_named_file(self._explicit_file)
 
     def at(self, files: Files) -> Configurations:
         """Return a finder with the same options that reads from other files, such as those of a base revision."""
-        return Configurations(self._only, self._isolated, self._places, files)
+        return Configurations(self._explicit_file, self._isolated, self._places, files)
 
     def of_run(self) -> Configuration:
         """Return the configuration of the current folder."""
@@ -156,8 +156,9 @@ class Configurations:
     def _load_named_file(self, path: str) -> Configuration:
         """Load the configuration that the user names. It is empty if a base revision does not have that file."""
         absolute_path = os.path.abspath(path)
-        if self._files.label and not self._files.is_file(absolute_path):
-            return NO_CONFIGURATION  # a change adds it
+        is_base_revision = bool(self._files.label)  # files on disk have no label
+        if is_base_revision and not self._files.is_file(absolute_path):
+            return NO_CONFIGURATION  # the change adds it
         file = read(absolute_path, repository_with(absolute_path, self._places), files=self._files)
         if file is None:
             raise UsageError(f"{shown_path(path)}: missing [tool.archlint] table")
@@ -241,7 +242,8 @@ def _version_mistakes(file: ConfigurationFile) -> Iterator[Mistake]:
     """Yield a mistake if `required-version` is invalid, or this version of archlint does not meet it."""
     required = file.data.get("required-version")
     # Skip a file of a base revision: the change that brings another version replaces its requirement.
-    if not isinstance(required, str) or not required or file.label:
+    is_from_base_revision = bool(file.label)
+    if not isinstance(required, str) or not required or is_from_base_revision:
         return
     from archlint.engine.configuration.requirements import RequirementError, satisfies
 

@@ -146,7 +146,8 @@ def layers_of(configuration: Configuration) -> list[Layer]:
         if file.plugin:
             of_plugins.append(layer)
         elif layer.select is not None and of_plugins:
-            # A team's `select` replaces what other files select, and adds to the lists of a plugin.
+            # A team's `select` replaces earlier selections, except a plugin's. So clear the selection, apply the
+            # plugins' layers again, and add the team's selectors on top.
             layers += [Layer(select=()), *of_plugins]
             layer = Layer(extend_select=(*layer.select, *layer.extend_select), ignore=layer.ignore)
         layers.append(layer)

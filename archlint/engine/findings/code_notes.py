@@ -57,8 +57,11 @@ class CodeNote:
     @property
     def annotated(self) -> tuple[str, int]:
         """Return the file and line at which a pull request shows the note: in the manifest, if the code isn't there."""
-        if self.values and (self.detail or self.kind in ("no-code", "no-number", "dropped")):
-            return self.values[0].file, self.values[0].line
+        # On a note with values, `detail` says why the code's file is unreadable.
+        has_no_code_to_show = bool(self.detail) or self.kind in ("no-code", "no-number", "dropped")
+        if self.values and has_no_code_to_show:
+            manifest_value = self.values[0]
+            return manifest_value.file, manifest_value.line
         return self.file, self.line
 
 

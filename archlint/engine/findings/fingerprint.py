@@ -56,7 +56,10 @@ def fingerprints(identities: Iterable[tuple[str, str, str, str]], version: str =
 
 
 def route_steps(route: str) -> Route:
-    """Split a route into its names, without indexes. The section of a component becomes COMPONENT."""
+    """Split a route into its names, without indexes. The section of a component becomes COMPONENT.
+
+    `services.web.calls[db]` gives (COMPONENT, "web", "calls", "db"). A second item of the same name is `db#2`.
+    """
     try:
         first, *rest = [f"{part.name}#{part.twin}" if part.twin > 1 else part.name or "" for part in parse_route(route)]
     except (FieldPathError, ValueError):

@@ -32,6 +32,7 @@ class NeededIgnore:
 
     @property
     def where(self) -> str:
+        """Return where to add the comment. One that names its subject works anywhere, and others at their line."""
         return "to any changed file" if self.subject else f"above {self.file}:{self.line}"
 
 

@@ -19,10 +19,11 @@ DRAFTED = "x-drafted"
 
 def digest_of_key(key: str) -> str:
     """Return the hash that stands for an omitted setting in an export. It can only be matched by knowing the key."""
-    return fingerprint(LEFT_OUT, "", "", key)
+    return fingerprint(LEFT_OUT, system="", route="", key=key)
 
 
 def digests_left_out(export: Document) -> set[str]:
+    """Return the hashed keys of the settings that another team's export omits."""
     digests = export.extensions.get((LEFT_OUT,))
     return set(map(str, digests)) if isinstance(digests, list) else set()
 

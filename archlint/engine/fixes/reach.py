@@ -30,9 +30,9 @@ def find_affected(system: System, changed: Collection[Path]) -> Callable[[Elemen
             return True
         name = element.component.system.name, element.component.name
         if isinstance(element, Call) and name not in downstream:
-            return not affected.isdisjoint(
-                _names([*element.targets, *element.through, *filter(None, element.fallbacks)])
-            )
+            # The caller's load is unchanged, so only its calls to affected components can differ.
+            ends = [*element.targets, *element.through, *filter(None, element.fallbacks)]
+            return not affected.isdisjoint(_names(ends))
         return name in affected
 
     return is_affected

@@ -26,11 +26,16 @@ def complete_fix(
     alternatives = _for_added_risks(finding.alternatives, tried, added)
     number = finding.alternatives.index(tried)
     was_removed = len(alternatives) < len(finding.alternatives)
-    if was_removed or len(alternatives[number].values) <= len(tried.values):
+    if was_removed:  # its values break a hard limit
         return alternatives
-    named = {risk.fingerprint for risk in added[:MAX_NAMED_CHANGES]}
-    further = [risk for risk in run(alternatives[number].values) or () if risk.fingerprint not in named]
-    return _for_added_risks(alternatives, alternatives[number], further) if further else alternatives
+    completed = alternatives[number]
+    has_second_change = len(completed.values) > len(tried.values)
+    if not has_second_change:
+        return alternatives
+
+    already_named = {risk.fingerprint for risk in added[:MAX_NAMED_CHANGES]}
+    further_risks = [risk for risk in run(completed.values) or () if risk.fingerprint not in already_named]
+    return _for_added_risks(alternatives, completed, further_risks) if further_risks else alternatives
 
 
 def _for_added_risks(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.results import Report, ReportedAlternative, ReportedFinding, TriedFix
@@ -44,20 +44,14 @@ def with_tried_fixes(
         return report
     checked = uncompared or report
     components = checked.summary.components
-    is_split = components > LARGE_WORKSPACE and len(sources) > 1 and not request.overrides
+    has_one_manifest_per_trial = components > LARGE_WORKSPACE and len(sources) > 1 and not request.overrides
     budget = TrialBudget(FOR_FIXES if request.revision is None else FOR_FIXES_IN_GATE)
     documented = report.since.documented if report.since else ()
     risks = [finding for finding in report.unsuppressed if finding.harm]
     risks += (finding for finding in documented if finding.harm and finding.severity >= WARNING)
-    if not is_split and components > budget.left and any(risk.alternatives for risk in risks):
+    if not has_one_manifest_per_trial and components > budget.left and any(risk.alternatives for risk in risks):
         return report.with_notes([Note(TOO_LARGE)])
-    # The Fix for a shared budget gives back what other Fixes take, so it needs no trial.
-    fixes = []
-    for risk in risks:
-        if Trait.SHARED_BUDGET in risk.traits:
-            continue
-        if alternative := alternative_to_try(risk):
-            fixes.append((risk, alternative))
+    fixes = list(_fixes_to_try(risks))
     if not fixes:
         return report
 
@@ -67,10 +61,24 @@ def with_tried_fixes(
 
         debug("trying Fixes: each trial passes the stages again")
         with stage("try"):
-            return list(try_fixes(fixes, checked, sources, request, registry, linked, budget, is_split=is_split))
+            return list(
+                try_fixes(
+                    fixes, checked, sources, request, registry, linked, budget, is_split=has_one_manifest_per_trial
+                )
+            )
 
     tried = cache([finding.fingerprint for finding, _ in fixes], try_all) if cache else try_all()
     return _with_results(report, {fix.fingerprint: fix for fix in tried})
+
+
+def _fixes_to_try(risks: Sequence[ReportedFinding]) -> Iterator[tuple[ReportedFinding, ReportedAlternative]]:
+    """Yield each risk whose Fix may cause another risk, with the alternative to try."""
+    for risk in risks:
+        # Such a Fix only frees a shared resource, such as connections, so it needs no trial.
+        if Trait.SHARED_BUDGET in risk.traits:
+            continue
+        if alternative := alternative_to_try(risk):
+            yield risk, alternative
 
 
 def alternative_to_try(finding: ReportedFinding) -> ReportedAlternative | None:

@@ -93,7 +93,8 @@ class FixTrials:
 
     @cached_property
     def _findings_before(self) -> tuple[ReportedFinding, ...]:
-        report = self._unchanged or self._check([], lambda _: True)
+        """Return the findings without any Fix applied, including those that another finding replaces."""
+        report = self._unchanged or self._check(edited=[], is_affected=lambda _: True)
         # A finding that another one replaces existed before, so a Fix does not add it.
         return *report.subsumed, *report.findings
 

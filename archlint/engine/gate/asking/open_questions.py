@@ -39,6 +39,7 @@ def without_doubtful_fixes(report: Report, verdicts: Sequence[FileVerdict]) -> R
 
 
 def _may_bring_back(question: Question, finding: ReportedFinding) -> bool:
+    """Return whether the question is for the fixed finding's check, and about the same component or flow."""
     question_part = part_at(question.system, route_steps(question.path))
     return finding.code in question.codes and question_part == part_at(finding.system, route_steps(finding.path))
 
@@ -47,6 +48,7 @@ def _ask(change: CheckedChange) -> dict[tuple[str, str], tuple[str, Question]]:
     """Return the questions that the change raises, each with its edited file, keyed by system and path."""
     asked: dict[tuple[str, str], tuple[str, Question]] = {}
     for written in change.sides.edits.pairs:
+        # Unlike `written`, this pair's base already has the facts that the change only documents.
         pair = change.matching.pair(written.name)
         if pair.old is None or pair.new is None:
             continue
@@ -60,7 +62,8 @@ def _ask(change: CheckedChange) -> dict[tuple[str, str], tuple[str, Question]]:
         as_written = [edit.change for edit in change.sides.edits.of(written)]
         answers = TypicalAnswers(pair, edits, change)
         for question, edit in (*questions_on_keys(as_written, change.request.today), *answers.questions()):
-            asked.setdefault((question.system, question.path), (change.edit_list.line_of(edit)[0], question))
+            edited_file, _ = change.edit_list.line_of(edit)
+            asked.setdefault((question.system, question.path), (edited_file, question))
     return asked
 
 

@@ -22,7 +22,7 @@ _KEY_STATISTICS = ("hottest", "cardinality")
 
 
 def questions_on_keys(edits: Sequence[ChangedField], today: datetime.date) -> Iterator[tuple[Question, ChangedField]]:
-    """Yield a question for each value that outlives its key, with the edit of that key."""
+    """Yield a question and the edit for each `hottest` or `cardinality` that stays when its partition key changes."""
     for edit in edits:
         for value in _kept_values(edit, edits):
             if route_pattern(value.path) in field_questions():
@@ -32,7 +32,7 @@ def questions_on_keys(edits: Sequence[ChangedField], today: datetime.date) -> It
 def _kept_values(edit: ChangedField, edits: Sequence[ChangedField]) -> list[Field]:
     """Return the `hottest` and `cardinality` values that stay unedited although `edit` replaces their key."""
     if edit.old is None:
-        return _kept_by_index(edit, edits)
+        return _copied_to_new_index(edit, edits)
     component = with_other_key(edit)
     key = field_at(edit.either.version, component.path).inner.get("partition_key") if component else None
     if key is None:
@@ -42,7 +42,7 @@ def _kept_values(edit: ChangedField, edits: Sequence[ChangedField]) -> list[Fiel
     return [value for value in values if not any(value.path[: len(path)] == path for path in edited)]
 
 
-def _kept_by_index(added: ChangedField, edits: Sequence[ChangedField]) -> list[Field]:
+def _copied_to_new_index(added: ChangedField, edits: Sequence[ChangedField]) -> list[Field]:
     """Return the `hottest` and `cardinality` values that an added index copies from a removed one."""
     if added.route[-3:-1] != ("indexes", "keys"):
         return []
@@ -60,6 +60,7 @@ def _kept_by_index(added: ChangedField, edits: Sequence[ChangedField]) -> list[F
 
 
 def _identity(value: Field) -> tuple[object, ...]:
+    """Return a field's key, value and origin, which are all equal in an unedited copy."""
     return value.path[-1], value.value, value.origin and value.origin.text
 
 
@@ -69,8 +70,13 @@ def _question(value: Field, today: datetime.date) -> Question:
     assert system is not None
     answers = (answer for answer in ordinary_answers() if answer.field.endswith(_KEY_STATISTICS))
     codes = {code for answer in answers for code in answer.codes}
-    question = question_at(system, value.path, field_questions()[route_pattern(value.path)], reach=2, codes=codes)
-    (origin,) = measured_origin_lines([ChangedField(route_steps(question.path), value, value, None, None)], today)
+    wording = field_questions()[route_pattern(value.path)]
+    highest_importance = 2
+    question = question_at(system, value.path, wording, reach=highest_importance, codes=codes)
+
+    # The user confirms the unchanged value by declaring it as measured today.
+    unchanged = ChangedField(route_steps(question.path), old=value, new=value, old_location=None, new_location=None)
+    (origin,) = measured_origin_lines([unchanged], today)
     doubt = (
         f"`{value.path[-1]}: {value.text}` described the old key. "
         f"If it holds for the new key too, paste `{origin.text}` instead of a value."

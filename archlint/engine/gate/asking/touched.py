@@ -39,7 +39,7 @@ def _is_newly_seen(edit: ChangedField, pair: SystemPair, change: CheckedChange) 
     if address is not None and pair.revisions.is_imported(address):
         return True
     parts = change.parts(pair.name)
-    if parts.regained and parts.follows_from_regained(Edit(*change.edit_list.line_of(edit), "", "")):
+    if parts.regained and parts.follows_from_regained(Edit(*change.edit_list.line_of(edit), name="", before="")):
         return True
     return change.edits(pair.name).was_hidden(edit)
 

@@ -40,7 +40,7 @@ class TypicalAnswers:
         self._new_routes = {*added, *replaced_routes(edits)}
 
     def questions(self) -> Iterator[tuple[Question, ChangedField]]:
-        """Yield each question with the edit that raises it."""
+        """Yield a question for each unset field whose typical value would block the change, with the nearest edit."""
         change = self._change
         document = self._system.document
         trials = answer_trials(
@@ -48,7 +48,9 @@ class TypicalAnswers:
         )
         # These trials decide the verdict, so they have no budget. The table of answers bounds their number.
         for candidate, is_new in self._candidates():
-            for path, question in trials.blocking(candidate, None if is_new else self._reverted).items():
+            # For an existing element, an answer only counts if it gives no warning with the edits reverted.
+            revert_edits = None if is_new else self._reverted
+            for path, question in trials.blocking(candidate, revert_edits).items():
                 yield question, self._edit_near(path)
 
     def _candidates(self) -> Iterator[tuple[CandidateAnswer, bool]]:
@@ -70,7 +72,11 @@ class TypicalAnswers:
                     yield replace(candidate, paths=paths), is_new
 
     def _unevaluated(self) -> Unevaluated:
-        """Return the touched elements at which each check missed fields. A cached report only has their routes."""
+        """Return the touched elements that lack fields, by check code and missing fields.
+
+        Only checks that a typical answer can trigger count. Elements are found by route, as a cached report has no
+        more.
+        """
         codes = {code for answer in ordinary_answers() if answer.is_typical_risk for code in answer.codes}
         by_route = {route_of(element): element for element in self._touched if element.system is self._system}
         return {

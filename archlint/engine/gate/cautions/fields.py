@@ -40,6 +40,7 @@ def field_precautions(changes: Sequence[ChangedField]) -> Iterator[tuple[Precaut
 
 
 def _owner_at(location: FieldLocation | None) -> _Owner | None:
+    """Return the element that a location is in, with the component or topic that it configures, or None."""
     if location is None or location.version.system is None:
         return None
     path = owner_of(location.path).path
@@ -52,6 +53,7 @@ def _owner_at(location: FieldLocation | None) -> _Owner | None:
 def _precautions_of_owner(
     old: _Owner, new: _Owner, changes: Sequence[ChangedField]
 ) -> Iterator[tuple[Precaution, ChangedField]]:
+    """Yield a precaution for each change of one element's risky fields, unless the field was unset before."""
     # A precaution depends on how the component runs before the change.
     target = target_of(old.component)._replace(name=new.component.short_label)
     for field in risky_fields(target):
@@ -78,6 +80,7 @@ def _changes_behind(field: str, changes: Sequence[ChangedField], owner: _Owner) 
 
 def _values(field: str, change: ChangedField, old: _Owner, new: _Owner) -> tuple[str, str]:
     """Return the field's comparable value before and after the change."""
+    # A field's name doesn't say which list item is meant, so the values of an item come from the edit itself.
     is_in_list = any(isinstance(step, int) for step in change.location.path[len(new.element.path) :])
     if is_in_list and change.old and change.new:
         return comparable(field, change.old.value), comparable(field, change.new.value)

@@ -50,12 +50,13 @@ def _changed_keys(before: Object | Resource, after: Object | Resource, pair: Sys
         return
     target = target_of(component)
     for field in risky_fields(target):
-        if not field.startswith(KEY):
+        is_deployment_key = field.startswith(KEY)  # the others are manifest fields
+        if not is_deployment_key:
             continue
-        step = FixStep.at(field.removeprefix(KEY))
-        old = current_part(step, _body(before))
-        new = current_part(step, _body(after))
-        if not old or not is_certain(old) or not _is_known(step, _body(after)):
+        key_path = FixStep.at(field.removeprefix(KEY))
+        old = current_part(key_path, _body(before))
+        new = current_part(key_path, _body(after))
+        if not old or not is_certain(old) or not _is_known(key_path, _body(after)):
             continue
         precaution = find_precaution(target, field, _value(field, old), _value(field, new), route_of(component))
         if precaution is None:
@@ -63,8 +64,8 @@ def _changed_keys(before: Object | Resource, after: Object | Resource, pair: Sys
         if new:
             yield ChangedKey(precaution, old.origin, new.origin, is_removed=False)
         else:
-            written = enclosing_part(step, _body(before)).written_key(step.key)
-            yield ChangedKey(precaution, written, after.origin, is_removed=True)
+            old_key_origin = enclosing_part(key_path, _body(before)).written_key(key_path.key)
+            yield ChangedKey(precaution, old_key_origin, after.origin, is_removed=True)
 
 
 def _old_component(address: Address, pair: SystemPair) -> Component | None:
@@ -82,6 +83,7 @@ def _is_known(step: FixStep, body: Part) -> bool:
     holder = enclosing_part(step, body)
     if holder[step.key]:
         return is_certain(holder[step.key])
+    # An open mapping may have further keys that couldn't be resolved.
     return isinstance(holder.value, Fields) and not holder.value.is_open
 
 

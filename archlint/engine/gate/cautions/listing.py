@@ -32,7 +32,12 @@ def cautions_of(change: CheckedChange) -> tuple[Caution, ...]:
 def _cautions_on_fields(pair: SystemPair, change: CheckedChange) -> Iterator[Caution]:
     """Yield the cautions on edited fields, except where a variable hides the old or the new value."""
     edits = [edit.change for edit in change.sides.edits.of(pair) if not edit.former_owner]
-    candidates = [edit for edit in edits if any(map(may_have_row, owner_of(edit.location.path).keys[:1]))]
+    candidates = []
+    for edit in edits:
+        keys = owner_of(edit.location.path).keys
+        may_need_precaution = bool(keys) and may_have_row(keys[0])
+        if may_need_precaution:
+            candidates.append(edit)
     if not candidates:
         return
     from archlint.engine.gate.cautions.fields import field_precautions

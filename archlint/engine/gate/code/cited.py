@@ -27,8 +27,11 @@ def report_edits(edited: Sequence[EditedValue], manifests: CitingManifests) -> I
     groups: dict[Hashable, dict[str, EditedValue]] = {}
     for value in edited:
         # If the manifest was updated to match the code, the regular checks cover the new value.
-        if not value.is_updated or (value.implied and not value.confirmation):
-            groups.setdefault(_group_key(value), {}).setdefault(citing_value(value.field).path, value)
+        still_contradicts_code = value.implied and not value.confirmation
+        if value.is_updated and not still_contradicts_code:
+            continue
+        values_by_path = groups.setdefault(_group_key(value), {})
+        values_by_path.setdefault(citing_value(value.field).path, value)
     trials = CodeTrials(manifests.comparison)
     for group in groups.values():
         yield from _report(list(group.values()), manifests, trials)
@@ -59,15 +62,18 @@ def _report(
 
 
 def _note(group: Sequence[EditedValue], manifests: CitingManifests) -> CodeNote:
+    """Return the note on one edit of cited code. `group` are the manifest values that cite it."""
     first = group[0]
     followed = first.touched.followed
-    needs_confirmation = followed.new is not None and first.confirmation is None
+    code_still_exists = followed.new is not None
+    needs_confirmation = code_still_exists and first.confirmation is None
+    why_unreadable = followed.file.problem or ""
     return CodeNote(
         _kind_of_note(first),
         manifests.shown(followed.file.path),
-        1 if followed.file.problem else followed.line,
-        tuple(citing_value(value.field) for value in group),
-        detail="" if first.confirmation else followed.file.problem or "",
+        line=1 if why_unreadable else followed.line,
+        values=tuple(citing_value(value.field) for value in group),
+        detail="" if first.confirmation else why_unreadable,
         numbers=first.implied.numbers if first.implied and needs_confirmation else (),
         origin_lines=tuple(dict.fromkeys(value.origin_line for value in group if needs_confirmation)),
     )

@@ -69,20 +69,35 @@ def _values_citing(
         new = field_in_head(old, manifests.comparison.sides.edits.pairing)
         if new is None:
             continue
-        head = manifests.head.get(new.version.name)
-        values = manifests.now_citing(new)
-        old_citations = {value.citation for value in base.values_covering(old)}
-        is_recited = all(value.citation != touched.value.citation for value in values)
-        added = (value for value in values if value.citation not in old_citations)
-        confirming = (value for value in added if head and _confirms(value, head, touched, is_recited=is_recited))
+        now_cited = manifests.now_citing(new)
         yield EditedValue(
             touched,
             new,
             implied_by(touched, old, new),
             is_updated=not has_same_value(old, new) or _restores_number(touched, new),
-            confirmation=next(confirming, None),
-            origin_line=confirming_line(touched.value, places, new, base, values),
+            confirmation=_confirmation(
+                touched, base.values_covering(old), now_cited, manifests.head.get(new.version.name)
+            ),
+            origin_line=confirming_line(touched.value, places, new, base, now_cited),
         )
+
+
+def _confirmation(
+    touched: EditedCitation,
+    was_cited: Sequence[CitedValue],
+    now_cited: Sequence[CitedValue],
+    head: CitingManifest | None,
+) -> CitedValue | None:
+    """Return the first citation that the author adds to a field to confirm its edited code, or None."""
+    if head is None:
+        return None
+    old_citations = {value.citation for value in was_cited}
+    drops_old_citation = all(value.citation != touched.value.citation for value in now_cited)
+    for value in now_cited:
+        is_added = value.citation not in old_citations
+        if is_added and _confirms(value, head, touched, drops_old_citation=drops_old_citation):
+            return value
+    return None
 
 
 def _restores_number(touched: EditedCitation, field: Field) -> bool:
@@ -93,24 +108,27 @@ def _restores_number(touched: EditedCitation, field: Field) -> bool:
     return any(shows(span, number) for number in declared_numbers(field.path, field.data))
 
 
-def _confirms(value: CitedValue, head: CitingManifest, touched: EditedCitation, *, is_recited: bool) -> bool:
+def _confirms(added: CitedValue, head: CitingManifest, touched: EditedCitation, *, drops_old_citation: bool) -> bool:
     """Return whether a new citation points at the edited code, or replaces the old citation with another place.
 
-    `is_recited` means that the field no longer has the old citation.
+    `drops_old_citation` means that the field no longer has the old citation.
     """
-    located = head.locator.locate(value)
+    located = head.locator.locate(added)
     if not isinstance(located, FollowedSpan) or not located.is_same or located.new is None:
         return False
-    edited = touched.followed.new
-    if edited is not None and located.new.overlaps(edited):
+    edited_code = touched.followed.new
+    if edited_code is not None and located.new.overlaps(edited_code):
         return True
     # The fingerprint of deleted code may match identical code elsewhere, so also require history or the exact line.
-    written = head.locator.written(value)
+    written = head.locator.written(added)
     has_history = isinstance(written, OriginalCode) and bool(written.commit)
+    is_at_cited_line = added.citation.first - 1 in located.new.lines  # spans count lines from 0
+    if not has_history and not is_at_cited_line:
+        return False
+
     is_same_code = located.new.signature == touched.followed.old.signature
-    is_at_cited_line = value.citation.first - 1 in located.new.lines
-    is_other_place = value.citation.place != touched.value.citation.place or not is_same_code
-    return is_recited and is_other_place and (has_history or is_at_cited_line)
+    repeats_old_citation = is_same_code and added.citation.place == touched.value.citation.place
+    return drops_old_citation and not repeats_old_citation
 
 
 def _new_places(touched: EditedCitation, all_touched: Sequence[EditedCitation]) -> list[NewPlace]:
@@ -131,22 +149,32 @@ def confirming_line(
     `now_cited` are the field's citations in the head revision.
     """
     current = {other.citation.place: other for other in reversed(now_cited)}
+    # Build on the head's origin if it still cites that place, and otherwise on the base's.
     if origin := current.get(value.citation.place):
         holder = origin.holder
         route = origin.route
     else:
         origin = value
         holder, route = place_of_origin(field.path, field.version.merged)
-    citations: dict[CitedValue, str] = {}
+    text = _text_with_new_places(origin, places, current, base)
+    return OriginsLine(origin_line(holder, route, text), field.version.document.name)
+
+
+def _text_with_new_places(
+    origin: CitedValue, places: Sequence[NewPlace], current: dict[str, CitedValue], base: CitingManifest
+) -> str:
+    """Return an origin's text with each `FILE:LINE` in it updated. `current` has the head's citations by place."""
+    replacements: dict[CitedValue, str] = {}
     for place in places:
         cited = current.get(place.value.citation.place, place.value)
-        citation = str(citation_for(place.span, place.value, base.locator)) if place.span else _PLACEHOLDER
+        replacement = str(citation_for(place.span, place.value, base.locator)) if place.span else _PLACEHOLDER
         if place.is_added and place.span:
-            citation = f"{citations.get(cited, cited.citation)}, {citation}"
-        if cited.text == origin.text:
-            citations[cited] = citation
+            replacement = f"{replacements.get(cited, cited.citation)}, {replacement}"
+        is_in_this_origin = cited.text == origin.text
+        if is_in_this_origin:
+            replacements[cited] = replacement
     text = origin.text
     # Replace from right to left, so that the offsets of the remaining citations stay valid.
-    for cited in sorted(citations, key=lambda cited: -cited.start):
-        text = replace(cited, text=text).citing(citations[cited])
-    return OriginsLine(origin_line(holder, route, text), field.version.document.name)
+    for cited in sorted(replacements, key=lambda cited: -cited.start):
+        text = replace(cited, text=text).citing(replacements[cited])
+    return text

@@ -33,37 +33,42 @@ class ImpliedValues:
 
     @property
     def may_be_secret(self) -> bool:
+        """Return whether a number was replaced but isn't recorded, which is only so if it may be a secret."""
         return self.edit == "replaced" and not self.numbers
 
 
 def implied_by(touched: EditedCitation, old: Field, new: Field) -> ImpliedValues | None:
     """Return what the manifest would have to say instead of `new`, or None if the edit doesn't show that."""
-    if not touched.value.is_read or touched.is_one_of_several_uses:
+    if not touched.value.is_read:  # only a value that was read from the code has to match it
         return None
-    implications = [*_cuts(touched, new), *_replaced_numbers(touched, old, new)]
+    if touched.is_one_of_several_uses:  # the edited use of a constant may be for another call
+        return None
+    implications = [*_removed_safeguards(touched, new), *_replaced_numbers(touched, old, new)]
     if not implications:
         return None
     # The origin of a whole call or retry policy may cover several values that are edited at once.
+    # Reversed, so that the first rewrite of each location wins.
     rewrites = {rewrite.location: rewrite for implied in reversed(implications) for rewrite in implied.rewrites}
+    # If any value may be a secret, the result must be treated as one.
     first = next((implied for implied in implications if implied.may_be_secret), implications[0])
     return replace(first, rewrites=tuple(reversed(rewrites.values())))
 
 
-def _cuts(touched: EditedCitation, field: Field) -> Iterator[ImpliedValues]:
+def _removed_safeguards(touched: EditedCitation, field: Field) -> Iterator[ImpliedValues]:
     """Yield the worst value of each safeguard in `field` that the edit removes from the cited code."""
     owner = owner_of(field.path)
-    # `idempotency.key` stands for its whole safeguard.
+    # Citing a detail such as `idempotency.key` cites the safeguard around it.
     if len(owner.keys) > 1 and not field.is_mapping and not field.is_number and worst_value(field) is None:
         field = field_at(field.version, field.path[:-1])
     for safeguard, worst in _safeguards_in(field):
         path = safeguard.path
-        # Without its number, the code has a library's default, which is unknown.
+        # If the code drops a count, a library's unknown default applies, and not the worst value.
         is_count = type(worst) is int
         is_in_cited_code = safeguard is field or has_sign(touched.followed.old.signature, signs_of(path))
         if is_count or not is_in_cited_code:
             continue
-        if cut := cut_of(touched.followed, path, safeguard.data, is_on_call=owner.kind in _CALLING):
-            yield ImpliedValues(cut, (Rewrite(FieldLocation(field.version, path), worst),))
+        if removal := cut_of(touched.followed, path, safeguard.data, is_on_call=owner.kind in _CALLING):
+            yield ImpliedValues(removal, (Rewrite(FieldLocation(field.version, path), worst),))
 
 
 def _safeguards_in(field: Field) -> Iterator[tuple[Field, object]]:
@@ -81,6 +86,7 @@ def _replaced_numbers(touched: EditedCitation, old: Field, new: Field) -> Iterat
     span = touched.followed.new
     if span is None:
         return
+    # Pair the numbers by their path below the field, which survives a rename.
     now_declared = {number.path[len(new.path) :]: number for number in declared_numbers(new.path, new.data)}
     for number in declared_numbers(old.path, old.data):
         declared = now_declared.get(number.path[len(old.path) :])
@@ -89,4 +95,5 @@ def _replaced_numbers(touched: EditedCitation, old: Field, new: Field) -> Iterat
             continue
         is_secret = any(map(names_a_secret, replaced.words)) or replaced.line + 1 in secret_lines(span.file.lines)
         rewrite = Rewrite(FieldLocation(new.version, declared.path), replaced.value)
-        yield ImpliedValues("replaced", (rewrite,), () if is_secret else (replaced.before, replaced.after))
+        shown_numbers = () if is_secret else (replaced.before, replaced.after)
+        yield ImpliedValues("replaced", (rewrite,), shown_numbers)

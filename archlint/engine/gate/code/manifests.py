@@ -87,7 +87,8 @@ class CitingManifests:
 
 
 def _field_and_place(value: CitedValue) -> tuple[str, str]:
-    # The rest of the route changes when a component is renamed.
+    """Return a key that identifies a citation across revisions: its field, and the place that it cites."""
+    # Keep only `.timeout` of `calls[db].timeout`, because the name in brackets changes with a rename.
     return value.route.rpartition("]")[2], value.citation.place
 
 

@@ -48,8 +48,11 @@ def _mistake_in(value: CitedValue, head: CitingManifest) -> CodeNoteKind | None:
     """Return the kind of note that a new citation needs, or None if nothing is known to be wrong with it."""
     written = head.locator.written(value)
     if not isinstance(written, LostReason):
-        # `archlint import` writes comments for numbers that it has computed.
-        return "no-number" if not value.comment_line and head.locator.lacks_number(value, written.span) else None
+        # A `# from` comment of `archlint import` may cite a computed number, which the code doesn't contain.
+        is_import_comment = bool(value.comment_line)
+        if not is_import_comment and head.locator.lacks_number(value, written.span):
+            return "no-number"
+        return None
     if written is LostReason.UNREADABLE:
         return "unreadable"
     return "no-code" if written in (LostReason.NO_CODE, LostReason.NO_MATCH) else None
@@ -90,7 +93,9 @@ def report_unfollowed(
             elif lost.why is LostReason.UNREADABLE:
                 yield CodeNote("unreadable", file, 1, (citing_value(new),), lost.file.problem or "")
             else:
-                span = cited_span(manifests.change.after(lost.file.path), replace(lost.value.citation, fingerprint=""))
+                # Suggest an `origins` line for whatever code is now at the cited line numbers.
+                by_line_only = replace(lost.value.citation, fingerprint="")
+                span = cited_span(manifests.change.after(lost.file.path), by_line_only)
                 line = confirming_line(lost.value, [NewPlace(lost.value, span)], new, base, manifests.now_citing(new))
                 lines_by_file.setdefault((file, lost.why), []).append(line)
     for (file, why), lines in lines_by_file.items():

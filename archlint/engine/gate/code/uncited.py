@@ -31,7 +31,9 @@ def report_new_work(
     spans = list(_newly_cited_spans(manifests))
     cited = [work for work in works if any(map(work.is_cited_by, spans))]
     works = [
-        work for work in works if work not in cited and not any(_is_part_of(work, item, works) for item in reported)
+        work
+        for work in works
+        if work not in cited and not any(_is_already_reported(work, item, works) for item in reported)
     ]
     works = [work for work in works if not _is_imported_schedule(work, manifests)]
     unsafe = [
@@ -41,6 +43,13 @@ def report_new_work(
         citation = f"{path_from_manifest(work.file.path, head.locator)}:{work.line + 1}"
         subject = UncitedPayment(manifests.origin_at(work.file.path, work.line + 1), citation)
         yield from findings_on(comparison, (subject,), head.version.name, head.version.document.name, citation)
+    yield from _notes_on_work(works, unsafe, manifests)
+
+
+def _notes_on_work(
+    works: Sequence[WorkInCode], unsafe: Sequence[WorkInCode], manifests: CitingManifests
+) -> Iterator[CodeNote]:
+    """Yield a note for each line with new work, except those of `unsafe` payments, which have a finding."""
     # A payment is a write too, and each line is named once.
     named = {(work.file, work.line) for work in unsafe}
     for work in works:
@@ -58,16 +67,23 @@ def _newly_cited_spans(manifests: CitingManifests) -> Iterator[CodeSpan]:
                 yield located.new
 
 
-def _is_part_of(work: WorkInCode, reported: EditedCitation | UnlocatedCitation, works: Sequence[WorkInCode]) -> bool:
-    """Return whether the work is an edit of cited code, or may be one."""
-    is_unsafe = work.kind is WorkKind.UNSAFE_PAYMENT
+def _is_already_reported(
+    work: WorkInCode, reported: EditedCitation | UnlocatedCitation, works: Sequence[WorkInCode]
+) -> bool:
+    """Return whether seemingly new work, such as a payment call, may be the cited code that is already `reported`."""
+    is_unsafe_payment = work.kind is WorkKind.UNSAFE_PAYMENT
     if isinstance(reported, UnlocatedCitation):
         # If the file has no other new work, an existing payment lost its idempotency key. It may be the cited line.
-        is_alone = all(other.kind is WorkKind.UNSAFE_PAYMENT for other in works if other.file is work.file)
-        return is_unsafe and is_alone and reported.file.path == work.file.path
+        has_only_unsafe_payments = all(
+            other.kind is WorkKind.UNSAFE_PAYMENT for other in works if other.file is work.file
+        )
+        return is_unsafe_payment and has_only_unsafe_payments and reported.file.path == work.file.path
     edit = reported.followed
-    is_in_edit = edit.new is not None and work.line in edit.new.lines
-    return edit.file.path == work.file.path and (is_in_edit or (is_unsafe and edit.line - 1 in work.lines))
+    if edit.file.path != work.file.path:
+        return False
+    starts_in_edited_code = edit.new is not None and work.line in edit.new.lines
+    # `edit.line` counts from 1, and the work's lines from 0.
+    return starts_in_edited_code or (is_unsafe_payment and edit.line - 1 in work.lines)
 
 
 def _is_imported_schedule(work: WorkInCode, manifests: CitingManifests) -> bool:

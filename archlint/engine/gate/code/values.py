@@ -36,17 +36,25 @@ def field_in_head(old: Field, pairing: Pairing) -> Field | None:
             return None
         return field_at(version, old.path)
     new_part = pairing.new_part(part)
-    if new_part not in pairing.new_parts or pairing.new_parts[new_part][0].system is None:
+    if new_part not in pairing.new_parts:
         return None
-    before = pairing.old_field(part)
-    after: Field | None = pairing.new_field(new_part)
+    new_version, _ = pairing.new_parts[new_part]
+    if new_version.system is None:
+        return None
+    return _counterpart(old, pairing.old_field(part), pairing.new_field(new_part), new_part.system, pairing)
+
+
+def _counterpart(old: Field, old_owner: Field, new_owner: Field, system: str, pairing: Pairing) -> Field | None:
+    """Return the field inside `new_owner` that corresponds to `old` inside `old_owner`, or None."""
+    before = old_owner
+    after: Field | None = new_owner
     # Walk down both revisions in parallel, because list items may have been reordered.
     for step in old.path[len(before.path) :]:
         if after is None:
             break
         inner = field_at(old.version, (*before.path, step))
         if isinstance(step, int):
-            items = pairing.paired_items(before, after, new_part.system)
+            items = pairing.paired_items(before, after, system)
             after = next((item.new for item in items if item.old and item.old.path == inner.path), None)
         else:
             after = after.inner.get(step)

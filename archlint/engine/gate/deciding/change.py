@@ -70,12 +70,16 @@ class CheckedChange:
         self.after = sides.after
         self.request = request
         self.settings_of = settings_of
+
+        # Match the head's findings with those of the base, and of each edited copy of the base.
         self.matching_as_written = Matching(sides.before, sides.after, sides.edits.pairing)
         self.matching = self.matching_as_written
         if sides.before_with_new_facts is not sides.before:
             self.matching = Matching(sides.before_with_new_facts, sides.after)
         with_entries = sides.before_with_new_entries
         self.matching_with_new_entries = Matching(with_entries, sides.after) if with_entries else None
+
+        # What the change edits. Files and systems are only compared when they are first asked for.
         self.file = cache(lambda name: ChangedFile(name, revision))
         self.edit_list = EditList(sides.edits, revision, self.file)
         self.changed = [shown_path(path) for path in revision.changed]
@@ -83,6 +87,7 @@ class CheckedChange:
         self.edits = cache(self.find_edits)
         self.codes_of_changes = self.after.report.codes_visiting(*CHANGE_SUBJECTS)
         self.repairs = Repairs(sides, self.matching, self.edits, self.parts, self._weakened_in_manifests)
+
         had_manifests = request.others.replaced or any(not source.is_other for source in sides.before.sources)
         self.adds_first_manifest = not had_manifests and request.allow_new_ignores
         self.in_other_parents: set[str] = set()
@@ -90,7 +95,7 @@ class CheckedChange:
 
     @cached_property
     def documented_risks(self) -> DocumentedRisks | None:
-        """Return the findings that follow from filled-in blanks, or None if no manifest is edited."""
+        """Return the old risks that newly set manifest fields only reveal, or None if no manifest is edited."""
         edited = self.sides.edits.pairs_with_edited_manifest
         if not edited:
             return None
@@ -119,7 +124,10 @@ class CheckedChange:
         return Edits(pair, self.file, changed, trials)
 
     def differs_only_by_form(self, finding: ReportedFinding) -> bool:
-        """Return whether a finding appears or disappears only because a rename or reordering breaks a tie."""
+        """Return whether a built-in check's risk comes or goes in a change that only renames or reformats.
+
+        The system is then the same, and the check has only broken a tie differently.
+        """
         if not finding.harm or not self.sides.edits.has_same_facts:
             return False
         # A plugin's check may depend on names, or on its own `x-` blocks.
@@ -169,7 +177,9 @@ def _has_same_effect(advised: AdvisedValue, location: FieldLocation, data: objec
         ((path, advised_data),) = fields_of([advised], location.version.merged).items()
     except UnfitValueError:
         return False
-    return not _single_values(path, long_form_at(path, advised_data)).isdisjoint(_single_values(location.path, data))
+    advised_values = _single_values(path, long_form_at(path, advised_data))
+    written_values = _single_values(location.path, data)
+    return not advised_values.isdisjoint(written_values)
 
 
 def _single_values(path: FieldPath, data: object) -> set[tuple[FieldPath, str]]:

@@ -29,34 +29,35 @@ def is_copied_in(
     address = pair.address_of(finding)
     if pair.revisions is None or address is None:
         return False
-    if _was_known_in_part(address, pair.revisions):
+    # A patch or chart values for an object show that it was already deployed, and so was the rest of its file.
+    if _was_partly_known(address, pair.revisions):
         return True
     in_same_file = (item.address for item in pair.revisions.after.objects if item.file.name == finding.file)
-    if any(_was_known_in_part(other, pair.revisions) for other in in_same_file):
+    if any(_was_partly_known(other, pair.revisions) for other in in_same_file):
         return True
     remote = (entry for entry in unread if not entry.is_rejected)
     return any(_takes_place_of(entry, file(entry.path), finding.file, address.name) for entry in remote)
 
 
-def _was_known_in_part(address: Address, revisions: Revisions) -> bool:
+def _was_partly_known(address: Address, revisions: Revisions) -> bool:
     """Return whether the base revision knew the address partly: by a patch, chart values or a module call."""
     workload = revisions.before.workload_at(address)
     return revisions.before.hides(address) or (workload is not None and workload.is_partial)
 
 
 def _takes_place_of(unread: Entry, source: ChangedFile, copy: str, name: str) -> bool:
-    """Return whether the added file `copy` replaces the unread part that the file `source` referred to.
+    """Return whether the added file `copy` replaces the remote part that the file `source` referred to.
 
-    That is so if the lines deleted from the source have the subject's name, or the lines in their place lead to the
-    copy.
+    It does if it is a declared subchart, if a path deleted from `source` contains the object's `name`, or if a
+    rewritten line now points at the copy.
     """
     if _is_declared_subchart(unread, source, copy):
         return True
-    deleted = (path for line in source.deleted for path in _PATH.findall(source.old[line - 1]))
-    if any(name in re.split(r"[./]", path) for path in deleted):
+    deleted_paths = (path for line in source.deleted for path in _PATH.findall(source.old[line - 1]))
+    if any(name in re.split(r"[./]", path) for path in deleted_paths):
         return True
-    written = (source.new[line - 1] for line, old_lines in source.replaced.items() if old_lines)
-    for path in (path for line in written for path in _PATH.findall(line)):
+    rewritten_lines = (source.new[line - 1] for line, old_lines in source.replaced.items() if old_lines)
+    for path in (path for line in rewritten_lines for path in _PATH.findall(line)):
         # Kustomize and Terraform start at the file, Argo CD and Flux at the root.
         targets = (posixpath.join(posixpath.dirname(unread.path), path), path)
         if any(f"{copy}/".startswith(f"{posixpath.normpath(target)}/") for target in targets):

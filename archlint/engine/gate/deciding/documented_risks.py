@@ -40,11 +40,15 @@ class DocumentedRisks:
         self._matching_with = cache(self._match_with)
 
     def __contains__(self, finding: ReportedFinding) -> bool:
-        return self._existed_with(self._blanks, finding)
+        """Return whether the base has the finding too, once it gets the values that the change only documents."""
+        return self._existed_with(self._documenting_values, finding)
 
     def blanks_of(self, pair: SystemPair) -> list[ChangedField]:
-        """Return the newly set values that only document a system, even if this run blocks their findings."""
-        return [blank for blank, file in self._filled.get(pair, {}).items() if not file]
+        """Return a system's newly set values whose code and deployment settings are unchanged.
+
+        They only document the system, even if this run blocks their findings.
+        """
+        return [blank for blank, co_edited_file in self._co_edited_files.get(pair, {}).items() if not co_edited_file]
 
     def explained(self, finding: ReportedFinding) -> ReportedFinding:
         """Return a blocking finding with a remark on why the newly set values behind it aren't documentation."""
@@ -53,19 +57,22 @@ class DocumentedRisks:
     def _with_accompanying_files(self, finding: ReportedFinding) -> ReportedFinding:
         """Add a remark if the finding would count as documented, but for related edits of code or settings."""
         pairs = filter(self._may_document, self._changes)
-        files = {blank: file for pair in pairs for blank, file in self._filled[pair].items() if file}
-        if not files or not self._existed_with((*self._blanks, *files), finding):
+        files = {blank: file for pair in pairs for blank, file in self._co_edited_files[pair].items() if file}
+        if not files or not self._existed_with((*self._documenting_values, *files), finding):
             return finding
         names = listed(sorted(set(files.values())))
         remark = f"This doesn't count as documentation, because the change also edits what decides it, in {names}"
         return replace(finding, remarks=(*finding.remarks, remark))
 
     def _with_origin_advice(self, finding: ReportedFinding) -> ReportedFinding:
-        """Return a blocking finding with the `origins` that document it, if newly declared retries cause it."""
+        """Add advice to declare new retries as `measured`, if that would make the finding count as already existing."""
         lines = {(edit.file, edit.line) for edit in finding.edits}
-        attempts = self._first_attempts
+        attempts = self._new_retry_attempts
         causes = [value for value in attempts if value.either.version.line_of(value.either.path) in lines]
-        if not causes or not self._existed_with((*self._blanks, *attempts), finding):
+        if not causes:
+            return finding
+        would_be_documented = self._existed_with((*self._documenting_values, *attempts), finding)
+        if not would_be_documented:
             return finding
         from archlint.engine.gate.edits.origin_lines import measured_origin_lines
 
@@ -74,17 +81,18 @@ class DocumentedRisks:
         return replace(finding, remarks=(*finding.remarks, advice))
 
     @cached_property
-    def _blanks(self) -> tuple[ChangedField, ...]:
+    def _documenting_values(self) -> tuple[ChangedField, ...]:
+        """Return the newly set values and newly declared links that may pass as documentation, for all systems."""
         pairs = filter(self._may_document, self._changes)
         return tuple(blank for pair in pairs for blank in (*self.blanks_of(pair), *newly_declared_links(pair)))
 
     @cached_property
-    def _filled(self) -> dict[SystemPair, dict[ChangedField, str]]:
-        """Return each system's filled-in blanks, with the file that shows a change to production, or else ""."""
-        return {pair: self._with_files(pair) for pair in self._changes}
+    def _co_edited_files(self) -> dict[SystemPair, dict[ChangedField, str]]:
+        """Map each system's newly set values to the file whose code or setting changes with them, or to ""."""
+        return {pair: self._find_co_edited_files(pair) for pair in self._changes}
 
-    def _with_files(self, pair: SystemPair) -> dict[ChangedField, str]:
-        """Map each filled-in blank to the file in which its code or setting changes too, or to ""."""
+    def _find_co_edited_files(self, pair: SystemPair) -> dict[ChangedField, str]:
+        """Map each newly set value to the file in which its code or setting changes too, or to ""."""
         blanks = list(filled_blanks(self._changes[pair], pair.pairing))
         if not blanks or len(self._revision.changed) < 2:  # the manifest is one of them
             return dict.fromkeys(blanks, "")
@@ -101,10 +109,12 @@ class DocumentedRisks:
         return pair.new_draft is not None or self._request.allow_new_ignores
 
     @cached_property
-    def _first_attempts(self) -> tuple[ChangedField, ...]:
-        """Return the newly declared `retries.attempts` values that don't count as blanks."""
+    def _new_retry_attempts(self) -> tuple[ChangedField, ...]:
+        """Return the `retries.attempts` values that are set for the first time, but don't count as documentation."""
         fields = (field for changes in self._changes.values() for field in newly_set_fields(changes))
-        return tuple(value for field in fields for value in _attempts_in(field) if value not in self._blanks)
+        return tuple(
+            value for field in fields for value in _attempts_in(field) if value not in self._documenting_values
+        )
 
     def _existed_with(self, values: tuple[ChangedField, ...], finding: ReportedFinding) -> bool:
         """Return whether the base revision has the finding once these values are written into it."""
@@ -113,11 +123,13 @@ class DocumentedRisks:
         return matching is not None and matching.existed_before(finding)
 
     def _match_with(self, values: tuple[ChangedField, ...]) -> Matching | None:
+        """Check the base with these values written into it, and match its findings with the head's."""
         before = self._sides.before_with(list(as_base_rewrites(values)))
         return Matching(before, self._sides.after) if before else None
 
 
 def _attempts_in(field: ChangedField) -> Iterator[ChangedField]:
+    """Yield the numeric `retries.attempts` values in a field that the manifest sets, and no deployment file."""
     for value in field.leaves():
         is_declared = value.new is not None and not value.new.version.is_drafted(value.new.path)
         if is_declared and value.route[-2:] == _ATTEMPTS and value.either.is_number:

@@ -30,6 +30,7 @@ def narrow_shared_acceptances(comparison: Comparison) -> None:
 
 
 def _narrowed_if_new(finding: ReportedFinding, comparison: Comparison) -> ReportedFinding:
+    """Return a new finding without an ignore or waiver that wasn't written for it, and any other one unchanged."""
     narrowed = _without_shared_acceptance(_without_existing_ignore(finding, comparison), comparison)
     return narrowed if narrowed is not finding and comparison.is_new(narrowed) else finding
 
@@ -40,17 +41,22 @@ def _without_existing_ignore(finding: ReportedFinding, change: Comparison) -> Re
     if accepted is None or accepted.by != "inline" or accepted.is_new:
         return finding
     old = change.matching_as_written.old.get(finding.fingerprint)
-    gains_write = _duplicates_another_write(finding, change)
-    if old is not None and old.suppressed is not None and not gains_write:
+    was_suppressed = old is not None and old.suppressed is not None
+    duplicates_new_write = _duplicates_another_write(finding, change)
+    if was_suppressed and not duplicates_new_write:
         return finding
-    if accepted.is_extended:
-        return _shown_again(finding, "ignored", change)
-    if not gains_write and not _joins_a_line(finding, change):
+
+    is_ignored_from_other_place = accepted.is_extended
+    if is_ignored_from_other_place:
+        return _unsuppressed(finding, "ignored", change)
+    was_meant_for_other_risk = duplicates_new_write or _shares_line_with_old_finding(finding, change)
+    if not was_meant_for_other_risk:
         return finding
+
     # A second ignore on that line has the identity of the first, so only its text shows that it is new.
     if reason := _new_reason_at(finding, change):
         return replace(finding, suppressed=replace(accepted, reason=reason, is_new=True))
-    return _shown_again(finding, "ignored", change)
+    return _unsuppressed(finding, "ignored", change)
 
 
 def _duplicates_another_write(finding: ReportedFinding, change: Comparison) -> bool:
@@ -59,12 +65,13 @@ def _duplicates_another_write(finding: ReportedFinding, change: Comparison) -> b
     return any(affected.is_write for affected in change.matching_as_written.newly_affected(finding))
 
 
-def _joins_a_line(finding: ReportedFinding, change: Comparison) -> bool:
+def _shares_line_with_old_finding(finding: ReportedFinding, change: Comparison) -> bool:
     """Return whether the finding's line in a manifest already had another finding of this check.
 
     That may be for another item of a list in brackets, or for another fault that is reported at the same field.
     """
-    if finding.excerpt is not None:
+    is_in_deployment_file = finding.excerpt is not None
+    if is_in_deployment_file:
         return False
     risk = finding.selector, finding.file, finding.place.line
     return any(
@@ -88,7 +95,7 @@ def _new_reason_at(finding: ReportedFinding, change: Comparison) -> str:
     return ""
 
 
-def _shown_again(finding: ReportedFinding, label: str, change: Comparison, advice: str = "") -> ReportedFinding:
+def _unsuppressed(finding: ReportedFinding, label: str, change: Comparison, advice: str = "") -> ReportedFinding:
     """Return the finding unsuppressed, with an evidence row on how far its ignore or waiver reaches."""
     base = change.revision.revision
     row = EvidenceRow(label, f"only for what had this risk at {base}", "", f"only where the risk existed at {base}")
@@ -112,7 +119,7 @@ def _without_shared_acceptance(finding: ReportedFinding, change: Comparison) -> 
             return replace(finding, suppressed=replace(accepted, is_new=True))
         label = "ignored"
         advice = f"The ignore in {accepted.shared_in} doesn't extend to new findings."
-    return _shown_again(finding, label, change, advice)
+    return _unsuppressed(finding, label, change, advice)
 
 
 def _adds_reason(change: Comparison, name: str, reason: str | None) -> bool:
@@ -135,7 +142,10 @@ def follow_existing_suppressions(comparison: Comparison) -> None:
 
 
 def _keep_displaced_acceptances(comparison: Comparison) -> None:
-    """Keep a zone or host accepted if its finding moves to another component, away from its ignore or waiver."""
+    """Keep the finding on a zone or host outage suppressed if it is now reported at another component.
+
+    Its ignore or waiver then shows up as unused, which proves that the change hasn't deleted it.
+    """
     findings = comparison.after.report.findings
     matching = comparison.matching_as_written
     unused = {(finding.system, accepted_name(finding)) for finding in _newly_unused(findings, matching)}
@@ -164,14 +174,19 @@ def _newly_unused(findings: Iterable[ReportedFinding], matching: Matching) -> li
 
 
 def _as_accepted_before(finding: ReportedFinding, matching: Matching) -> ReportedFinding:
-    """Return the finding with its base suppression if its ignore comment has only moved to another line."""
+    """Give the finding back its base suppression if its ignore comment only seems new.
+
+    That is so if the comment has moved, or was added at another place with the same cause.
+    """
     old = matching.old.get(finding.fingerprint)
     if finding.suppressed is None or old is None or is_worse_for_gate(finding, old):
         return finding
     # A new ignore for a further place decides nothing on the places that were accepted before.
     is_for_other_place = finding.suppressed.is_extended and old.suppressed is not None
-    is_same = is_for_other_place or replace(finding.suppressed, is_new=False) == old.suppressed
-    return replace(finding, suppressed=old.suppressed) if is_same and finding.suppressed.by == "inline" else finding
+    is_same_ignore = is_for_other_place or replace(finding.suppressed, is_new=False) == old.suppressed
+    if is_same_ignore and finding.suppressed.by == "inline":
+        return replace(finding, suppressed=old.suppressed)
+    return finding
 
 
 def _with_unused_as_info(report: Report, base_report: Report, matching: Matching) -> Report:
@@ -180,10 +195,10 @@ def _with_unused_as_info(report: Report, base_report: Report, matching: Matching
     if not unused:
         return report
     displaced = filter(None, (_accepted_at_other_component(finding, matching) for finding in report.findings))
-    names = {
-        name for old in (*_no_longer_accepted(base_report, matching), *displaced) for name in (*old.names, old.key)
-    }
-    lowered = {id(finding) for finding in unused if accepted_name(finding) in names}
+    gone_or_moved = (*_no_longer_accepted(base_report, matching), *displaced)
+    # An ignore or waiver may name a check, or a finding's key such as a limit.
+    obsolete_names = {name for old in gone_or_moved for name in (*old.names, old.key)}
+    lowered = {id(finding) for finding in unused if accepted_name(finding) in obsolete_names}
     findings = (replace(finding, severity=INFO) if id(finding) in lowered else finding for finding in report.findings)
     return replace(report, findings=tuple(findings))
 

@@ -65,7 +65,7 @@ class Repairs:
         # A finding on the manifest's completeness disappears when any further value is set, even a bad one.
         if not self._matching.is_gone(old) or old.code in self._sides.before.report.codes_visiting(EVALUATION):
             return False
-        if old.code in MANIFEST_ERRORS:
+        if old.code in MANIFEST_ERRORS:  # these have no check, so it's enough that the file was read again
             return old.file in self._sides.after.report.sources
         pair = self._matching.pair_of(old)
         if not self._was_checked_again(old, pair.name):
@@ -97,13 +97,13 @@ class Repairs:
             return False
         component = pair.renamed(old.component)
         # An empty name stands for the values of a chart or module, which may apply to any component.
-        if not weakened.isdisjoint((component, "")):
+        if component in weakened or "" in weakened:
             return True
         # A finding also goes when its check compares the component with a neighbour that is now as weak.
         is_edited = any(route[1:2] == (component,) for route in self._edits(pair.name).fields)
-        return not (is_edited or self._is_repaired_outside(weakened, old))
+        return not (is_edited or self._is_fixed_by_edits_outside(weakened, old))
 
-    def _is_repaired_outside(self, components: set[str], old: ReportedFinding) -> bool:
+    def _is_fixed_by_edits_outside(self, components: set[str], old: ReportedFinding) -> bool:
         """Return whether the finding comes back if all edits are rolled back, except those of these components."""
         pair = self._matching.pair_of(old)
         edits = self._edits(pair.name)
@@ -177,7 +177,6 @@ def _findings_missing_a_value(
 ) -> Iterator[ReportedFinding]:
     """Yield the old findings that are gone only because the change removes a value that their check needs."""
 
-    # A check of many limits nearly always misses some value. That counts only if the change has taken one away.
     @cache
     def unevaluated_places(code: str) -> UnevaluatedPlaces:
         return UnevaluatedPlaces((system, route) for _, system, route in report.scope.undecided([code]))
@@ -185,41 +184,46 @@ def _findings_missing_a_value(
     @cache
     def lost_values(system: str) -> list[Route]:
         fields = edits(system).fields
-        rejected = _rejected_settings(matching, system)
+        rejected = _settings_above_hard_limit(matching, system)
         return [route for route in _lost_values(fields) if route not in rejected or fields[route].new]
 
     @cache
     def hidden_values(system: str) -> list[Route]:
         return newly_hidden_fields(matching.pair(system), edits(system).fields)
 
-    for finding in matching.gone:
+    def misses_a_value(finding: ReportedFinding) -> bool:
         pair = matching.pair_of(finding)
         route = pair.moved(route_steps(finding.path))
+        # A value that can't be resolved may still be above the limit.
         if finding.limit_kind == "hard" and _is_hidden(route, hidden_values(pair.name), edits(pair.name).fields):
-            yield finding
-            continue
+            return True
         if not unevaluated_places(finding.code).touches(pair.name, finding.path):
-            continue
+            return False
+
         needs = _missing_fields_at(report, finding)
         misses_own_field = any(route[-len(need) :] == need for need in needs)
         # A check of deployed objects only reports missing values that decide its result, and drafts don't list them.
-        is_of_object = finding.address is not None
-        if (
-            is_of_object
-            or misses_own_field
-            or any(_may_affect_check(lost, route, needs) for lost in lost_values(pair.name))
-        ):
-            yield finding
+        is_on_deployed_object = finding.address is not None
+        if is_on_deployed_object or misses_own_field:
+            return True
+        # A check of many limits nearly always misses some value. That counts only if the change has taken one away.
+        return any(_may_affect_check(lost, route, needs) for lost in lost_values(pair.name))
+
+    yield from filter(misses_a_value, matching.gone)
 
 
 def _is_hidden(route: Route, hidden: list[Route], changed: Mapping[Route, ChangedField]) -> bool:
-    """Return whether the field's value is now hidden. A field that isn't edited may follow from a hidden setting."""
+    """Return whether the field's value can no longer be resolved.
+
+    A field that isn't edited may be derived from any hidden setting of its component.
+    """
     if route in changed:
         return route in hidden
-    return any(other[:2] == route[:2] for other in hidden)
+    component_route = route[:2]
+    return any(other[:2] == component_route for other in hidden)
 
 
-def _rejected_settings(matching: Matching, system: str) -> set[Route]:
+def _settings_above_hard_limit(matching: Matching, system: str) -> set[Route]:
     """Return the routes of the settings that were above a hard limit.
 
     A draft may leave out such a setting once it is within the limit, so its absence is no lost value.
@@ -234,8 +238,10 @@ def _missing_fields_at(report: Report, finding: ReportedFinding) -> set[Route]:
     needs: set[Route] = set()
     for group in report.not_evaluated:
         if group.code == finding.code:
-            subjects = UnevaluatedPlaces(("", "" if route == "system" else route) for route in group.components)
-            if subjects.touches("", finding.path):
+            # These groups don't name their system, and call the system's own, empty route "system".
+            no_system = ""
+            subjects = UnevaluatedPlaces((no_system, "" if route == "system" else route) for route in group.components)
+            if subjects.touches(no_system, finding.path):
                 needs |= {tuple(split_route(need)) for need in group.needs}
     return needs
 

@@ -43,15 +43,21 @@ def add_hidden_risks(comparison: Comparison) -> set[str]:
 def findings_on(
     comparison: Comparison, arguments: tuple[object, ...], system_name: str, manifest: str, key: str
 ) -> list[ReportedFinding]:
-    """Run the checks that visit the first of the arguments, and return their findings under this key."""
+    """Call each selected check whose subject is the type of `arguments[0]`, and return the findings under `key`.
+
+    The outcomes are also counted in the head report. The checks run on an empty placeholder system.
+    """
     from archlint.engine.running.file_checks import FileSubject, FileSubjects
 
     (system,) = empty_system(system_name, manifest).systems.values()
     subject = FileSubject(system, ("files", key), None, None, arguments)
     settings = comparison.settings_of(manifest)
-    kind = type(arguments[0]).__name__
-    by_kind = {check.subject: [subject] for check in settings.checks if kind in check.subject.split(" | ")}
-    outcomes = run_file_checks(FileSubjects(system, by_kind), settings, comparison.request, {})
+    type_name = type(arguments[0]).__name__
+    # A check names its subject as text, which may be a union such as "A | B".
+    subjects_by_type = {
+        check.subject: [subject] for check in settings.checks if type_name in check.subject.split(" | ")
+    }
+    outcomes = run_file_checks(FileSubjects(system, subjects_by_type), settings, comparison.request, {})
     comparison.after.report = add_outcomes(comparison.after.report, outcomes, settings.checks)
     return [report_file_finding(raised, _known_names(comparison)) for raised in outcomes.raised]
 
@@ -84,7 +90,10 @@ def _changed_file_in(part: str, changed: Sequence[str]) -> str:
 
 
 def _removed_facts(comparison: Comparison) -> Iterator[tuple[str, str, str, LessStated]]:
-    """Yield the manifest, system, file and subject for each live manifest whose removed facts hide findings."""
+    """Yield the manifest, system, file and subject for each live manifest whose removed facts hide findings.
+
+    The facts are loads, SLOs and limits, which `after_with_old_demands` puts back into the head.
+    """
     if (with_old_demands := comparison.sides.after_with_old_demands) is None:
         return
     hidden = _hidden_findings(comparison, with_old_demands)
@@ -102,15 +111,18 @@ def _hidden_findings(comparison: Comparison, with_old_demands: CheckedRevision) 
     # A rewritten manifest has lost its ignore comments, so take the suppressed findings from the base revision.
     accepted = {finding.fingerprint for finding in comparison.before.report.findings if finding.suppressed}
     matching = Matching(with_old_demands, comparison.after)
-    mild = (finding.fingerprint for finding in comparison.after.report.findings if finding.severity < Severity.WARNING)
-    downgraded = filter(None, map(matching.old.get, mild))
+    info_fingerprints = (
+        finding.fingerprint for finding in comparison.after.report.findings if finding.severity < Severity.WARNING
+    )
+    downgraded = filter(None, map(matching.old.get, info_fingerprints))
     hidden = distinct_findings(
         finding
         for finding in (*matching.gone, *downgraded)
         if finding.harm and finding.severity >= Severity.WARNING and finding.fingerprint not in accepted
     )
-    retired = with_old_demands.orphans - comparison.after.orphans
-    return sorted((finding for finding in hidden if finding.component not in retired), key=by_urgency)
+    # An orphan is a component that no file deploys. Deleting it from the manifest hides no risk.
+    deleted_orphans = with_old_demands.orphans - comparison.after.orphans
+    return sorted((finding for finding in hidden if finding.component not in deleted_orphans), key=by_urgency)
 
 
 def _first_edit(comparison: Comparison, name: str) -> Origin:
@@ -121,6 +133,7 @@ def _first_edit(comparison: Comparison, name: str) -> Origin:
 
 def unquoted_origin(name: str, line: int) -> Origin:
     """Return the start of a line in a file, without any of the file's text."""
+    # In a text of only line breaks, line N starts at offset N - 1.
     return Origin(_UnparsedFile(name, "\n" * line), line - 1, line - 1)
 
 

@@ -50,32 +50,33 @@ def findings_at_link(
     `effect` says which end the topic lost, and `other_ends` names the components that still use the topic.
     """
     manifest = (pair.new or link.system).document.name
-    holder = str(link.path[1])
+    component_name = str(link.path[1])
+    list_name = str(link.path[-2])  # `publishes` or `consumes`
     subject = EditedField(
         at=line_origin(comparison, manifest, 1),
         effect=effect,
         name=topic,
-        field=str(link.path[-2]),
-        owner=holder,
+        field=list_name,
+        owner=component_name,
         text="",
         before="",
         shown=other_ends,
     )
     route = route_of(link)
-    moved = pair.moved(route_steps(route))
+    head_route = pair.moved(route_steps(route))
     for finding in findings_on(comparison, (subject,), pair.name, manifest, topic):
         # If the link itself isn't edited, its component was stopped, so show that component's edits.
         system_edits = comparison.edits(pair.name)
-        edits = system_edits.at_routes([moved], finding) or system_edits.at_routes([moved[:2]], finding)
+        edits = system_edits.at_routes([head_route], finding) or system_edits.at_routes([head_route[:2]], finding)
         declared_at = pair.new.line_of(link.path) if pair.new else None
-        places = [*((edit.file, edit.line) for edit in edits), declared_at or (manifest, 1)]
-        line = next((line for file, line in places if file == manifest), 1)
+        candidate_lines = [*((edit.file, edit.line) for edit in edits), declared_at or (manifest, 1)]
+        line = next((line for file, line in candidate_lines if file == manifest), 1)
         yield replace(
             finding,
             place=line_origin(comparison, manifest, line).place,
             excerpt=None if pair.new else "",
             path=route,
-            component=pair.renamed(holder),
+            component=pair.renamed(component_name),
             fingerprint=fingerprint(finding.code, pair.name, route, topic),
             key=topic,
             edits=edits,

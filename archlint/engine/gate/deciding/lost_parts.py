@@ -36,7 +36,7 @@ class LostParts:
 
     @cached_property
     def lost(self) -> list[Entry]:
-        """Return the parts that are now unread or set aside, and may hold something that was read before.
+        """Return the files and folders that are now unread or skipped, and may hold something that was read before.
 
         A part that only adds to production hides nothing.
         """
@@ -47,15 +47,22 @@ class LostParts:
         ]
         if not self.vanished or self._loses_only_plain_objects:
             return unread
+        skipped = self._parts_skipped_whole()
+        if unread or skipped:
+            return [*unread, *map(_with_reason, skipped)]
+        return self._lost_within_read_files()
+
+    def _parts_skipped_whole(self) -> list[Entry]:
+        """Return the skipped parts that were production before, and those into which production files have moved."""
         read_before = {entry.path for entry in self._before.of("deploys")}
-        read = {entry.path for entry in self._after.of("deploys")}
-        aside = [
+        no_longer_read = read_before - {entry.path for entry in self._after.of("deploys")}
+        former_production = [
             entry
-            for entry in self._newly_aside
-            if entry.path in read_before - read and self._is_unexpectedly_aside(entry)
+            for entry in self._newly_skipped
+            if entry.path in no_longer_read and self._is_unexpectedly_skipped(entry)
         ]
-        aside += [entry for entry in self._moved_aside() if not self._was_named_for(entry)]
-        return [*unread, *map(_with_reason, aside)] or self._aside_in_place()
+        move_targets = [entry for entry in self._skipped_move_targets() if not self._was_named_after_environment(entry)]
+        return former_production + move_targets
 
     @cached_property
     def regained(self) -> list[Entry]:
@@ -65,22 +72,33 @@ class LostParts:
     def follows_from_lost(self, edit: Edit) -> bool:
         """Return whether a value differs because a part is no longer read, and not because its line was edited."""
         file = self._file(edit.file)
-        if enclosing := _parts_around(edit.file, self.lost):
-            return edit.line not in file.replaced or any(part.is_rejected for part in enclosing)
-        return not file.is_changed(edit.line)
+        lost_parts = _parts_around(edit.file, self.lost)
+        if not lost_parts:
+            return not file.is_changed(edit.line)
+        is_line_rewritten = edit.line in file.replaced
+        # A broken part loses all its values, whichever lines were rewritten.
+        return not is_line_rewritten or any(part.is_rejected for part in lost_parts)
 
     def follows_from_regained(self, edit: Edit) -> bool:
         """Return whether a value only seems new because its chart, module or file couldn't be read in the base."""
         file = self._file(edit.file)
         enclosing = _parts_around(edit.file, self.regained)
-        if any(part.is_rejected for part in enclosing):
+        was_file_broken = any(part.is_rejected for part in enclosing)
+        if was_file_broken:
+            # Repairing the syntax rewrites lines, so only an added line or another value is a real edit.
             return not file.has_new_content(edit.line)
-        was_broken = any(part.is_rejected for part in self.regained)  # defaults then took the place of its values
-        if not was_broken and (edit.before or all(map(self._is_retired, self.regained))):
-            return False
-        return edit.line not in file.replaced if enclosing else not file.is_changed(edit.line)
 
-    def _is_retired(self, unread: Entry) -> bool:
+        # Defaults stand in for a broken part's values. Without such a part, an old value proves a real edit.
+        was_any_broken = any(part.is_rejected for part in self.regained)
+        if not was_any_broken:
+            if edit.before:
+                return False
+            if all(map(self._only_loses_lines, self.regained)):
+                return False
+        is_line_edited = edit.line in file.replaced if enclosing else file.is_changed(edit.line)
+        return not is_line_edited
+
+    def _only_loses_lines(self, unread: Entry) -> bool:
         """Return whether the change only deletes lines of an unread part's file. That reveals nothing."""
         file = self._file(unread.path)
         return bool(file.deleted) and not file.replaced
@@ -94,7 +112,10 @@ class LostParts:
     @cached_property
     def sees_less(self) -> bool:
         """Return whether a part is lost, or another environment is no longer mistaken for production."""
-        return bool(self.lost) or not all(map(self._is_unexpectedly_aside, self._newly_aside))
+        if self.lost:
+            return True
+        # A part that is skipped as expected, such as `wiki-dev`, was still checked as production in the base.
+        return not all(map(self._is_unexpectedly_skipped, self._newly_skipped))
 
     @cached_property
     def vanished(self) -> dict[str, Address]:
@@ -129,14 +150,18 @@ class LostParts:
         if self._loses_what_is_needed:
             return True
         guesses = self._pair.old_draft.production.guesses() if self._pair.old_draft else {}
-        addresses = [address for address in self.vanished.values() if guesses.get(address) is not Guess.UNREAD]
+        read_before = [address for address in self.vanished.values() if guesses.get(address) is not Guess.UNREAD]
         file = self._file(unread.path)
-        if file.deleted or not file.replaced:
-            return bool(addresses)
-        written = "\n".join(file.new[line - 1] for line in file.replaced)
-        is_retired = all(self._is_deleted(address) for address in addresses if address.format)
-        names = (name for address in addresses for name in (address.name, address.scope) if name)
-        return not is_retired or any(_count_word(name, written) for name in names)
+        only_adds_lines = bool(file.replaced) and not file.deleted
+        if not only_adds_lines:
+            return bool(read_before)
+
+        # The part is a pure addition. It is unrelated if all that vanished was deleted, and it names none of that.
+        added_text = "\n".join(file.new[line - 1] for line in file.replaced)
+        if not all(self._is_deleted(address) for address in read_before if address.format):
+            return True
+        vanished_names = (name for address in read_before for name in (address.name, address.scope) if name)
+        return any(_count_word(name, added_text) for name in vanished_names)
 
     @cached_property
     def _loses_what_is_needed(self) -> bool:
@@ -164,28 +189,37 @@ class LostParts:
         return address in self._vanished_files and bool(self._file(self._vanished_files[address]).deleted)
 
     @cached_property
-    def _newly_aside(self) -> list[Entry]:
+    def _newly_skipped(self) -> list[Entry]:
         """Return the parts that only the head skips, such as tests or staging, or [] if nothing has vanished."""
         known = {(entry.path, entry.role, entry.environment) for entry in self._before.entries}
         aside = (entry for entry in self._after.entries if entry.role not in _HARMLESS_ROLES)
         return [entry for entry in aside if (entry.path, entry.role, entry.environment) not in known and self.vanished]
 
-    def _is_unexpectedly_aside(self, aside: Entry) -> bool:
-        """Return whether a skipped part showed no sign of belonging to another environment before the change.
+    def _is_unexpectedly_skipped(self, skipped: Entry) -> bool:
+        """Return whether a part that is now skipped as another environment looked like production before the change.
 
-        It is False for `wiki-dev`, which is set aside only once `wiki` exists.
+        Skipping `wiki-dev` once `wiki` is added is expected, because it always had `dev` in its name.
         """
-        name = aside.environment
-        if not name or name in self._before.environments:
+        environment = skipped.environment
+        if not environment or environment in self._before.environments:
             return True
-        if self._was_named_for(aside):
+        if self._was_named_after_environment(skipped):
             return False
-        if _count_word(name, aside.path):
-            return all(entry.path != aside.path for entry in self._before.entries) and not self._file(aside.path).old
-        return self._is_named_more(aside) or not _count_word(name, "\n".join(self._file(aside.path).old))
+        is_named_in_path = _count_word(environment, skipped.path) > 0
+        if is_named_in_path:
+            # The path was only a sign if the base already had it.
+            was_listed = any(entry.path == skipped.path for entry in self._before.entries)
+            return not was_listed and not self._file(skipped.path).old
+        if self._names_environment_more_often(skipped):
+            return True
+        was_named_in_text = _count_word(environment, "\n".join(self._file(skipped.path).old)) > 0
+        return not was_named_in_text
 
-    def _was_named_for(self, aside: Entry) -> bool:
-        """Return whether every vanished component was already named after the skipped entry's environment."""
+    def _was_named_after_environment(self, aside: Entry) -> bool:
+        """Return whether every vanished component was already named after the skipped entry's environment.
+
+        An example is `wiki-dev` for `dev`. It only counts if the base didn't recognise that environment yet.
+        """
         name = aside.environment
         return (
             bool(name)
@@ -193,23 +227,14 @@ class LostParts:
             and all(_count_word(name, vanished_name) for vanished_name in self.vanished)
         )
 
-    def _is_named_more(self, aside: Entry) -> bool:
+    def _names_environment_more_often(self, aside: Entry) -> bool:
         """Return whether the entry's file mentions its environment more often than before."""
         file = self._file(aside.path)
         return _count_word(aside.environment, "\n".join(file.new)) > _count_word(aside.environment, "\n".join(file.old))
 
-    def _moved_aside(self) -> Iterator[Entry]:
+    def _skipped_move_targets(self) -> Iterator[Entry]:
         """Yield the parts for other environments, examples and tests into which production files have moved."""
-        read_paths = self._pair.new_draft.drawn_from if self._pair.new_draft else ()
-        changed_inputs = {shown_path(path) for path in read_paths}.intersection(self._changed)
-        added_to_production = [file for file in map(self._file, changed_inputs) if not file.old]
-        deleted = []
-        for name in dict.fromkeys(self._vanished_files.values()):
-            file = self._file(name)
-            is_deleted = file.old and not file.new
-            # Production may have a copy too, as when a Kustomize base is copied into each overlay.
-            if is_deleted and not _has_moved(file, added_to_production):
-                deleted.append(file)
+        deleted = self._files_gone_from_production()
         if not deleted:
             return
         for entry in self._after.entries:
@@ -220,33 +245,54 @@ class LostParts:
             if any(_has_moved(file, added) for file in deleted):
                 yield entry
 
-    def _aside_in_place(self) -> list[Entry]:
+    def _files_gone_from_production(self) -> list[ChangedFile]:
+        """Return the deleted files of vanished objects, except those that have moved within production."""
+        read_paths = self._pair.new_draft.drawn_from if self._pair.new_draft else ()
+        changed_inputs = {shown_path(path) for path in read_paths}.intersection(self._changed)
+        added_to_production = [file for file in map(self._file, changed_inputs) if not file.old]
+        deleted = []
+        for name in dict.fromkeys(self._vanished_files.values()):
+            file = self._file(name)
+            is_deleted = file.old and not file.new
+            # Production may have a copy too, as when a Kustomize base is copied into each overlay.
+            if is_deleted and not _has_moved(file, added_to_production):
+                deleted.append(file)
+        return deleted
+
+    def _lost_within_read_files(self) -> list[Entry]:
         """Return entries for files that are still read, but whose components are now skipped or can't be resolved."""
         revisions = self._pair.revisions
         assert revisions is not None
         files = self._vanished_files
         vanished_files = {address: files[address] for address in self._vanished_components.values() if address in files}
         unseen = {subject.address for subject in revisions.deleted if revisions.is_out_of_sight(subject)}
-        hiding_files = [
+        unresolved_files = [
             file
             for address, file in vanished_files.items()
             if address in unseen and revisions.after.hides(revisions.moved(address))
         ]
+        return self._skipped_or_unresolved(list(vanished_files.values()), unresolved_files)
+
+    def _skipped_or_unresolved(self, vanished_from: Sequence[str], unresolved: Sequence[str]) -> list[Entry]:
+        """Return the entries that explain why components vanished from files that are still read.
+
+        Content that now counts as another environment is the better explanation. Otherwise blame `unresolved` files.
+        """
         newly_skipped = [
-            entry
-            for entry in self._newly_aside
-            if entry.environment and (hiding_files or entry.path in vanished_files.values())
+            entry for entry in self._newly_skipped if entry.environment and (unresolved or entry.path in vanished_from)
         ]
-        with_environment = (
-            entry for entry in self._after.entries if entry.environment and entry.path in vanished_files.values()
+        skipped_in_same_files = (
+            entry for entry in self._after.entries if entry.environment and entry.path in vanished_from
         )
-        if unexpected := [
-            *filter(self._is_unexpectedly_aside, newly_skipped),
-            *filter(self._is_named_more, with_environment),
-        ]:
+        unexpected = list(filter(self._is_unexpectedly_skipped, newly_skipped))
+        unexpected += filter(self._names_environment_more_often, skipped_in_same_files)
+        if unexpected:
             return list(map(_with_reason, unexpected))
-        unresolved_files = () if newly_skipped else dict.fromkeys(hiding_files)
-        return [Entry(name, "unread", reason="archlint can't tell what it deploys") for name in unresolved_files]
+        if newly_skipped:  # they always belonged to another environment, so production loses nothing
+            return []
+        return [
+            Entry(name, "unread", reason="archlint can't tell what it deploys") for name in dict.fromkeys(unresolved)
+        ]
 
 
 def _parts_around(file: str, parts: Iterable[Entry]) -> list[Entry]:
@@ -269,7 +315,9 @@ def _with_reason(aside: Entry) -> Entry:
 
 def _count_word(name: str, text: str) -> int:
     """Return how often the name appears as a word in the text, in any case, also as `Dev` in `OrdersDevDb`."""
-    return len(re.findall(rf"(?:(?<![A-Za-z0-9])|(?=[A-Z]))(?i:{re.escape(name)})(?![a-z])", text))
+    word_start = r"(?:(?<![A-Za-z0-9])|(?=[A-Z]))"  # after a separator, or at a capital letter
+    word_end = r"(?![a-z])"
+    return len(re.findall(f"{word_start}(?i:{re.escape(name)}){word_end}", text))
 
 
 def _unread_only_in(side: Contents, other: Contents) -> list[Entry]:

@@ -46,10 +46,13 @@ class ManifestFindings:
         )
         risk_messages = self._risks_with_worst_values(groups)
         for listed, edits in groups:
-            # An unnamed safeguard is only reported if its worst value would cause a finding.
-            if listed.effect != "weakened" or listed.effect_name or listed in risk_messages:
-                subject = self._subject(listed, edits[0], risk_messages.get(listed, ""))
-                yield from self._run_checks_on(listed, edits[0], subject, Revisions(Production(), Production()))
+            # A safeguard without a name in manifest_edits.tsv is only reported if disabling it would cause a finding.
+            is_unnamed_safeguard = listed.effect == "weakened" and not listed.effect_name
+            if is_unnamed_safeguard and listed not in risk_messages:
+                continue
+            subject = self._subject(listed, edits[0], risk_messages.get(listed, ""))
+            no_deployment_files = Revisions(Production(), Production())
+            yield from self._run_checks_on(listed, edits[0], subject, no_deployment_files)
 
     def _subject(self, listed: ListedEdit, edit: ClassifiedEdit, shown: str) -> EditedField:
         """Return the edit as a subject for checks. `shown` is the message that its worst value causes, or ""."""
@@ -76,20 +79,31 @@ class ManifestFindings:
         deletions = [(listed, members) for listed, members in groups if listed.after is None and not listed.effect_name]
         deleted_or_eased = {edit.change for edit in self._edits.deleted_or_eased}
         edits = [edit for _, members in deletions for edit in members if edit.change in deleted_or_eased]
-        sides = self._comparison.sides
-        with_worst_values = sides.after_with(self._edits.old_values(worst=edits)) if edits else None
-        if with_worst_values is None or sides.after_with_old_values is None:
+        if not edits:
             return {}
-        with_old_values = Matching(sides.after_with_old_values, with_worst_values)
         messages: dict[ListedEdit, str] = {}
-        for finding in self._comparison.new_only_in(with_worst_values):
-            if not with_old_values.existed_before(finding):
-                nearest, _ = max(deletions, key=lambda group: max(_nearness(edit, finding) for edit in group[1]))
-                messages.setdefault(nearest, finding.message)
+        for finding in self._findings_with_worst_values(edits):
+            nearness = [max(_nearness(edit, finding) for edit in members) for _, members in deletions]
+            nearest_deletion, _ = deletions[nearness.index(max(nearness))]
+            messages.setdefault(nearest_deletion, finding.message)
         return messages
 
+    def _findings_with_worst_values(self, deletions: Sequence[ClassifiedEdit]) -> Iterator[ReportedFinding]:
+        """Yield the new findings that appear if these safeguards are disabled, but not with their old values."""
+        sides = self._comparison.sides
+        with_worst_values = sides.after_with(self._edits.old_values(worst=deletions))
+        if with_worst_values is None or sides.after_with_old_values is None:
+            return
+        old_to_worst = Matching(sides.after_with_old_values, with_worst_values)
+        for finding in self._comparison.new_only_in(with_worst_values):
+            if not old_to_worst.existed_before(finding):
+                yield finding
+
     def _on_hidden_risks(self, reported: Container[str]) -> Iterator[ReportedFinding]:
-        """Yield a finding for each edit that hides a risk which the same change adds."""
+        """Yield a finding for each edit that hides a risk which the same change adds.
+
+        Such a risk appears once deleted and relaxed values are restored. The manifests in `reported` are skipped.
+        """
         comparison = self._comparison
         messages: dict[ListedEdit, list[str]] = {}
         hiding: dict[ListedEdit, list[ClassifiedEdit]] = {}
@@ -112,13 +126,16 @@ class ManifestFindings:
     def _origin_lines(
         self, hiding: Mapping[ListedEdit, Sequence[ClassifiedEdit]]
     ) -> Iterator[tuple[ListedEdit, tuple[OriginsLine, ...]]]:
-        """Yield each reported edit with the `origins` lines that unblock it, if it can be a measurement."""
+        """Yield each edit that hides a risk, with the `origins` lines that would declare its values as measured.
+
+        The gate accepts a measurement. An edit that can't be one, such as a lower SLO, gets no lines.
+        """
         from archlint.engine.gate.edits.origin_lines import measurable_values, measured_origin_lines
 
         blamed = {edit.change: edit for edits in hiding.values() for edit in edits}
         measurable = filter(measurable_values, self._edits.deleted_or_eased)
         unblamed = [edit for edit in measurable if edit.change not in blamed]
-        # Values can hide a risk together although none does alone. They would block the next run.
+        # The other relaxed values may hide a risk together. They then need lines too, or would block the next run.
         if not self._hide_a_risk(unblamed):
             unblamed = []
         for listed, edits in hiding.items():
@@ -131,9 +148,10 @@ class ManifestFindings:
         return reverted is not None and bool(self._comparison.new_only_in(reverted))
 
     def _run_checks_on(self, listed: ListedEdit, edit: ClassifiedEdit, *arguments: object) -> Iterator[ReportedFinding]:
-        """Yield the findings on a subject, each at the field of its edit."""
+        """Run the checks of changes with these arguments, and yield their findings placed at the edited field."""
         version = edit.change.location.version
         document = version.document
+        # Several owners only share an edit if it comes from one line of `defaults`.
         is_in_defaults = listed.other_owners and edit.change.new is None
         path = ("defaults",) if is_in_defaults else version.written_path(edit.change.location.path)
         shown_edit = Edit(listed.file, listed.line, listed.field or listed.owner, listed.before or "")

@@ -58,7 +58,9 @@ class Comparison(CheckedChange):
     def new(self) -> list[ReportedFinding]:
         """Return the unsuppressed findings that are new, without manifest errors."""
         findings = self.after.report.unsuppressed
-        return [finding for finding in findings if finding.code not in MANIFEST_ERRORS and not self._reason(finding)]
+        return [
+            finding for finding in findings if finding.code not in MANIFEST_ERRORS and not self._why_not_new(finding)
+        ]
 
     def add_parent(self, other: Comparison) -> None:
         """Mark as not new the findings and the edits of code that are not new for another parent of a merge."""
@@ -74,9 +76,9 @@ class Comparison(CheckedChange):
         self._reasons[finding.fingerprint] = None
 
     def add_findings(self, findings: Sequence[ReportedFinding]) -> None:
-        """Add findings on what the change hides to the head report.
+        """Add findings to the head report.
 
-        An error among them gives the verdict that unread files cannot give, so it clears the report's gaps.
+        The report's `gaps` mean that unread files prevent a verdict. An error fails the run anyway, so it clears them.
         """
         if findings:
             self.set_findings(sorted((*self.after.report.findings, *findings), key=lambda finding: finding.order))
@@ -126,21 +128,21 @@ class Comparison(CheckedChange):
         ]
 
     def is_new(self, finding: ReportedFinding) -> bool:
-        return self._reason(finding) is None
+        return self._why_not_new(finding) is None
 
     def is_documented(self, finding: ReportedFinding) -> bool:
         """Return whether the finding passes because the change only documents it."""
-        reason = self._reason(finding)
+        reason = self._why_not_new(finding)
         return reason is not None and reason.is_documented
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         """Return a suppression with the reason why the finding is not new, or None if it is new."""
-        reason = self._reason(finding)
+        reason = self._why_not_new(finding)
         if reason is None:
             return None
         return Suppressed(SUPPRESSOR_NAME, reason.sentence.format(revision=self.revision.name))
 
-    def _reason(self, finding: ReportedFinding) -> Reason | None:
+    def _why_not_new(self, finding: ReportedFinding) -> Reason | None:
         """Return why the finding is not new, or None if it is new. The answer is cached."""
         if finding.fingerprint not in self._reasons:
             self._reasons[finding.fingerprint] = why_not_new(finding, self)
@@ -160,7 +162,7 @@ class Comparison(CheckedChange):
         findings = tuple(self._with_revert_advice(self.with_edits(finding)) for finding in report.findings)
         findings = tuple(self._with_why_undocumented(self._with_new_harm(finding)) for finding in findings)
         not_new = (finding for finding in findings if finding.suppressed and finding.suppressed.by == SUPPRESSOR_NAME)
-        revealed = tuple(finding for finding in not_new if (reason := self._reason(finding)) and reason.is_listed)
+        revealed = tuple(finding for finding in not_new if (reason := self._why_not_new(finding)) and reason.is_listed)
         waivers = WaiverDates(self)
         fixed = (finding for finding in self._fixed_findings(revealed) if not waivers.is_about_prolonged(finding))
         since = Since(
@@ -182,6 +184,10 @@ class Comparison(CheckedChange):
             code_notes=self.code_notes,
             fails_if_not_judged=self.request.fail_on_not_judged,
         )
+        return self._with_comparison(report, findings, since)
+
+    def _with_comparison(self, report: Report, findings: tuple[ReportedFinding, ...], since: Since) -> Report:
+        """Return the report with these findings and `since`, and with notes on old errors and unchecked findings."""
         # A file that was already broken doesn't block the change, so its error becomes a note.
         broken = {error.file for error in self.before.report.source_error_records}
         old_errors = [error for error in report.source_error_records if error.file in broken]
@@ -194,7 +200,7 @@ class Comparison(CheckedChange):
     def _as_documented(self, finding: ReportedFinding) -> ReportedFinding:
         """Return a documented finding as reports show it: unsuppressed, and with the edits that reveal it."""
         shown = replace(finding, suppressed=None)
-        # With a first manifest or a measurement, the compared systems don't differ in what causes it.
+        # `matching` copies a first manifest and measurements into the base, so their findings have no edit to show.
         has_edits = finding.severity >= WARNING and not self.matching.existed_before(finding)
         return self.with_edits(shown) if has_edits else shown
 
@@ -205,7 +211,8 @@ class Comparison(CheckedChange):
         return bool(self._newly_affected(finding)) or self.matching.has_newly_known_harm(finding)
 
     def _newly_affected(self, finding: ReportedFinding) -> Sequence[Affected]:
-        # What a measured value only reveals doesn't block, but the reviewer is still told.
+        """Return the flows and writes that an existing finding affects only since the change."""
+        # `matching` has new measurements in its base too. What only they reveal doesn't block, but is still reported.
         return self.matching.newly_affected(finding) or self.matching_as_written.newly_affected(finding)
 
     def _with_new_harm(self, finding: ReportedFinding) -> ReportedFinding:
@@ -243,9 +250,11 @@ class Comparison(CheckedChange):
         """Return an unsuppressed finding with the edits that it follows from."""
         if finding.suppressed is not None or finding.code in MANIFEST_ERRORS or finding.edits or finding.elsewhere:
             return finding
-        if finding.code in self.codes_of_changes and finding.code in self.after.report.codes_visiting(*CODE_SUBJECTS):
-            return finding  # an edit would quote the code
-        edits = self.edits(finding.system).to_show(finding, is_of_change=finding.code in self.codes_of_changes)
+        is_of_change = finding.code in self.codes_of_changes
+        is_about_source_code = is_of_change and finding.code in self.after.report.codes_visiting(*CODE_SUBJECTS)
+        if is_about_source_code:
+            return finding  # an edit would quote the source code, which may hold a secret
+        edits = self.edits(finding.system).to_show(finding, is_of_change=is_of_change)
         return replace(finding, edits=edits)
 
     def _with_revert_advice(self, finding: ReportedFinding) -> ReportedFinding:
@@ -259,6 +268,7 @@ class Comparison(CheckedChange):
         return finding if is_added else with_rollback(finding)
 
     def _with_why_undocumented(self, finding: ReportedFinding) -> ReportedFinding:
+        """Add to a blocking finding why the newly set values behind it don't count as documenting an old risk."""
         if finding.suppressed or finding.severity < WARNING or self.documented_risks is None:
             return finding
         return self.documented_risks.explained(finding)
@@ -280,21 +290,18 @@ class Comparison(CheckedChange):
         return before is not None and is_worse_for_gate(finding, before) and self.is_new(finding)
 
     def _fixed_findings(self, revealed: Sequence[ReportedFinding]) -> Iterator[ReportedFinding]:
-        """Yield the repaired old findings whose risk hasn't only taken another form."""
-        # The findings in a renamed system's old export only move to its new one, so they aren't fixed.
-        renamed = {name for names in self.request.others.renamed for name in names}
-        gone = (old for old in self.matching.gone if old.system not in renamed and not self.differs_only_by_form(old))
-        repaired = list(filter(self.repairs.is_fixed, gone))
+        """Yield the repaired old findings whose risk hasn't only taken another form.
+
+        It has if the component gets an equally severe finding, or if less capacity or more load silences the check.
+        """
+        repaired = self._repaired_findings()
         if not repaired:
             return
         from archlint.engine.gate.deciding.strain import Strain
 
-        # Suppressing a new finding doesn't repair the old one that it replaces.
-        accepted = (finding for finding in self.after.report.findings if finding.suppressed and self.is_new(finding))
-        listed = (finding for finding in revealed if (reason := self._reason(finding)) and not reason.is_rest_of_fixed)
-        new_findings = [*self.new, *accepted, *listed]
+        new_findings = self._possible_replacements(revealed)
         new_by_component = self._by_component(new_findings)
-        # A finding on the change itself says by its traits whether it is a weakening.
+        # Findings on the change itself are left out, because `repairs` has already considered their weakenings.
         risks = [finding for finding in new_findings if finding.code not in self.codes_of_changes]
         strain_in = cache(lambda system: Strain(self.edits(system), risks))
         for old in repaired:
@@ -308,11 +315,30 @@ class Comparison(CheckedChange):
             if not is_replaced and not strain.hides(old, pair):
                 yield old
 
+    def _repaired_findings(self) -> list[ReportedFinding]:
+        """Return the base findings that are gone because of a repair, and not because of a rename or reordering."""
+        # The findings in a renamed system's old export only move to its new one, so they aren't fixed.
+        renamed = {name for names in self.request.others.renamed for name in names}
+        gone = (old for old in self.matching.gone if old.system not in renamed and not self.differs_only_by_form(old))
+        return list(filter(self.repairs.is_fixed, gone))
+
+    def _possible_replacements(self, revealed: Sequence[ReportedFinding]) -> list[ReportedFinding]:
+        """Return the new findings, suppressed or not, and the `revealed` ones that don't remain from a partial fix."""
+        # Suppressing a new finding doesn't repair the old one that it replaces.
+        accepted = (finding for finding in self.after.report.findings if finding.suppressed and self.is_new(finding))
+        listed = (
+            finding for finding in revealed if (reason := self._why_not_new(finding)) and not reason.is_rest_of_fixed
+        )
+        return [*self.new, *accepted, *listed]
+
     def _by_component(self, findings: Iterable[ReportedFinding]) -> defaultdict[tuple[str, str], list[ReportedFinding]]:
-        """Return the findings by system and component, and also by the component's former stand-in."""
+        """Group the findings by system and component.
+
+        If the base only had a placeholder for a component, as for an unresolved `count`, list them under that too.
+        """
         groups = defaultdict(list)
         for finding in findings:
             groups[finding.system, finding.component].append(finding)
-            if stand_in := self.matching.pair(finding.system).decided.get(finding.component):
-                groups[finding.system, stand_in].append(finding)
+            if placeholder := self.matching.pair(finding.system).decided.get(finding.component):
+                groups[finding.system, placeholder].append(finding)
         return groups

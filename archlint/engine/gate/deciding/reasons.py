@@ -66,6 +66,7 @@ def _existed_before(finding: ReportedFinding, change: CheckedChange) -> bool:
 
 def _only_reaches_more_flows(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the finding is no worse, except that it reaches more flows in a way that doesn't block."""
+    # `_existed_before` is tried first, and takes the existing findings that affect no new flow.
     return change.matching_as_written.existed_before(finding)
 
 
@@ -86,32 +87,43 @@ def _is_in_first_manifest(finding: ReportedFinding, change: CheckedChange) -> bo
 
 def _follows_from_new_facts(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the base files would have had the finding with the facts that the change adds."""
-    is_adopted = change.matching_as_written.pair(finding.system).old_draft is None
-    # A mistake in the manifest itself is new, unless the whole manifest is.
-    is_old = change.matching.existed_before(finding) and (bool(finding.harm) or is_adopted)
-    return (is_old or _follows_from_blanks(finding, change)) and not _is_harm_of_new_system(finding, change)
+    is_first_live_manifest = change.matching_as_written.pair(finding.system).old_draft is None
+    # A finding without harm is a mistake in the manifest itself. It is new, unless the whole manifest is.
+    can_be_old = bool(finding.harm) or is_first_live_manifest
+    with_new_facts = change.matching
+    is_old = with_new_facts.existed_before(finding) and can_be_old
+    if not is_old and not _follows_from_blanks(finding, change):
+        return False
+    return not _is_harm_of_new_system(finding, change)
 
 
 def _follows_from_blanks(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the finding only appears because the change declares fields that were unset."""
     # A new safeguard fills in a blank too, but what remains after it is a partial fix.
+    # It is left to `_is_left_by_repair`, so that the report shows the fix.
     return finding in (change.documented_risks or ()) and not _is_left_by_repair(finding, change)
 
 
 def _is_harm_of_new_system(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the change adds a system, and another system suffers from the finding."""
-    pairs = {pair.name: pair for pair in change.sides.edits.pairs} if change.request.others.joined else {}
-    if change.sides.joined is None or not any(pair.old is None for pair in pairs.values()):
+    edited_systems = {pair.name: pair for pair in change.sides.edits.pairs} if change.request.others.joined else {}
+    if change.sides.joined is None:
         return False
-    if finding.system not in pairs:
+    adds_system = any(pair.old is None for pair in edited_systems.values())
+    if not adds_system:
+        return False
+    is_in_unedited_system = finding.system not in edited_systems
+    if is_in_unedited_system:
         return True
+
     workspace = change.sides.joined.after.workspace
     subject = subject_of(finding, workspace)
     if finding.harm < LOSS_OF_DATA or not isinstance(subject, Component):
         return False
     # A repeated write or a shared consumer group is reported at our link, but damages another team's data.
     other_files = {system.document.name for system in workspace.systems.values() if system is not subject.system}
-    if route_steps(finding.path)[2:3] == ("calls",):
+    is_at_call = route_steps(finding.path)[2:3] == ("calls",)
+    if is_at_call:
         return target_in_other_system(finding, subject) is not None
     return any(related.file in other_files for related in finding.related)
 
@@ -127,21 +139,24 @@ def _is_left_by_repair(finding: ReportedFinding, change: CheckedChange) -> bool:
     if change.matching.has_blocking_new_harm(finding):
         return False
     base_findings = change.matching.old_findings_of(finding.system, finding.component) if finding.component else []
-    is_matched = finding.fingerprint in change.matching.old
+    was_in_base = finding.fingerprint in change.matching.old
     # 1. An exceeded limit is now only close to being reached.
     if same_limit := [before for before in base_findings if is_same_limit(finding, before)]:
-        return not is_matched and all(has_more_room(finding, old) for old in same_limit)
+        return not was_in_base and all(has_more_room(finding, old) for old in same_limit)
     # 2. An overloaded component gets more capacity, and now lacks only a margin.
-    overloads = (before for before in base_findings if is_margin_of(finding, before) and not is_matched)
+    overloads = (before for before in base_findings if is_margin_of(finding, before) and not was_in_base)
     if any(change.repairs.is_cleared(before) or change.matching.has_eased(before) for before in overloads):
         return True
     # 3. Adding a second instance turns an info finding into a warning.
-    if is_matched and any(
+    if was_in_base and any(
         is_milder_for_one_instance(finding, old) and change.repairs.is_cleared(old) for old in base_findings
     ):
         return True
     # 4. A fixed finding was hiding it. That never applies to a mistake in the manifest itself.
-    if finding.mistake or not finding.harm or (finding.exposure is not None and is_matched):
+    if finding.mistake or not finding.harm:
+        return False
+    # An exposure that the base already reported wasn't hidden.
+    if was_in_base and finding.exposure is not None:
         return False
     return any(_was_masked_by(before, finding, change) for before in base_findings if change.repairs.is_cleared(before))
 
@@ -176,11 +191,14 @@ def _is_imported(finding: ReportedFinding, change: CheckedChange) -> bool:
 
 
 def _was_undecided(finding: ReportedFinding, change: CheckedChange) -> bool:
-    """Return whether the base revision had the finding on a resource that may or may not have been deployed."""
+    """Return whether the base revision had the finding on a resource that may or may not have been deployed.
+
+    Such a resource had an unresolved `count`, `for_each` or condition, and the base has a placeholder for it.
+    """
     pair = change.matching.pair(finding.system)
-    if (stand_in := pair.decided.get(finding.component)) is None:
+    if (placeholder := pair.decided.get(finding.component)) is None:
         return False
-    base_findings = change.matching.old_findings_of(finding.system, pair.renamed(stand_in))
+    base_findings = change.matching.old_findings_of(finding.system, pair.renamed(placeholder))
     # Such a resource gets milder findings, so only exposures are compared.
     return any(
         old.selector == finding.selector and not has_worsened(finding.exposure, old.exposure) for old in base_findings
@@ -190,7 +208,9 @@ def _was_undecided(finding: ReportedFinding, change: CheckedChange) -> bool:
 def _follows_from_lost_part(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether the finding appears only because a part of production is no longer read."""
     parts = change.parts(finding.system)
-    if finding.code in change.codes_of_changes:
+    is_about_the_change = finding.code in change.codes_of_changes
+    if is_about_the_change:
+        # An object only seems removed if its file has moved to a folder that isn't read.
         return finding.is_removed and parts.has_moved_aside(finding.file)
     return bool(parts.lost) and all(map(parts.follows_from_lost, change.edits(finding.system).suspects(finding)))
 
@@ -204,6 +224,7 @@ def _was_unread(finding: ReportedFinding, change: CheckedChange) -> bool:
 
     edits = change.edits(finding.system).suspects(finding)
     if is_copied_in(finding, change.matching.pair(finding.system), parts.regained, change.file):
+        # The local copy of a remote chart or module isn't an edit, so drop the new values of added files.
         edits = [edit for edit in edits if edit.before or change.file(edit.file).old]
     return all(map(parts.follows_from_regained, edits))
 
@@ -225,9 +246,11 @@ def _follows_from_first_alarms(finding: ReportedFinding, change: CheckedChange) 
     from archlint.production.verdicts.alarms import SEVERAL
 
     old_alarms = _alarms_of(pair.revisions.before)
-    needed = SEVERAL if finding.path.endswith(".alert_at") else 1
-    are_first = len(old_alarms) < needed and old_alarms < _alarms_of(pair.revisions.after)
-    return are_first and _is_unchanged(pair.address_of(finding), pair.revisions)
+    alarms_needed_to_report = SEVERAL if finding.path.endswith(".alert_at") else 1
+    if len(old_alarms) >= alarms_needed_to_report:
+        return False
+    only_adds_alarms = old_alarms < _alarms_of(pair.revisions.after)
+    return only_adds_alarms and _is_unchanged(pair.address_of(finding), pair.revisions)
 
 
 def _alarms_of(production: Production) -> set[Address]:
@@ -259,38 +282,57 @@ def _only_has_new_caller(finding: ReportedFinding, change: CheckedChange) -> boo
     """Return whether a missing practice got more severe only because its unchanged component has new users."""
     # A missing practice is info until a flow needs its component, and a draft finds flows automatically.
     before = change.matching.old.get(finding.fingerprint)
-    if not is_practice(finding) or (before is not None and has_less_exposure(before, finding)):
+    if not is_practice(finding):
+        return False
+    if before is not None and has_less_exposure(before, finding):
         return False
     pair = change.matching.pair(finding.system)
     edits = change.edits(finding.system)
-    if edits.touches(route_steps(finding.path)[:2]):
+    component_route = route_steps(finding.path)[:2]
+    if edits.touches(component_route):
         return False
+
+    # The new users come from a component that the deployment files add.
     adds_component = any(route[0] == COMPONENT and pair.is_added(route[1]) for route in edits.fields if route[1:])
-    if adds_component and pair.revisions is not None and before is not None and finding.exposure is None:
+    has_deployment_files = pair.revisions is not None
+    only_severity_rose = before is not None and finding.exposure is None
+    if adds_component and has_deployment_files and only_severity_rose:
         return True
     from archlint.engine.gate.deciding.moved_entries import behind_moved_entries
 
-    # Some checks report a practice only once users are affected. But an object may have edits that no field shows.
-    is_old = before is not None or finding.address is None
-    return is_old and finding.component in behind_moved_entries(pair)
+    # Or they come from a moved entry point. Some checks are silent until users are affected, so a base finding is only
+    # required for a deployed object, which may have edits that no field shows.
+    is_on_deployed_object = finding.address is not None
+    if is_on_deployed_object and before is None:
+        return False
+    return finding.component in behind_moved_entries(pair)
 
 
 def _already_lacked_practice(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether a workload always lacked this practice, and only more instances or a declared use expose that."""
     pair = change.matching.pair(finding.system)
     route = route_steps(finding.path)
-    is_of_workload = route[0] == COMPONENT and set(route[2:]).isdisjoint(EDGE_KEYS)
-    if not (is_practice(finding) and is_of_workload) or pair.old is None or pair.is_added(finding.component):
+    field_keys = route[2:]
+    is_of_workload = route[0] == COMPONENT and set(field_keys).isdisjoint(EDGE_KEYS)
+    if not is_practice(finding) or not is_of_workload:
         return False
+    if pair.old is None or pair.is_added(finding.component):
+        return False
+
     was_reported = finding.fingerprint in change.matching.old
     edits = change.edits(finding.system)
-    # An object may have edits that no field shows.
-    if (finding.address is not None and not was_reported) or (route[2:] and edits.touches(route)):
+    # A deployed object may have edits that no field shows, so only a base finding proves that it lacked the practice.
+    is_on_deployed_object = finding.address is not None
+    if is_on_deployed_object and not was_reported:
         return False
-    # Some practices, such as spreading, aren't reported at all for one instance.
-    return edits.follows_only_from(
-        finding, lambda field: _adds_instances(field, route) or (was_reported and _declares_use(field))
-    )
+    if field_keys and edits.touches(route):
+        return False
+
+    def only_exposes_it(field: ChangedField) -> bool:
+        # Some practices, such as spreading, aren't reported at all for one instance.
+        return _adds_instances(field, route) or (was_reported and _declares_use(field))
+
+    return edits.follows_only_from(finding, only_exposes_it)
 
 
 def _adds_instances(field: ChangedField, workload: Route) -> bool:
@@ -314,14 +356,15 @@ def _is_like_siblings(finding: ReportedFinding, change: CheckedChange) -> bool:
     """Return whether an added component only skips a practice that at least two existing ones of its kind skip too."""
     pair = change.matching.pair(finding.system)
     if Trait.WHOLE_HOST in finding.traits and (before := change.matching.old.get(finding.fingerprint)):
-        # Siblings on a host share one finding. An added component is a single edit, so it can't match this field.
+        # Siblings on a host share one finding. Only existing components have edits of single fields.
         field = route_steps(finding.path)[2:]
         edits_existing = any(route[2:] == field for route in change.edits(finding.system).fields)
-        return (
-            is_practice(finding)
-            and not edits_existing
-            and _MIN_SIBLINGS <= (before.exposure or 1) < (finding.exposure or 1)
-        )
+        if not is_practice(finding) or edits_existing:
+            return False
+        # The exposure of such a finding counts the components that it covers.
+        old_count = before.exposure or 1
+        new_count = finding.exposure or 1
+        return _MIN_SIBLINGS <= old_count < new_count
     if not is_practice(finding) or not pair.is_added(finding.component):
         return False
     siblings = {

@@ -99,24 +99,28 @@ def _merge_lost_volumes(
     Checks of the volume claim, the mount and the draft each report that loss. A deleted claim does further harm, so its
     finding stays. It gets the same cause, so that both are shown as one.
     """
-    remaining = {finding.fingerprint for finding in findings}
-    losses = [finding for finding in new if finding.fingerprint in remaining and Trait.LOST_VOLUME in finding.traits]
-    owners = {finding.fingerprint: _workload_of_volume(finding, matching.pair(finding.system)) for finding in losses}
-    winners: dict[Address | None, str] = {}
+    fingerprints = {finding.fingerprint for finding in findings}
+    losses = [finding for finding in new if finding.fingerprint in fingerprints and Trait.LOST_VOLUME in finding.traits]
+    workload_of = {
+        finding.fingerprint: _workload_of_volume(finding, matching.pair(finding.system)) for finding in losses
+    }
+    rule_to_keep: dict[Address | None, str] = {}
     for finding in sorted(losses, key=_precedence_of_loss):
         if not _is_deleted_claim(finding):
-            winners.setdefault(owners[finding.fingerprint], finding.selector)
+            rule_to_keep.setdefault(workload_of[finding.fingerprint], finding.selector)
     for finding in findings:
-        owner = owners.get(finding.fingerprint)
-        if owner is None:
+        workload = workload_of.get(finding.fingerprint)
+        if workload is None:
             yield finding
-        elif _is_deleted_claim(finding) or finding.selector == winners.get(owner):
-            yield replace(finding, causes=(*finding.causes, (finding.system, owner.identity, "lost volume")))
+        elif _is_deleted_claim(finding) or finding.selector == rule_to_keep.get(workload):
+            yield replace(finding, causes=(*finding.causes, (finding.system, workload.identity, "lost volume")))
 
 
 def _precedence_of_loss(finding: ReportedFinding) -> tuple[bool, bool]:
     """Return a sort key that puts the findings on the draft first, and then those on a weakened safeguard."""
-    return finding.address is not None, Trait.WEAKENING not in finding.traits
+    is_on_draft = finding.address is None  # only findings on deployed objects have an address
+    is_weakening = Trait.WEAKENING in finding.traits
+    return not is_on_draft, not is_weakening
 
 
 def _is_deleted_claim(finding: ReportedFinding) -> bool:

@@ -35,7 +35,7 @@ class Retirement:
     def components(self) -> set[str]:
         """Return the names of the components and flows that are deleted or scaled to 0, or lose work."""
         names = {route[1] for route in self._fields if route[1:] and self._ends_work(route)}
-        # A draft has one component for the versions of a workload, and none for some workloads.
+        # Add deleted workloads too: one may have no component, or share it with another version, and so edit no field.
         before = self._pair.revisions.before if self._pair.revisions else None
         return names | {address.name for address in self._deleted_addresses if before and before.workload_at(address)}
 
@@ -45,19 +45,27 @@ class Retirement:
         if route[0] not in (COMPONENT, "flows"):
             return False
         # The first two steps name the component or flow, and the rest is the field.
-        if route[2:] in _COUNT_FIELDS:
+        owner_route = route[:2]
+        keys = route[2:]
+        if keys in _COUNT_FIELDS:
             return field.new is not None and field.new.text == "0"
-        if route[2:] in _SCHEDULE_FIELDS:
-            return field.new is None and not any(
-                (*route[:2], *other) in self._routes_set_in_head for other in _SCHEDULE_FIELDS
-            )
+        if keys in _SCHEDULE_FIELDS:
+            if field.new is not None:
+                return False
+            has_other_schedule = any((*owner_route, *other) in self._routes_set_in_head for other in _SCHEDULE_FIELDS)
+            return not has_other_schedule
         if not _is_deleted(field):
             return False
-        if len(route) == 2 or route[2] == "topics":
-            return True
+        is_whole_owner_or_topic = not keys or keys[0] == "topics"
+        return is_whole_owner_or_topic or self._loses_link(route)
+
+    def _loses_link(self, route: Route) -> bool:
+        """Return whether the deleted item was a trigger or a link in the manifest, and no new link replaces it."""
+        old = self._fields[route].old
         # A manifest can't show whether a link was removed or is just no longer declared.
-        was_declared = field.old is not None and not field.old.version.is_drafted(field.old.path)
-        return (self._is_trigger(route) or (was_declared and _is_work(route))) and not self._gains_edge(route)
+        was_declared = old is not None and not old.version.is_drafted(old.path)
+        carried_work = self._is_trigger(route) or (was_declared and _is_work(route))
+        return carried_work and not self._gains_edge(route)
 
     def _is_trigger(self, route: Route) -> bool:
         """Return whether the route is a subscription to a queue, or a call by which requests enter the system."""
@@ -66,13 +74,13 @@ class Retirement:
 
     def takes_subject_of(self, old: ReportedFinding) -> bool:
         """Return whether the object, alarm, component or call that an old finding is about is deleted."""
-        subject = risk_of(old, self._pair).thing
+        subject_route = risk_of(old, self._pair).thing
         if old.address in self._deleted_addresses or self._alarm_at(old) in self._deleted_addresses:
             return True
         deleted = (route for route, field in self._fields.items() if _is_deleted(field))
-        # A call may give way to a queue, or to a call of something else.
+        # A deleted call doesn't count if its component gains another link, such as a queue, that may do the same work.
         return any(
-            subject[: len(route)] == route and not self._gains_edge(route) for route in deleted if _is_work(route)
+            subject_route[: len(route)] == route and not self._gains_edge(route) for route in deleted if _is_work(route)
         )
 
     def _alarm_at(self, old: ReportedFinding) -> Address | None:
@@ -105,6 +113,7 @@ class Retirement:
 
 def _is_deleted(field: ChangedField) -> bool:
     """Return whether the changed field is a whole component or list item that is removed."""
+    # Only a whole element has the placeholder THERE as its text.
     return field.new is None and field.old is not None and field.old.text == THERE
 
 

@@ -57,24 +57,25 @@ def _flows_taken_down(service: Component, lost: Sequence[Component], flows: Sequ
     """Return the flows that fail without the `lost` services, on a path that this service could have served."""
     graph = RequestGraph()
     system = service.system
-    guessed = {path[:-1] for path, origin in origins_of(system.document).items() if origin.is_guess}
+    guessed_links = {path[:-1] for path, origin in origins_of(system.document).items() if origin.is_guess}
 
     def is_known(edge: Dependency) -> bool:
-        return edge.source.system is not system or edge.item.path not in guessed
+        return edge.source.system is not system or edge.item.path not in guessed_links
 
     down = graph.stopped_by(lost, is_known)
     # A stopped fallback is no longer a provider, so the requests fail at the targets that it covered.
-    edges = (edge for caller in down for edge in caller.outgoing if service in edge.fallbacks)
-    ends = {service, *(target for edge in edges for target in edge.targets if target in down)}
+    covered_edges = (edge for caller in down for edge in caller.outgoing if service in edge.fallbacks)
+    failure_points = {service, *(target for edge in covered_edges for target in edge.targets if target in down)}
 
     def is_failing(edge: Dependency) -> bool:
         return is_known(edge) and down.issuperset((edge.source, *edge.targets))
 
-    return [
-        flow
-        for flow in graph.stopped_flows(flows, lost)
-        if not ends.isdisjoint(graph.needed_by([flow], with_alternatives=True, follows=is_failing))
-    ]
+    taken_down = []
+    for flow in graph.stopped_flows(flows, lost):
+        on_failing_paths = graph.needed_by([flow], with_alternatives=True, follows=is_failing)
+        if not failure_points.isdisjoint(on_failing_paths):
+            taken_down.append(flow)
+    return taken_down
 
 
 def _findings_at_replicas(
@@ -85,6 +86,7 @@ def _findings_at_replicas(
     manifest = pair.new.document.name
     file, line = _line_of_replicas(pair, service, backend) or (manifest, 1)
     names = listed([f"'{name_in(flow, pair)}'" for flow in flows], most=_MAX_NAMED)
+    # If other versions of the service still run, name only the stopped workload.
     owner = service.name if runs_nothing(service) else backend.address.name
     subject = EditedField(
         at=line_origin(comparison, file, line),
@@ -113,6 +115,7 @@ def _findings_at_replicas(
 
 
 def _line_of_replicas(pair: SystemPair, service: Component, backend: Backend) -> tuple[str, int] | None:
+    """Return the file and line that set the replica count, preferably in the workload that is scaled to 0."""
     assert pair.new is not None
     workload = pair.new_draft.production.workload_at(backend.address) if pair.new_draft else None
     if workload is not None and backend.replicas == 0:  # the service's count may be the total of several versions

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from archlint.engine.gate.edits.fields import ChangedField
     from archlint.engine.gate.matching.systems import SystemPair
 
-_OF_CAPACITY = frozenset(
+_CAPACITY_TRAITS = frozenset(
     {Trait.GROWS_WITH_LOAD, Trait.MARGIN, Trait.OVERLOAD, Trait.PARTITION_LOAD, Trait.SHARED_BUDGET}
 )
 
@@ -32,8 +32,8 @@ class Strain:
 
     def __init__(self, edits: Edits, added: Sequence[ReportedFinding]) -> None:
         self._edits = edits
-        self._added = added
-        self._fields = [field for field in edits.fields.values() if strain_of(field)]
+        self._new_findings = added
+        self._cuts_and_added_loads = [field for field in edits.fields.values() if strain_of(field)]
 
     def hides(self, old: ReportedFinding, pair: SystemPair) -> bool:
         """Return whether a base finding is only gone because the change removes capacity or adds load.
@@ -42,46 +42,59 @@ class Strain:
         """
         if old.address is not None:  # a draft's fields don't show what was edited in an object
             return False
-        fields = self._fields if _needs_more_capacity(old) else self._harmful_fields
-        if not fields:
+        suspects = self._cuts_and_added_loads if _needs_more_capacity(old) else self._harmful_fields
+        if not suspects:
             return False
-        other_routes = self._edits.fields.keys() - {field.route for field in fields}
+        other_routes = self._edits.fields.keys() - {field.route for field in suspects}
+        # With no other edit, nothing else can have removed the finding.
         if not other_routes:
             return True
         risk = risk_of(old, pair)
-        remains = self._edits.reverting.has_risk_without(fields, old.code, risk)
+        returns_if_reverted = self._edits.reverting.has_risk_without(suspects, old.code, risk)
         # If no trial is possible, assume that only another edit of the same component can have fixed it.
-        if remains is None:
-            return not any(route[:2] == risk.field[:2] for route in other_routes)
-        return remains
+        if returns_if_reverted is None:
+            component_route = risk.field[:2]
+            return not any(route[:2] == component_route for route in other_routes)
+        return returns_if_reverted
 
     def separates(self, new: ReportedFinding, old: ReportedFinding) -> bool:
-        """Return whether the new finding can't be the old risk in another form, because only it is about capacity."""
-        if not self._fields or is_single_point(old) or not _OF_CAPACITY.isdisjoint(old.traits):
+        """Return whether `new` is a capacity risk caused by less capacity or more load, and `old` is another kind.
+
+        The new finding then isn't the old one in another form, so the old one may count as fixed.
+        """
+        if not self._cuts_and_added_loads:
             return False
-        return not _OF_CAPACITY.isdisjoint(new.traits) and bool(self._edits.reverting.is_cause(self._fields, new))
+        is_old_about_capacity = is_single_point(old) or not _CAPACITY_TRAITS.isdisjoint(old.traits)
+        if is_old_about_capacity:
+            return False
+        is_new_about_capacity = not _CAPACITY_TRAITS.isdisjoint(new.traits)
+        return is_new_about_capacity and bool(self._edits.reverting.is_cause(self._cuts_and_added_loads, new))
 
     @cached_property
     def _harmful_fields(self) -> list[ChangedField]:
         """Return the added loads, and the cuts that cause a new warning or error."""
         harmful = []
         cuts_by_component: dict[Route, list[ChangedField]] = defaultdict(list)
-        for field in self._fields:
+        for field in self._cuts_and_added_loads:
             if strain_of(field) == "load":
                 harmful.append(field)
             else:
                 cuts_by_component[field.route[:2]].append(field)
         for cuts in cuts_by_component.values():
-            if any(self._are_cause(cuts, finding) for finding in self._added if finding.severity >= WARNING):
+            if any(self._are_cause(cuts, finding) for finding in self._new_findings if finding.severity >= WARNING):
                 harmful += cuts
         return harmful
 
     def _are_cause(self, cuts: Sequence[ChangedField], finding: ReportedFinding) -> bool:
         """Return whether the cuts cause the finding. If no trial can tell, assume so when they are on its component."""
-        if len(cuts) == len(self._edits.fields):
+        are_only_edits = len(cuts) == len(self._edits.fields)
+        if are_only_edits:
             return True
-        are_cause = self._edits.reverting.is_cause(cuts, finding)
-        return route_steps(finding.path)[:2] == cuts[0].route[:2] if are_cause is None else are_cause
+        trial_result = self._edits.reverting.is_cause(cuts, finding)
+        if trial_result is not None:
+            return trial_result
+        cut_component = cuts[0].route[:2]
+        return route_steps(finding.path)[:2] == cut_component
 
 
 def _needs_more_capacity(finding: ReportedFinding) -> bool:
@@ -89,4 +102,4 @@ def _needs_more_capacity(finding: ReportedFinding) -> bool:
     # Scaling the callers down does relieve an overload or a shared limit.
     if Trait.SHARED_BUDGET in finding.traits or Trait.OVERLOAD in finding.traits:
         return False
-    return is_single_point(finding) or not _OF_CAPACITY.isdisjoint(finding.traits)
+    return is_single_point(finding) or not _CAPACITY_TRAITS.isdisjoint(finding.traits)

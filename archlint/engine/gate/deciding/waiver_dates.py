@@ -23,7 +23,7 @@ class WaiverDates:
 
     def __init__(self, change: CheckedChange) -> None:
         report = change.after.report
-        self._codes = {rule.definition.name: rule.definition.code for rule in report.rules}
+        self._code_by_slug = {rule.definition.name: rule.definition.code for rule in report.rules}
         base_waivers: dict[str, list[DatedWaiver]] = {}
         for waiver in _waivers_in(change.before.written, change.before.report):
             system = change.matching.pairing.new_name(waiver.system)
@@ -67,7 +67,8 @@ class WaiverDates:
     def _code(self, waiver: DatedWaiver) -> str:
         """Return the code of the waiver's check, whether it names the code, the slug or a rule."""
         name = waiver.check.partition("/")[0]
-        return self._codes.get(name, name if name.isupper() else waiver.check)
+        is_code = name.isupper()
+        return self._code_by_slug.get(name, name if is_code else waiver.check)
 
 
 def _overlap(first: str, second: str) -> bool:

@@ -33,44 +33,50 @@ class AccompanyingEdits:
 
     def file_changed_with(self, blank: Field) -> str:
         """Return the file in which code or a setting behind the newly set field changes, or "" if there is none."""
+        # A measurement describes production as it already runs, whatever else the change edits.
         if blank.origin is not None and blank.origin.is_measured:
             return ""
         return next(self._files_of_code(blank), "") or next(self._files_of_settings(blank), "")
 
-    def _files_of_code(self, blank: Field) -> Iterator[str]:
-        citations = self._citations(blank.version)
-        paths = blank.path, blank.version.written_path(blank.path)
-        for value in citations.values:
-            if any(path[: len(cited)] == cited for cited in value.paths for path in paths):
-                spans = self._code.written_spans(citations, value)
+    def _files_of_code(self, field: Field) -> Iterator[str]:
+        """Yield the files in which the change writes code that the newly set field, or a mapping around it, cites."""
+        citations = self._citations(field.version)
+        paths = field.path, field.version.written_path(field.path)
+        for citation in citations.values:
+            if any(path[: len(cited)] == cited for cited in citation.paths for path in paths):
+                spans = self._code.written_spans(citations, citation)
                 yield from (shown_path(f"{self._code.root}/{span.file.path}") for span in spans)
 
-    def _files_of_settings(self, blank: Field) -> Iterator[str]:
+    def _files_of_settings(self, field: Field) -> Iterator[str]:
         """Yield the files with a changed deployment setting that may determine the newly set field."""
-        owner = owner_of(blank.path)
-        if self._pair.revisions is None or blank.path[0] not in COMPONENT_SECTIONS or not owner.keys:
+        owner = owner_of(field.path)
+        if self._pair.revisions is None or field.path[0] not in COMPONENT_SECTIONS or not owner.keys:
             return
-        version = blank.version
+        version = field.version
         targets = targets_of_link(value_at(version.merged, owner.path)) if owner.is_link else []
-        hosts = [target.partition("/")[0] for target in targets]
-        settings = list(self._settings_of(str(blank.path[1])))
+        target_names = [target.partition("/")[0] for target in targets]
+        settings = list(self._settings_of(str(field.path[1])))
         if owner.is_link:
-            unrelated = version.kinds.keys() - {blank.path[1], *hosts}
+            unrelated = version.kinds.keys() - {field.path[1], *target_names}
             # BANK_TIMEOUT says nothing about a call to another component.
             settings = [
                 setting
                 for setting in settings
-                if _mentions_any(setting, *hosts) or not _mentions_any(setting, *unrelated)
+                if _mentions_any(setting, *target_names) or not _mentions_any(setting, *unrelated)
             ]
-        # A queue or proxy configures the links to it. A service's own settings are about the calls that it makes.
-        for host in hosts:
-            section, _ = version.kinds.get(host, ("", ""))
-            if section not in ("brokers", "networks"):
-                continue
-            settings += self._settings_of(host)
+            settings += self._settings_of_intermediaries(target_names, version)
         yield from (setting.origin.file.name for setting in settings if setting.bears_on(owner.keys))
 
+    def _settings_of_intermediaries(self, targets: list[str], version: Version) -> Iterator[Setting]:
+        """Yield the changed settings of the brokers and networks among a link's targets."""
+        # A queue or proxy configures the links to it. A service's own settings are about the calls that it makes.
+        for name in targets:
+            section, _ = version.kinds.get(name, ("", ""))
+            if section in ("brokers", "networks"):
+                yield from self._settings_of(name)
+
     def _find_settings(self, name: str) -> list[Setting]:
+        """Return the changed deployment settings and environment variables of the component with this head name."""
         old = self._pair.old
         new = self._pair.new
         assert old is not None
@@ -82,15 +88,17 @@ class AccompanyingEdits:
 
     @cached_property
     def _settings(self) -> ChangedSettings:
+        """Return the look-up of changed settings, given the addresses whose settings only concern themselves."""
         assert self._pair.revisions is not None
         # A job may work for another component, as a backup job does.
-        independent = {
-            address
-            for version in (self._pair.old, self._pair.new)
-            if version and version.draft
-            for name, address in version.draft.addresses.items()
-            if version.kinds[name][0] != "jobs"
-        }
+        independent = set()
+        for version in (self._pair.old, self._pair.new):
+            if not version or not version.draft:
+                continue
+            for name, address in version.draft.addresses.items():
+                section, _ = version.kinds[name]
+                if section != "jobs":
+                    independent.add(address)
         return ChangedSettings(self._pair.revisions, independent)
 
 
@@ -98,7 +106,8 @@ def _drafted_name(version: Version, name: str) -> str:
     """Return the name of a component in its deployment files, or "" if they don't have it."""
     if version.draft is None or name not in version.kinds:
         return ""
-    path = version.draft.layers.drafted.get((version.kinds[name][0], name))
+    section, _ = version.kinds[name]
+    path = version.draft.layers.drafted.get((section, name))
     return str(path[1]) if path else ""
 
 

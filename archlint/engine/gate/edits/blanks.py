@@ -71,10 +71,13 @@ def _links_of(version: Version) -> list[Element]:
 
 
 def as_base_rewrites(blanks: Sequence[ChangedField]) -> Iterator[Rewrite]:
-    """Yield the rewrites that fill in these blanks in the base revision. A link only gets its target and blanks."""
+    """Yield the rewrites that copy these newly documented values and links into the base revision."""
     for blank in blanks:
         location = blank.old_location
-        if location is None or NEW_ITEM in location.path[:-1]:
+        if location is None:
+            continue
+        is_inside_new_link = NEW_ITEM in location.path[:-1]
+        if is_inside_new_link:  # it is written together with that link
             continue
         is_link = location.path[-1] == NEW_ITEM
         yield Rewrite(location, _link_with(blank.either, blanks) if is_link else blank.either.data)
@@ -128,6 +131,7 @@ def with_other_key(change: ChangedField) -> Element | None:
     owner = owner_of(change.new.path)
     if owner.keys not in _NAMES_OF_PARTITION_KEY or version.system is None:
         return None
+    # A `key` on a publish is the partition key of its topic.
     topics = (publish.topic for publish in version.system.publishes if publish.path == owner.path)
     component = element_at(version, owner.path) or next(topics, None)
     return component if component and component.system is version.system else None
@@ -174,11 +178,13 @@ def _changes_identity(change: ChangedField) -> bool:
 
 
 def _technology_of(field: Field) -> str:
+    """Return the component's resolved technology, or else the field's text without its `@version`."""
     _, technology = field.version.resolved_kind(str(field.path[1]))
     return technology or str(field.data).partition("@")[0]
 
 
 def _names_new_part(change: ChangedField, pairing: Pairing) -> bool:
+    """Return whether the edited value refers to a component, topic or flow that the change adds."""
     references = references_in(change.either.data, change.either.version, change.route[-1])
     return any(part in pairing.new_parts and part not in pairing.old_parts for _, part in references)
 
@@ -197,7 +203,10 @@ def _fields_beside(location: FieldLocation) -> dict[str, Field]:
 
 
 def _blanks_in(change: ChangedField) -> Iterator[ChangedField]:
-    """Yield the blanks in a newly set field. A mapping may also hold changes, and values from deployment files."""
+    """Yield the single values in a newly set field that only document production ("blanks").
+
+    Left out are values that add work or override a safe default, and those that files or `settings` already gave.
+    """
     if is_never_a_blank(change):
         return
     field = change.either

@@ -10,7 +10,10 @@ from archlint.system.elements import Component, stated
 
 
 def safeguards_brought_by(component: Component) -> set[str]:
-    """Return the names of the safeguards, as knowledge/manifest_edits.tsv has them."""
+    """Return the safeguards that a component's technology provides by itself, named as in manifest_edits.tsv.
+
+    A row of brought_safeguards.tsv applies if any of its conditions is a fact about the component.
+    """
     facts = {f"machines:{machines_of(component)}", *(name for name in BEHAVIOURS if behaves(component, name))}
     if stated(component.spec, "backed_by") is not None:
         facts.add("backed_by")

@@ -92,18 +92,19 @@ class Edits:
         for edit, routes in self._routes_by_edit.items():
             is_written = edit.line in self._file(edit.file).replaced
             has_value = any(route[1:2] == (component,) and self.fields[route].new for route in routes)
-            if is_written and has_value and not self._is_line_of(edit, apart_from):
+            if is_written and has_value and not self._line_changes_any_of(edit, apart_from):
                 return True
         return False
 
-    def _is_line_of(self, edit: Edit, components: Container[str]) -> bool:
+    def _line_changes_any_of(self, edit: Edit, components: Container[str]) -> bool:
         """Return whether the edit's line changes a field of one of these components."""
-        on_line = (
-            routes
-            for other, routes in self._routes_by_edit.items()
-            if (other.file, other.line) == (edit.file, edit.line)
-        )
-        return any(route[1] in components for routes in on_line for route in routes if route[1:])
+        for other, routes in self._routes_by_edit.items():
+            if (other.file, other.line) != (edit.file, edit.line):
+                continue
+            edited_components = (route[1] for route in routes if len(route) > 1)
+            if any(name in components for name in edited_components):
+                return True
+        return False
 
     def to_show(self, finding: ReportedFinding, *, is_of_change: bool) -> tuple[Edit, ...]:
         """Return the edits to show as a finding's causes. Show none rather than one that may be unrelated."""
@@ -127,36 +128,57 @@ class Edits:
         return self._described(edits, finding)
 
     def _described(self, edits: Iterable[Edit], finding: ReportedFinding) -> tuple[Edit, ...]:
+        """Return the edits as reports name them: by the key that they replace, if any, and with their full path."""
         return tuple(self._with_full_name(self._with_replaced_value(edit), finding) for edit in edits)
 
     def _with_full_name(self, edit: Edit, finding: ReportedFinding) -> Edit:
         """Return the edit with the path of its field. If it sets several, take the one nearest to the finding."""
         if edit not in self._routes_by_edit:
             return edit
-        route = max(self._routes_by_edit[edit], key=partial(common_prefix_length, route_steps(finding.path)))
-        path = _dotted(route)
-        # If the edit is named after a manifest key, extend that name to the key's full path.
-        if edit.name in route:
-            return replace(edit, full_name=_dotted(route[: route.index(edit.name) + 1]))
-        # A deployment file has its own key for the field. With an old value, that key says enough.
-        return edit if edit.before or edit.name == path else replace(edit, full_name=f"{path} ({edit.name})")
+        finding_route = route_steps(finding.path)
+        nearest_route = max(self._routes_by_edit[edit], key=partial(common_prefix_length, finding_route))
+        field_name = _dotted(nearest_route)
+        is_manifest_key = edit.name in nearest_route
+        if is_manifest_key:  # `timeout` becomes `web.calls.bank.timeout`
+            route_to_key = nearest_route[: nearest_route.index(edit.name) + 1]
+            return replace(edit, full_name=_dotted(route_to_key))
+        if edit.name == field_name:
+            return edit
+        # The name is a deployment file's key. "replicaCount was 3" is clear, but a new key needs its field beside it.
+        if edit.before:
+            return edit
+        return replace(edit, full_name=f"{field_name} ({edit.name})")
 
     def _with_replaced_value(self, edit: Edit) -> Edit:
         """If the edit adds a key in place of another, describe it by the removed one: `minAvailable was 1`."""
         file = self._file(edit.file)
-        hunk = file.replaced.get(edit.line)
-        if edit.before or not hunk:
+        old_lines = file.replaced.get(edit.line)
+        is_added_key = not edit.before
+        if not is_added_key or not old_lines:
             return edit
-        removed = [value for value in file.values.get(file.deleted[hunk.start], ()) if value.new is None]
-        # Name the removed value if there is exactly one, and otherwise the first removed block.
-        values = [value for value in removed if value.key != HEADING]
-        replaced = values if len(values) == 1 else [value for value in removed if value.key == HEADING][:1]
-        if not replaced or replaced[0].key in _TARGET_KEYS or (edit.file, replaced[0]) not in self._changed_values:
+        deletion_line = file.deleted[old_lines.start]
+        removed = [value for value in file.values.get(deletion_line, ()) if value.new is None]
+        removed_values = [value for value in removed if value.key != HEADING]
+        removed_blocks = [value for value in removed if value.key == HEADING]
+        if len(removed_values) == 1:
+            replaced = removed_values[0]
+        elif removed_blocks:
+            replaced = removed_blocks[0]
+        else:
             return edit
-        return replace(self._describe_change(edit.file, replaced[0]), line=edit.line)
+
+        if replaced.key in _TARGET_KEYS:  # `to` or `on` alone would tell the reader nothing
+            return edit
+        has_only_moved = (edit.file, replaced) not in self._changed_values
+        if has_only_moved:
+            return edit
+        return replace(self._describe_change(edit.file, replaced), line=edit.line)
 
     def _likeliest_edits(self, finding: ReportedFinding, *, is_of_change: bool) -> tuple[Edit, ...]:
-        """Return the few edits that most likely caused the finding, or () if none can be told."""
+        """Return the few edits that most likely caused the finding, or () if none can be told.
+
+        `is_of_change` means that the finding is about an edit itself, so it already points at the edited line.
+        """
         if finding.is_removed:
             line = self._file(finding.file).deleted.get(finding.place.line)
             if line:
@@ -179,7 +201,7 @@ class Edits:
         The result is never empty, so that doubt does not excuse a finding.
         """
         edits = self._causes(finding) or self._edits_at_routes([(COMPONENT, finding.component.partition("/")[0])])
-        return edits or [Edit(finding.file, finding.place.line, "", "")]
+        return edits or [Edit(finding.file, finding.place.line, name="", before="")]
 
     def follows_only_from(self, finding: ReportedFinding, fits: Callable[[ChangedField], bool]) -> bool:
         """Return whether each edit that may cause the finding changes a field that `fits`."""
@@ -187,13 +209,17 @@ class Edits:
         return all(any(fits(self.fields[route]) for route in routes) for routes in routes_by_suspect)
 
     def only_become_known(self, finding: ReportedFinding) -> bool:
-        """Return whether a variable or a function hid each changed value that the finding follows from."""
+        """Return whether all edits behind the finding only spell out values that the base couldn't resolve.
+
+        An example is `replicas: ${COUNT}` becoming `replicas: 1`.
+        """
         return all(map(self._was_unknown, self.suspects(finding)))
 
     def _was_unknown(self, edit: Edit) -> bool:
         """Return whether the edit only reveals values that the base revision did not know."""
         if edit not in self._routes_by_edit:
-            return self._unknowns.hid_line(edit.file, edit.line)
+            # The edit changes no manifest field, so only its line can be compared.
+            return self._revealed_values.hid_line(edit.file, edit.line)
         fields = [self.fields[route] for route in self._routes_by_edit[edit]]
         set_fields = [field for field in fields if field.new]
         return bool(set_fields) and all(map(self.was_hidden, set_fields))
@@ -205,10 +231,10 @@ class Edits:
             return False
         if field.old is not None and not field.old.is_known:
             return True
-        return self._unknowns.hid(origin, field.new.text, was_set=field.old is not None)
+        return self._revealed_values.hid(origin, field.new.text, was_set=field.old is not None)
 
     @cached_property
-    def _unknowns(self) -> RevealedValues:
+    def _revealed_values(self) -> RevealedValues:
         """Return the look-up of the values that were hidden in the base revision."""
         from archlint.engine.gate.edits.revealed_values import RevealedValues
 
@@ -224,22 +250,32 @@ class Edits:
         # A finding on a new component is caused by adding it, so no trial is needed.
         if self._pair.is_added(finding.component) and (added := self._edits_at_routes([route_steps(finding.path)])):
             return [*added, *(edit for edit in self._edits_on_lines(places[:1]) if edit.before)]
-        finding_routes = (
+
+        nearby = self._nearby_edits(finding, places)
+        is_on_deployed_object = finding.address is not None
+        if is_on_deployed_object:  # a trial only reverts manifest fields, which its check doesn't read
+            return list(self._edits_on_lines(places)) or nearby
+        # If an existing finding now affects more flows, suspect the edited links first.
+        if link_routes := self.reverting.routes_of_spread(finding):
+            link_edits = [edit for edit, routes in self._routes_by_edit.items() if link_routes.intersection(routes)]
+            nearby = link_edits or nearby
+
+        if len(nearby) == len(self._routes_by_edit) == 1:  # the change's only edit needs no trial
+            return nearby
+        causes = list(self._causes_by_reverting(finding, nearby))
+        return causes or nearby or list(self._edits_on_lines(places[:1])) or self._joint_causes(finding)
+
+    def _nearby_edits(self, finding: ReportedFinding, places: Container[tuple[str, int]]) -> list[Edit]:
+        """Return the edits of the fields that the finding names, then the other edits at these (file, line) places."""
+        named_fields = (
             finding.path,
             *(row.path for row in finding.clears_when),
             *(route for route, _ in finding.origins),
         )
         # A route of two steps is a whole component, which would match all of its edits.
-        nearby = self._edits_at_routes([route for route in map(route_steps, finding_routes) if len(route) > 2])
-        nearby += [edit for edit in self._routes_by_edit if (edit.file, edit.line) in places and edit not in nearby]
-        if finding.address is not None:  # its check reads objects, not fields
-            return list(self._edits_on_lines(places)) or nearby
-        if spreading := self.reverting.routes_of_spread(finding):
-            nearby = [edit for edit, routes in self._routes_by_edit.items() if spreading.intersection(routes)] or nearby
-        if len(nearby) == len(self._routes_by_edit) == 1:  # the change's only edit needs no trial
-            return nearby
-        causes = list(self._causes_by_reverting(finding, nearby))
-        return causes or nearby or list(self._edits_on_lines(places[:1])) or self._joint_causes(finding)
+        at_fields = self._edits_at_routes([route for route in map(route_steps, named_fields) if len(route) > 2])
+        on_lines = [edit for edit in self._routes_by_edit if (edit.file, edit.line) in places and edit not in at_fields]
+        return at_fields + on_lines
 
     def _causes_by_reverting(self, finding: ReportedFinding, nearby: Sequence[Edit]) -> Iterator[Edit]:
         """Yield each edit whose rollback removes or eases the finding. If that cannot be tried, trust nearby edits."""
@@ -282,8 +318,9 @@ class Edits:
     def _guess_edits_from_lines(self, finding: ReportedFinding, derived: Sequence[Edit]) -> tuple[Edit, ...]:
         """Return the changed lines that most likely caused a finding whose value is computed, or ().
 
-        Try in this order: a line that had a `derived` value, a line with a name from the finding, the only changed line
-        in the finding's block, and the only changed line at all.
+        `derived` are edits of computed values, whose own lines are unchanged. Try in this order: a line that had one of
+        their old values, a line with a name from the finding, the only changed line in the finding's block, and the
+        only changed line at all.
         """
         old_values = {edit.before for edit in derived}
         names = _names_in(finding)
@@ -313,7 +350,7 @@ class Edits:
         file = self._file(name)
         if file.old and file.new:
             return self._describe_change(name, value, public)
-        return Edit(name, 1, "the file", THERE if file.old else "")
+        return Edit(name, line=1, name="the file", before=THERE if file.old else "")
 
     def _one_per_line(self, edits: Iterable[Edit]) -> list[Edit]:
         """Return the first edit of each line. Prefer changed lines: a derived value is on an unchanged line."""
@@ -338,21 +375,23 @@ class Edits:
         if value.is_secret and name not in public:
             name = "a secret"  # what looks like a key may be a line of a file that the Secret holds
         if value.old is None:
-            return Edit(file, value.line, name, "")
-        unquoted = THERE if value.new is None else DIFFERENT
-        return Edit(file, value.line, name, self._safe_old_value(value, public) or unquoted)
+            return Edit(file, value.line, name, before="")
+        # If the old value can't be shown, only say that it "was there" or "was different".
+        placeholder = THERE if value.new is None else DIFFERENT
+        return Edit(file, value.line, name, before=self._safe_old_value(value, public) or placeholder)
 
     def _safe_old_value(self, value: ChangedValue, public: Container[str]) -> str:
         """Return the old value if it is known to be no secret, else ""."""
         if value.is_secret or not value.old:
             return ""
         if value.key == HEADING:
+            # The value is a block's name, which is only worth showing if the block was renamed.
             return value.old if value.new else ""
         quoted = safe_to_show(value.key, value.old, public)
-        return quoted if quoted in public or quoted in self._open_values else ""
+        return quoted if quoted in public or quoted in self._non_secret_values else ""
 
     @cached_property
-    def _open_values(self) -> set[str]:
+    def _non_secret_values(self) -> set[str]:
         """Return the values that appear outside of secrets in the base revision."""
         values = {"true", "false", *(texts_in(self._pair.old) if self._pair.old else ())}
         if self._pair.old_draft is not None:
@@ -360,45 +399,63 @@ class Edits:
         return values
 
     def _edit_for_field(self, field: ChangedField) -> Edit | None:
-        """Return the edit for a changed field, or None if it has no line.
+        """Return the edit for a changed field, at the line that writes or deletes it; None if it has no line."""
+        old_values = self._values_on_old_line(field)
+        new_place = field.new.version.line_of(field.new.path) if field.new else None
+        is_written = False
+        if new_place is not None:
+            file, line = new_place
+            is_written = line in self._file(file).replaced
 
-        If exactly one value on the line differs, the edit is named after its key, and otherwise after the field.
+        deletion = None if is_written else line_of_deletion(field, self._file)
+        if deletion:
+            if self._is_deleted_block(old_values.get(HEADING), *deletion):
+                return Edit(*deletion, name=old_values[HEADING], before=THERE)
+            deleted_values = {key: text for key, text in old_values.items() if key != HEADING}
+            return self._named_edit(field, deletion, deleted_values)
+        if new_place is None:
+            return None
+
+        file, line = new_place
+        new_values = assignments_on(self._file(file).new, line)
+        overwritten = {
+            key: text for key, text in old_values.items() if key != HEADING and new_values.get(key, text) != text
+        }
+        return self._named_edit(field, new_place, overwritten)
+
+    def _values_on_old_line(self, field: ChangedField) -> dict[str, str]:
+        """Return the keys and values on the field's line in the base, or {} if it had none or is inside a secret."""
+        place = field.old.version.line_of(field.old.path) if field.old else None
+        if not place:
+            return {}
+        name, line = place
+        file = self._file(name)
+        return {} if line in file.old_secrets else assignments_on(file.old, line)
+
+    def _named_edit(self, field: ChangedField, place: tuple[str, int], lost_values: dict[str, str]) -> Edit:
+        """Return the edit at a file and line, named after the only key that changes there, or else after the field.
+
+        `lost_values` are the line's old values that the change overwrites or deletes, by key.
         """
         route = field.route
         old_text = field.old.text if field.old else self._replaced_mappings.get(route, "")
-        old_place = field.old.version.line_of(field.old.path) if field.old else None
-        new_place = field.new.version.line_of(field.new.path) if field.new else None
-        old_values: dict[str, str] = {}
-        if old_place:
-            old_file, old_line = old_place
-            if old_line not in self._file(old_file).old_secrets:
-                old_values = assignments_on(self._file(old_file).old, old_line)
-        # Find the edit's line in the head, and the keys on it whose values were changed or deleted.
-        is_written = new_place is not None and new_place[1] in self._file(new_place[0]).replaced
-        if not is_written and (deletion := line_of_deletion(field, self._file)):
-            if self._is_deleted_block(old_values.get(HEADING), *deletion):
-                return Edit(*deletion, old_values[HEADING], THERE)
-            new_place = deletion
-            changed_keys = list(old_values.keys() - {HEADING})
-        elif new_place is None:
-            return None
-        else:
-            new_values = assignments_on(self._file(new_place[0]).new, new_place[1])
-            changed_keys = [
-                key for key, text in old_values.items() if key != HEADING and new_values.get(key, text) != text
-            ]
-        if len(changed_keys) == 1 and (safe_value := safe_to_show(changed_keys[0], old_values[changed_keys[0]])):
-            return Edit(*new_place, changed_keys[0], safe_value)
-        written = list(self._edits_on_lines([new_place])) if not old_text and len(route) > 2 else []
-        if len(written) == 1 and _is_better_name(written[0], field):
-            return written[0]
-        name = _dotted(route)
+        if len(lost_values) == 1:
+            ((key, old_value),) = lost_values.items()
+            if safe_value := safe_to_show(key, old_value):
+                return Edit(*place, name=key, before=safe_value)
+
+        is_new_field_of_element = not old_text and len(route) > 2
+        if is_new_field_of_element:
+            on_line = list(self._edits_on_lines([place]))
+            if len(on_line) == 1 and _is_better_name(on_line[0], field):
+                return on_line[0]
+
         is_secret = names_a_secret(route[-1]) and not (field.old and field.old.is_whole)
-        return Edit(*new_place, name, DIFFERENT if old_text and is_secret else old_text)
+        return Edit(*place, name=_dotted(route), before=DIFFERENT if old_text and is_secret else old_text)
 
     def _is_deleted_block(self, heading: str | None, file: str, line: int) -> bool:
         """Return whether a deployment file loses the whole mapping or block with this name at the line."""
-        removal = ChangedValue(line, HEADING, heading, None)
+        removal = ChangedValue(line, key=HEADING, old=heading, new=None)
         return file in self._changed and removal in self._file(file).values.get(line, ())
 
 
@@ -409,11 +466,14 @@ def _dotted(route: Route) -> str:
 
 def _is_better_name(written: Edit, added: ChangedField) -> bool:
     """Return whether the key on a changed line says more than the path of the field that the line adds."""
-    # A "different" value may be a variable.
+    # An old value that can't be shown may be a variable, and a key such as `to` says nothing alone.
     if written.before == DIFFERENT or written.name in _TARGET_KEYS:
         return False
     field = added.either
-    return bool(written.before) or (field.version.is_drafted(field.path) and not field.is_whole)
+    if written.before:  # the line can also show an old value
+        return True
+    # A deployment file has its own key for a field, and that key is what the author wrote.
+    return field.version.is_drafted(field.path) and not field.is_whole
 
 
 def _values_without_moves(names: Iterable[str], file: Callable[[str], ChangedFile]) -> list[tuple[str, ChangedValue]]:

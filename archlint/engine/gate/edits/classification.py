@@ -35,7 +35,10 @@ def is_measurable(change: ChangedField) -> bool:
     if change.new is None or not change.new.is_number:
         return False
     effect = effect_of(change) if change.has_other_value else None
-    return effect is None or effect.kind != "eased" or effect.name in MEASURABLE
+    if effect is not None and effect.kind == "eased":
+        # The name says what the edit relaxes, such as a load, a capacity or an SLO.
+        return effect.name in MEASURABLE
+    return True
 
 
 def is_brought_by_technology(change: ChangedField) -> bool:
@@ -79,28 +82,38 @@ class EditClassifier:
             return Effect("measured")
         effect = effect_of(change) if change.has_other_value else None
         if effect is None:
+            # A less certain origin relaxes the checks too, even if the value stays.
             return Effect("eased", "origin") if _is_newly_doubted(change) else None
-        if effect.kind == "replaced":
+        return self._effect_in_context(change, effect)
+
+    def _effect_in_context(self, change: ChangedField, effect: Effect) -> Effect | None:
+        """Return the field's usual effect, or a milder one or None if the rest of the change explains the edit."""
+        if effect.kind == "replaced":  # a new partition key
             return effect if _needs_new_table(change) and not _with_other_technology(change) else None
-        if effect.kind == "eased" and (self._is_of_other_key(change) or _is_split(change)):
+        if effect.kind == "eased" and (self._describes_new_partition_key(change) or _only_moves_traffic(change)):
             return None
-        if effect.kind == "weakened" and self._is_given_otherwise(change, effect):
+        if effect.kind == "weakened" and self._is_provided_another_way(change, effect):
+            # Without the safeguard's name, the edit is still listed, but gives no warning of its own.
             return Effect("deleted") if change.new is None else Effect("weakened")
         return effect
 
-    def _is_of_other_key(self, change: ChangedField) -> bool:
+    def _describes_new_partition_key(self, change: ChangedField) -> bool:
         """Return whether the edited value describes a partition key that replaces another key."""
-        return change.route[-2:-1] == ("partition_key",) and (*change.route[:-1], "name") in self._changes
+        is_in_partition_key = change.route[-2:-1] == ("partition_key",)
+        key_name_route = (*change.route[:-1], "name")
+        return is_in_partition_key and key_name_route in self._changes
 
-    def _is_given_otherwise(self, change: ChangedField, effect: Effect) -> bool:
+    def _is_provided_another_way(self, change: ChangedField, effect: Effect) -> bool:
         """Return whether a new technology, a setting or another field now provides the removed safeguard."""
         if is_brought_by_technology(change):
             return True
         if change.new is None and _is_set_by_settings(change):
             return True
-        if change.new is not None and change.new.data != "none":
+        is_removed = change.new is None or change.new.data == "none"
+        safeguard = effect.name
+        if not is_removed or not safeguard:
             return False
-        return bool(effect.name) and any((effect.name, part) in self._added_safeguards for part in parts_near(change))
+        return any((safeguard, part) in self._added_safeguards for part in parts_near(change))
 
     @cached_property
     def _added_safeguards(self) -> set[tuple[str, Route]]:
@@ -109,7 +122,7 @@ class EditClassifier:
         return {(name, part) for change in added for name in safeguards_in(change) for part in parts_near(change)}
 
 
-def _is_split(change: ChangedField) -> bool:
+def _only_moves_traffic(change: ChangedField) -> bool:
     """Return whether a lowered `share` or `rate` only moves traffic to the component's other calls or publishes."""
     if owner_of(change.location.path).keys not in (("share",), ("rate",)):
         return False
@@ -122,6 +135,7 @@ def parts_near(change: ChangedField) -> list[Route]:
     """Return the route of the edited component, or for an edited link, the routes of its targets."""
     if not owner_of(change.location.path).is_link:
         return [change.route[:2]]
+    # A whole link that is added or removed exists in only one revision, so read its targets there.
     location = FieldLocation(change.either.version, change.either.path) if change.either.is_whole else change.location
     return [target.route[:2] for target in _targets_at(location)]
 

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from archlint.engine.gate.matching.pairing import Pairing
     from archlint.engine.gate.matching.takeovers import Takeover, Takeovers
 
-_OF_THE_CALLER = frozenset({"in", "share", "per_request", "pool"})
+_CALLER_SPECIFIC_KEYS = frozenset({"in", "share", "per_request", "pool"})
 """These fields of a link depend on the other work of its holder, so they do not move with it."""
 
 
@@ -67,14 +67,11 @@ class ClassifiedEdit:
     def deletes_or_eases(self) -> bool:
         """Return whether the edit deletes or eases a value that can be put back."""
         change = self.change
-        if self.is_only_named:
+        if self.is_only_named:  # the old value belongs to another element, whose work this one only partly takes
             return False
         is_deleted = change.old is not None and change.new is None and self.effect is not None
-        return (
-            (is_deleted or self.has_effect("eased"))
-            and change.old_location is not None
-            and change.new_location is not None
-        )
+        can_be_put_back = change.old_location is not None and change.new_location is not None
+        return (is_deleted or self.has_effect("eased")) and can_be_put_back
 
 
 class ClassifiedEdits:
@@ -84,7 +81,7 @@ class ClassifiedEdits:
     """
 
     def __init__(self, pairing: Pairing, is_first: bool) -> None:
-        self._is_first = is_first
+        self._is_first_production = is_first
         self.pairing = pairing
         self.of = cache(self._classify_edits)
         scopes = (side.report.scope.systems for side in (pairing.before, pairing.after))
@@ -108,7 +105,7 @@ class ClassifiedEdits:
     @cached_property
     def edited_pairs(self) -> list[SystemPair]:
         """Return the systems whose manifest edits are checked in this comparison."""
-        return self.pairs_with_edited_manifest if self._is_first else []
+        return self.pairs_with_edited_manifest if self._is_first_production else []
 
     @cached_property
     def pairs_with_edited_manifest(self) -> list[SystemPair]:
@@ -126,10 +123,14 @@ class ClassifiedEdits:
 
     @property
     def may_end_a_consume(self) -> bool:
-        """Return whether the change takes away a link, a part or its workload, or stops a service."""
+        """Return whether a topic may lose a consumer, because a workload is deleted or traffic or work moves.
+
+        Manifests only describe the first production environment, so this is False for any other.
+        """
         pairing = self.pairing
+        # An orphan is a component in a manifest that no file deploys.
         loses_workload = bool(pairing.after.orphans - pairing.before.orphans)
-        return self._is_first and (loses_workload or pairing.moves_traffic or pairing.may_move_work)
+        return self._is_first_production and (loses_workload or pairing.moves_traffic or pairing.may_move_work)
 
     @cached_property
     def pairs_with_stopped_service(self) -> list[SystemPair]:
@@ -142,11 +143,20 @@ class ClassifiedEdits:
         """Return whether the change only renames parts of plain manifests, or reformats them."""
         pairing = self.pairing
         pairs = changed_pairs(pairing)
-        if not pairs or len(self.pairs) < len(pairs) or pairing.after.drafts or pairing.after.report.assumptions:
+        if not pairs:
             return False
-        if any(pair.old is None or pair.new is None or pair.old.draft or self.of(pair) for pair in pairs):
+        has_invalid_manifest = len(self.pairs) < len(pairs)
+        if has_invalid_manifest or pairing.after.drafts or pairing.after.report.assumptions:
             return False
-        if pairing.standbys:  # their edits aren't listed
+        for pair in pairs:
+            if pair.old is None or pair.new is None or pair.old.draft:
+                return False
+            has_edits = bool(self.of(pair))
+            if has_edits:
+                return False
+
+        # Some changes aren't listed as edits: a service that becomes a standby, a move, and a new order of calls.
+        if pairing.standbys:
             return False
         parts = pairing.former.items()
         has_moves = any(pairing.new_name(old.system) != new.system for new, old in parts)
@@ -193,7 +203,9 @@ class ClassifiedEdits:
         pairing = self.pairing
         takeovers = list(self.moved_work.all()) if self.moved_work else []
         services = (part for part, (_, path) in pairing.new_parts.items() if path[0] == "services")
-        if any(pairing.is_declared(part) and part not in pairing.former for part in services):
+        adds_service = any(pairing.is_declared(part) and part not in pairing.former for part in services)
+        # A new service may be split off from an existing one, even if nothing is removed.
+        if adds_service:
             from archlint.engine.gate.edits.peers import additions_unlike_peers
 
             takeovers += additions_unlike_peers(pairing)
@@ -222,12 +234,15 @@ class ClassifiedEdits:
             return False
         key = old.path[-1] if isinstance(old.path[-1], str) else ""
         targets = (target for _, target in references_in(old.data, old.version, key))
-        if any(target in self.pairing.old_parts and not self._stays(target) for target in targets):
+        refers_to_removed_part = any(target in self.pairing.old_parts and not self._stays(target) for target in targets)
+        if refers_to_removed_part:
             return True
-        if not (old.is_whole and old.path[0] == "flows"):
+
+        is_whole_flow = old.is_whole and old.path[0] == "flows"
+        if not is_whole_flow:
             return False
         flow = SystemPart(old.version.name, "flows", str(old.path[1]))
-        return any(_replaces_flow(other, old) or _ends_link_of(other, flow) for other in self.of(edit.pair))
+        return any(_replaces_flow(other, old) or _removes_link_for(other, flow) for other in self.of(edit.pair))
 
     def _stays(self, old: SystemPart) -> bool:
         return self.pairing.new_part(old) in self.pairing.new_parts
@@ -265,7 +280,7 @@ def _replaces_flow(edit: ClassifiedEdit, flow: Field) -> bool:
     return bool(added.data.get("entry") == edit.pair.renamed(str(flow.data.get("entry"))))
 
 
-def _ends_link_of(edit: ClassifiedEdit, flow: SystemPart) -> bool:
+def _removes_link_for(edit: ClassifiedEdit, flow: SystemPart) -> bool:
     """Return whether the edit removes a link that referred to the flow."""
     link = edit.change.old
     if link is None or edit.change.new is not None or not link.is_whole:
@@ -285,10 +300,17 @@ def _lost_in(takeover: Takeover, pair: SystemPair, system_changes: Sequence[Chan
         effect = classifier.effect_of(change)
         if effect is None or not _is_declared(change):
             continue
-        if takeover.is_successor and change.route[len(takeover.route)] not in _OF_THE_CALLER:
+        key_index = len(takeover.route)
+        should_carry_over = takeover.is_successor and change.route[key_index] not in _CALLER_SPECIFIC_KEYS
+        if should_carry_over:
             yield ClassifiedEdit(pair, change, effect, is_declared=True, former_owner=former_owner)
-        # Part of the work may need fewer zones or days than the whole, so smaller numbers and lists don't count.
-        elif effect.kind == "weakened" and (effect.name or not _is_number_or_list(change.new)):
+            continue
+        if effect.kind != "weakened":
+            continue
+        # Part of the work may need fewer zones or days than the whole.
+        is_only_smaller = not effect.name and _is_number_or_list(change.new)
+        if not is_only_smaller:
+            # Reports mention this edit, but no trial reverts it.
             yield ClassifiedEdit(
                 pair, change, Effect("weakened"), is_declared=True, former_owner=former_owner, is_only_named=True
             )
@@ -299,4 +321,5 @@ def _is_number_or_list(field: Field | None) -> bool:
 
 
 def _is_declared(change: ChangedField) -> bool:
+    """Return whether the old and the new value come from a manifest, and not from deployment files."""
     return not any(field.version.is_drafted(field.path) for field in (change.old, change.new) if field)

@@ -131,6 +131,7 @@ def _joined_systems(base_input: SideInput, head_input: SideInput) -> JoinedSyste
     """Return the systems whose loads the change may raise, or None for a single system without a measured load."""
     request, sources = head_input
     touched = (source for source in sources if source.name in request.others.touched)
+    # A measured load needs `origins`. Searching the text first avoids the import below in most runs.
     has_origins = any("origins" in decode(source.content)[0] for source in touched)
     if len(sources) < 2 and not has_origins:
         return None
@@ -149,6 +150,7 @@ def _check_with_added_loads(
     overrides = [load.override for load in joined.added_loads]
     # Pass a copy of the list, so that no cache mistakes the result for the report without overrides.
     side = check_side(list(sources), replace(request, overrides=(*overrides, *request.overrides)), admits)
+    # Reports list overrides as the user's assumptions, which these loads aren't.
     if not request.is_what_if:
         side.report = replace(side.report, assumptions=())
     return side

@@ -62,7 +62,7 @@ def effect_of(change: ChangedField) -> Effect | None:
     rows: list[_Row] = []
     for inner_keys, before, after in _values_compared(change):
         rows += _fitting_rows(kind, (*keys, *inner_keys), before, after)
-    # The first matching row of the table wins.
+    # Rows sort by position, and the first wins. The kinds left out serve other look-ups, and aren't reported.
     row = min((row for row in rows if row.kind not in ("change", "strained", "unasked")), default=None)
     return Effect(row.kind, row.name) if row else None
 
@@ -81,8 +81,10 @@ def safeguards_in(change: ChangedField) -> set[str]:
     if keys[:1] == (SETTINGS,):
         from archlint.production.safeguards import given_safeguard, level_of_text
 
-        return set(filter(None, [given_safeguard(keys[1:], level_of_text(as_text(change.new.data)))]))
+        safeguard = given_safeguard(keys[1:], level_of_text(as_text(change.new.data)))
+        return {safeguard} if safeguard else set()
     safeguards = _safeguard_rows(change.new, kind, keys)
+    # manifest_edits.tsv describes edits, so a safeguard is a value whose removal has the effect "weakened".
     return {row.name or ".".join((*keys, *below)) for row, below, _ in safeguards if row.kind == "weakened"}
 
 
@@ -96,17 +98,21 @@ def worst_value(field: Field) -> object:
 def is_never_a_blank(change: ChangedField) -> bool:
     """Return whether giving an unset field this value adds work or overrides a safe default."""
     rows = _fitting_rows(*_owner_and_keys(change), _ABSENT_LEVEL, _level(change.new))
+    # manifest_edits.tsv marks these as "change". Any other first value only documents what production has.
     return any(row.kind == "change" for row in rows)
 
 
 def may_raise_questions(change: ChangedField) -> bool:
-    """Return whether the edit can make an unset fact decide one of the three core risks."""
+    """Return whether the edit is worth asking about: it may affect duplicates, single points or hot partitions."""
     kind, keys = _owner_and_keys(change)
     field = change.either
-    # A value that the deployment files no longer give has its own report.
-    if change.new_location is None or (change.new is None and (field.is_whole or field.version.is_drafted(field.path))):
+    if change.new_location is None:
         return False
-    return not any(row.kind in ("note", "unasked") for row in _rows_for(kind, keys[:1]))
+    # A removed element leaves nothing to ask about, and a value removed from deployment files has its own report.
+    if change.new is None and (field.is_whole or field.version.is_drafted(field.path)):
+        return False
+    is_exempt_field = any(row.kind in ("note", "unasked") for row in _rows_for(kind, keys[:1]))
+    return not is_exempt_field
 
 
 def _owner_and_keys(change: ChangedField) -> tuple[str, tuple[str, ...]]:
@@ -115,7 +121,10 @@ def _owner_and_keys(change: ChangedField) -> tuple[str, tuple[str, ...]]:
 
 
 def _values_compared(change: ChangedField) -> Iterator[tuple[tuple[str, ...], Any, Any]]:
-    """Yield the relative keys, old level and new level of the edited value, and of each value that `none` replaces."""
+    """Yield (keys below the field, old value, new value) for the edited field itself.
+
+    If `none` replaces a mapping, also yield that for each value that the mapping had.
+    """
     after = _level(change.new)
     yield (), _level(change.old), after
     if change.old is not None and change.old.is_mapping and after == "none":
@@ -124,24 +133,30 @@ def _values_compared(change: ChangedField) -> Iterator[tuple[tuple[str, ...], An
 
 def _effect_of_deletion(old: Field, kind: str, keys: tuple[str, ...]) -> Effect | None:
     """Return the effect of deleting a field, with the worst-case values of any safeguards in it."""
-    if any(row.kind == "note" for row in _rows_for(kind, keys)):
+    is_only_descriptive = any(row.kind == "note" for row in _rows_for(kind, keys))
+    if is_only_descriptive:
         return None
     safeguards = list(_safeguard_rows(old, kind, keys))
+    # A "deleted" row marks a field whose safeguards only protect that field, so nothing gets weaker without it.
     if not safeguards or any(row.kind == "deleted" for row in _rows_for(kind, keys)):
         return Effect("deleted")
     row = min(row for row, _, _ in safeguards)
     # A row for the deleted field itself takes precedence over rows for the values inside it.
-    outermost = [(entry, below, field) for entry, below, field in safeguards if not below] or safeguards
-    worst = {below: _worst_value(entry, field) for entry, below, field in reversed(outermost)}
+    outermost = [(entry, inner_keys, field) for entry, inner_keys, field in safeguards if not inner_keys] or safeguards
+    # Reversed, so that the first row for each value wins.
+    worst = {inner_keys: _worst_value(entry, field) for entry, inner_keys, field in reversed(outermost)}
     return Effect(row.kind, row.name, tuple(worst.items()))
 
 
 def _safeguard_rows(field: Field, kind: str, keys: tuple[str, ...]) -> Iterator[tuple[_Row, tuple[str, ...], Field]]:
-    """Yield the table row, the relative keys and the value of each safeguard at or inside `field`."""
+    """Yield the table row, the relative keys and the value of each safeguard at or inside `field`.
+
+    A row of manifest_edits.tsv describes a safeguard if it has a `worst` value, which disables it.
+    """
     inner = field.leaves() if field.is_mapping else ()
     for below, value in (((), field), *inner):
         for row in _rows_for(kind, (*keys, *below)):
-            if row.worst and _fits(row.before, _level(value), ABSENT):
+            if row.worst and _fits(row.before, _level(value), relative_to=ABSENT):
                 yield row, below, value
 
 
@@ -190,13 +205,17 @@ def _level(field: Field | None) -> Any:
 
 
 def _fitting_rows(kind: str, keys: tuple[str, ...], before: Any, after: Any) -> Iterator[_Row]:
+    """Return the field's rows of manifest_edits.tsv whose patterns match its old and its new value."""
     return (
-        row for row in _rows_for(kind, keys) if _fits(row.before, before, ABSENT) and _fits(row.after, after, before)
+        row
+        for row in _rows_for(kind, keys)
+        if _fits(row.before, before, relative_to=ABSENT) and _fits(row.after, after, relative_to=before)
     )
 
 
-def _fits(pattern: str, level: Any, before: Any) -> bool:
-    return any(_fits_one(alternative, level, before) for alternative in pattern.split("|"))
+def _fits(pattern: str, level: Any, relative_to: Any) -> bool:
+    """Return whether a value matches one of the alternatives in `a|b`. One such as `less` refers to `relative_to`."""
+    return any(_fits_one(alternative, level, relative_to) for alternative in pattern.split("|"))
 
 
 def _fits_one(word: str, level: Any, before: Any) -> bool:
@@ -204,14 +223,16 @@ def _fits_one(word: str, level: Any, before: Any) -> bool:
     if word == "any":
         return level not in ("none", _ABSENT_LEVEL)
     if word == "other":
-        return not set(before) <= set(level) if isinstance(level, tuple) else bool(level != before)
+        if isinstance(level, tuple):  # a list only counts as different if it loses an item
+            return not set(before) <= set(level)
+        return bool(level != before)
     number = _number(level)
     if number is None:
         return bool(word == level)
-    if word[0] in "<>":
+    if word[0] in "<>":  # such as `>=7d` or `<=1d`
         limit = parse_quantity(word[2:], "duration")
         return number >= limit if word[0] == ">" else number <= limit
-    if word in ("less", "more") or word[0] in "/*":
+    if word in ("less", "more") or word[0] in "/*":  # such as `/4` or `*4`
         return _compares(word, number, _number(before))
     ranges = {"several": number >= 2, "some": number > 0, "part": number < 1, "0": number == 0, "1": number == 1}
     return ranges.get(word, False)
@@ -221,9 +242,14 @@ def _compares(word: str, number: float, before: float | None) -> bool:
     """Return whether a number matches `less`, `more`, `/N` (N times smaller) or `*N` (N times larger) than `before`."""
     if before is None:
         return False
-    if word in ("less", "more"):
-        return number < before if word == "less" else number > before
-    return number * int(word[1:]) <= before if word[0] == "/" else number >= before * int(word[1:])
+    if word == "less":
+        return number < before
+    if word == "more":
+        return number > before
+    factor = int(word[1:])
+    if word.startswith("/"):
+        return number * factor <= before
+    return number >= before * factor
 
 
 def _number(level: Any) -> float | None:

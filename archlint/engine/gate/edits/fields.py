@@ -79,14 +79,16 @@ class ChangedField:
 
 
 def _location_below(outer: FieldLocation | None, field: Field | None, key: str | int) -> FieldLocation | None:
+    """Return the location of `key` inside `outer`. `field` is the value there, if it is set."""
     if outer is None:
         return None
-    # The single value of `replicas: 3` stands for each key of its long form.
+    # In a short form such as `replicas: 3`, the fields `min` and `max` only have the path of their parent.
     has_own_path = field is not None and len(field.path) > len(outer.path)
     return FieldLocation(outer.version, field.path if field and has_own_path else (*outer.path, key))
 
 
 def _location_of_item(items: FieldLocation | None, item: Field | None) -> FieldLocation | None:
+    """Return an item's location in the list `items`, or where it would be added if the list lacks it."""
     if items is None:
         return None
     return FieldLocation(items.version, item.path if item else (*items.path, NEW_ITEM))
@@ -141,8 +143,9 @@ def rollback_of(change: ChangedField, pair: SystemPair) -> Rewrite:
         return Rewrite(location, ABSENT)
     data = pair.pairing.translated(old.data, change.route[-1], old.version, pair.name)
     has_other_origin = new is not None and new.origin is not None and _origin_text(new) != _origin_text(old)
-    # If the old value had no origin, "read" overwrites the new one. An empty origin leaves `origins` as it is.
-    return Rewrite(location, data, (_origin_text(old) or "read") if has_other_origin else "")
+    # An empty origin would leave the new one in place, so an old value without any gets the neutral origin "read".
+    origin = (_origin_text(old) or "read") if has_other_origin else ""
+    return Rewrite(location, data, origin)
 
 
 def line_of_deletion(change: ChangedField, file: Callable[[str], ChangedFile]) -> tuple[str, int] | None:
@@ -187,10 +190,12 @@ class _SystemDiffer:
             return
         for section in _UNNAMED_SECTIONS:
             sides = (self._old, self._new)
+            # An empty list counts as a missing section.
             old, new = (field_at(side, (section,)) if side.merged.get(section, []) != [] else None for side in sides)
             if old or new:
                 locations = FieldLocation(self._old, (section,)), FieldLocation(self._new, (section,))
                 changes = self._compare(ChangedField((section,), old, new, *locations))
+                # A renamed system is listed separately.
                 yield from (change for change in changes if change.route != ("system", "name"))
 
     def parts(self) -> Iterator[ChangedField]:
@@ -225,7 +230,10 @@ class _SystemDiffer:
 
     def _location_of_removed(self, removed: SystemPart, old_path: Path) -> FieldLocation | None:
         """Return where a removed part would be now."""
-        return FieldLocation(self._new, (old_path[0], *removed.route[1:])) if self._new else None
+        if not self._new:
+            return None
+        section = old_path[0]  # a route doesn't say which section a component is in
+        return FieldLocation(self._new, (section, *removed.route[1:]))
 
     def _compare(self, change: ChangedField) -> Iterator[ChangedField]:
         """Yield the differences between an old and a new value, descending into mappings and lists."""
@@ -237,6 +245,7 @@ class _SystemDiffer:
             old = old.as_mapping(key)
             new = new.as_mapping(key)
         sides = [field for field in (old, new) if field]
+        # A collection such as `calls` is compared item by item, even if only one revision has it.
         compares_contents = len(sides) == 2 or key in _COLLECTIONS
         if compares_contents and all(field.is_mapping for field in sides):
             yield from self.compare_mappings(change, old, new)
@@ -253,18 +262,19 @@ class _SystemDiffer:
         after = new.inner if new else {}
         before = before | _dropped_empty_lists(old, new)
         for key in after | before:
-            if key == TOPICS and len(change.route) == 2:  # they are parts of their own
-                continue
-            is_on_one_side = (key in before) != (key in after)
-            if is_on_one_side and (
-                _is_set_to_default(old if key in before else new, key) or _only_changes_notation(change, key)
-            ):
+            is_component = len(change.route) == 2
+            if key == TOPICS and is_component:  # a broker's topics are compared separately
                 continue
             old_value = before.get(key)
             new_value = after.get(key)
-            if is_on_one_side and _has_other_settings(change):  # the value may move between a field and a setting
-                old_value = old_value or (old and old.from_settings(key))
-                new_value = new_value or (new and new.from_settings(key))
+            is_added_or_removed = (key in before) != (key in after)
+            if is_added_or_removed:
+                mapping_with_key = old if key in before else new
+                if _is_set_to_default(mapping_with_key, key) or _only_changes_notation(change, key):
+                    continue
+                if _has_other_settings(change):  # the revision without the key may have the value under `settings`
+                    old_value = old_value or (old and old.from_settings(key))
+                    new_value = new_value or (new and new.from_settings(key))
             yield from self._compare(change.inside(key, old_value, new_value))
 
     def _compare_items(self, change: ChangedField) -> Iterator[ChangedField]:
@@ -286,14 +296,19 @@ class _SystemDiffer:
         if old.value == new.value:
             # In Python, 1 equals True.
             return isinstance(old.value, bool) == isinstance(new.value, bool)
-        if key not in NAMESPACES:
+        is_reference = key in NAMESPACES
+        if not is_reference:
             return False
-        names = self._pairing.translated(old.data, key, old.version, self._pair.name)
-        return Field(old.version, old.path, names, None, None).value == new.value
+        with_new_names = self._pairing.translated(old.data, key, old.version, self._pair.name)
+        renamed_old = Field(old.version, old.path, with_new_names, None, None)
+        return renamed_old.value == new.value
 
 
 def _dropped_empty_lists(old: Field | None, new: Field | None) -> dict[str, Field]:
-    """Return the empty lists of a mapping that the change fills or deletes. Like `none`, each declared an absence."""
+    """Return a mapping's `[]` values that the change fills or deletes. Like `none`, each declared an absence.
+
+    Collections such as `calls` are left out, because each of their items is an edit of its own.
+    """
     if old is None or new is None:
         return {}
     lists = old.empty_lists.items()

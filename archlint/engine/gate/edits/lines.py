@@ -111,7 +111,8 @@ class ChangedFile:
 
     def has_new_content(self, line: int) -> bool:
         """Return whether a line is added or changes a number or boolean, which is more than a syntax fix."""
-        if line in self.replaced and not self.replaced[line]:
+        is_added = line in self.replaced and not self.replaced[line]  # it replaces an empty range of old lines
+        if is_added:
             return True
         values = self.values.get(line, ())
         return any(
@@ -150,26 +151,34 @@ class ChangedFile:
         after = [(number, key, value) for number in new for key, value in assignments_on(self.new, number).items()]
         new_pairs = {(key, value) for _, key, value in after}
         unchanged = new_pairs.intersection(before)
-        removed: dict[str, list[str]] = {}
-        for key, value in (pair for pair in before if pair not in unchanged):
-            removed.setdefault(key, []).append(value)
-        for line, key, value in after:
-            if (key, value) in unchanged:
-                continue
-            old_value = None
-            if removed.get(key) and (key != HEADING or len(old) == len(new)):
-                old_value = removed[key].pop(0)
-                if len(old) > _MAX_HUNK_LINES:
-                    old_value = ""  # in a long hunk, the same key may belong to an unrelated line
-            yield ChangedValue(line, key, old_value, value)
-        for key, values in removed.items():
-            yield from (ChangedValue(self.deleted[old.start], key, value, None) for value in values)
+        removed = [pair for pair in before if pair not in unchanged]
+        added = [(line, key, value) for line, key, value in after if (key, value) not in unchanged]
+        yield from self._paired_values(removed, added, old, new)
+
         old_code = _code_without_spaces(self.old, old)
         new_code = _code_without_spaces(self.new, new)
         if old_code != new_code and new_pairs == set(before):
             yield ChangedValue(
                 new.start if new else self.deleted[old.start], "the line", old_code or None, new_code or None
             )
+
+    def _paired_values(
+        self, removed: list[tuple[str, str]], added: list[tuple[int, str, str]], old: range, new: range
+    ) -> Iterator[ChangedValue]:
+        """Yield each added value of a hunk with the first removed one of the same key, then the other removed ones."""
+        unpaired: dict[str, list[str]] = {}
+        for key, value in removed:
+            unpaired.setdefault(key, []).append(value)
+        for line, key, value in added:
+            old_value = None
+            # All block names share the key HEADING, so they only pair up if the hunk keeps its length.
+            if unpaired.get(key) and (key != HEADING or len(old) == len(new)):
+                old_value = unpaired[key].pop(0)
+                if len(old) > _MAX_HUNK_LINES:
+                    old_value = ""  # in a long hunk, the same key may belong to an unrelated line
+            yield ChangedValue(line, key, old_value, value)
+        for key, values in unpaired.items():
+            yield from (ChangedValue(self.deleted[old.start], key, old=value, new=None) for value in values)
 
     @cached_property
     def _hunks(self) -> list[tuple[range, range]]:

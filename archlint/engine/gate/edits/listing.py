@@ -30,8 +30,8 @@ if TYPE_CHECKING:
     from archlint.files.revision import Difference
 
 _MAX_VALUE_LENGTH = 160
-_LISTED_APART = LINKING_KEYS | {TOPICS}
-_ONLY_FOR_CHECKS = frozenset({SETTINGS, "billing", "no_effect"})
+_LINK_AND_TOPIC_KEYS = LINKING_KEYS | {TOPICS}
+_BULKY_IMPORTED_KEYS = frozenset({SETTINGS, "billing", "no_effect"})
 """A draft has these fields in such numbers that they would bury the others."""
 
 
@@ -76,21 +76,28 @@ class EditList:
         for number, edit in enumerate(edits):
             listed = self._listed(edit)
             default = _default_behind(edit.change)
+            # Any other edit is keyed by its number, and so stays alone.
             key = (listed.system, default, listed.before, listed.after, listed.effect) if default else number
             groups.setdefault(key, []).append((listed, edit))
         listed_groups = []
-        for (first, edit), *others in groups.values():
-            owners = tuple(listed.owner for listed, _ in others)
-            quoted = (first.owners, *(listed.owners for listed, _ in others))
-            merged = replace(first, other_owners=owners, quoted_owners=quoted)
-            listed_groups.append((merged, [edit, *(other for _, other in others)]))
+        for members in groups.values():
+            entries = [listed for listed, _ in members]
+            first, *others = entries
+            merged = replace(
+                first,
+                other_owners=tuple(entry.owner for entry in others),
+                quoted_owners=tuple(entry.owners for entry in entries),
+            )
+            listed_groups.append((merged, [edit for _, edit in members]))
         return listed_groups
 
     def _listed(self, edit: ClassifiedEdit) -> ListedEdit:
+        """Return the edit as an entry of a report's list of edits."""
         change = edit.change
         owner = edit.owner
         version = edit.shown_at.version
         route = format_route(edit.shown_at.path, version.merged)
+        # With a former owner, the old value is on another element's line, so only the new value gives the place.
         file, line = self.line_of(replace(change, old=None) if edit.former_owner else change)
         return ListedEdit(
             kind=_kind(change.old, change.new, "changed"),
@@ -126,10 +133,11 @@ class EditList:
         if location is not None and not is_undrafted:
             path = change.new.path if change.new else location.path
             new_place = location.version.line_of(path)
-        is_written = (
-            change.new is not None and new_place is not None and new_place[1] in self._file(new_place[0]).replaced
-        )
-        if not is_written and (deletion := line_of_deletion(change, self._file)):
+        if change.new is not None and new_place is not None:
+            file, line = new_place
+            if line in self._file(file).replaced:
+                return new_place
+        if deletion := line_of_deletion(change, self._file):
             return deletion
         return new_place or old_place or (change.either.version.document.name, 1)
 
@@ -145,34 +153,64 @@ class EditList:
         before, after = (pair.old_name, pair.name) if kind == "renamed" else (None, None)
         name_place = pair.new.line_of(("system", "name")) if pair.new else None
         file, line = name_place or (version.document.name, 1)
-        yield ListedEdit(kind, pair.name, "system", "system", pair.name, "", before, after, file, line)
+        yield ListedEdit(
+            kind,
+            system=pair.name,
+            path="system",
+            noun="system",
+            owner=pair.name,
+            field="",
+            before=before,
+            after=after,
+            file=file,
+            line=line,
+        )
 
     def _paired_part_edits(self, pair: SystemPair) -> Iterator[ListedEdit]:
         """Yield an edit for each part that gets another name, manifest or section. A topic follows its broker."""
         pairing = self._pairing
         for new, old in pairing.former.items():
             version, path = pairing.new_parts[new]
-            old_path = pairing.old_parts[old][1]
+            _, old_path = pairing.old_parts[old]
             has_moved = old.system != pair.old_name
-            follows_broker = old.broker and pairing.new_part(old.broker) == new.broker and old_path[3:] == path[3:]
+            keeps_topic_name = old_path[3:] == path[3:]
+            follows_broker = old.broker and pairing.new_part(old.broker) == new.broker and keeps_topic_name
             if version is not pair.new or new in pairing.standbys:
                 continue
             if follows_broker or (old_path == path and not has_moved):
                 continue
-            before = old.name
-            after = new.name
-            if has_moved:
-                before = f"{old.system}/{before}"
-                after = f"{new.system}/{after}"
-            elif old_path[0] != path[0]:
-                before = f"{old_path[0]}.{before}"
-                after = f"{path[0]}.{after}"
-            owner = owner_of(path)
-            file, line = version.line_of(path) or (version.document.name, 1)
-            route = format_route(path, version.merged)
-            kind: EditKind = "replaced" if pairing.is_replacement(old, new) else "renamed"
-            listed = ListedEdit(kind, pair.name, route, owner.noun, new.name, "", before, after, file, line)
-            yield replace(listed, has_moved=has_moved and kind == "renamed", is_stated=not version.is_drafted(path))
+            yield self._renaming_edit(pair, old, new, has_moved=has_moved)
+
+    def _renaming_edit(self, pair: SystemPair, old: SystemPart, new: SystemPart, *, has_moved: bool) -> ListedEdit:
+        """Return the edit that renames or replaces a part. The names include the system or section if that changes."""
+        version, path = self._pairing.new_parts[new]
+        _, old_path = self._pairing.old_parts[old]
+        old_section = old_path[0]
+        new_section = path[0]
+        before = old.name
+        after = new.name
+        if has_moved:
+            before = f"{old.system}/{before}"
+            after = f"{new.system}/{after}"
+        elif old_section != new_section:
+            before = f"{old_section}.{before}"
+            after = f"{new_section}.{after}"
+        file, line = version.line_of(path) or (version.document.name, 1)
+        kind: EditKind = "replaced" if self._pairing.is_replacement(old, new) else "renamed"
+        return ListedEdit(
+            kind,
+            system=pair.name,
+            path=format_route(path, version.merged),
+            noun=owner_of(path).noun,
+            owner=new.name,
+            field="",
+            before=before,
+            after=after,
+            file=file,
+            line=line,
+            has_moved=has_moved and kind == "renamed",
+            is_stated=not version.is_drafted(path),
+        )
 
     def _moved_work_edits(self, pair: SystemPair) -> Iterator[ListedEdit]:
         """Yield an edit for each component whose work all moves to one it isn't paired with, as in a merge."""
@@ -183,13 +221,26 @@ class EditList:
             version = field.version
             if version is not pair.new:
                 continue
-            located = self._pairing.old_parts.get(old)
-            noun = owner_of(located[1]).noun if located else "component"
+            noun = "component"
+            if old in self._pairing.old_parts:
+                _, old_path = self._pairing.old_parts[old]
+                noun = owner_of(old_path).noun
             before = _name_in(pair.name, old)
             after = _name_in(pair.name, new)
             file, line = version.line_of(field.path) or (version.document.name, 1)
             route = format_route(field.path, version.merged)
-            yield ListedEdit("replaced", pair.name, route, noun, after, "", before, after, file, line)
+            yield ListedEdit(
+                "replaced",
+                pair.name,
+                route,
+                noun,
+                owner=after,
+                field="",
+                before=before,
+                after=after,
+                file=file,
+                line=line,
+            )
 
     def _unchanged_source(self, edit: ClassifiedEdit) -> str:
         """Return the file that the origin of a new safeguard names, if the change does not touch it; else ""."""
@@ -218,27 +269,47 @@ def _edit_of_from_field(pair: SystemPair) -> ListedEdit | None:
     manifest = pair.new.manifest
     old = (pair.old.manifest.data if pair.old else None) or {}
     new = manifest.data or {}
-    if old.get(FROM) == new.get(FROM) or (reads_files(new) and not is_detached(old)):
+    if old.get(FROM) == new.get(FROM):
+        return None
+    was_none = is_detached(old)
+    if reads_files(new) and not was_none:
         return None
     before = without_credentials(as_text(old[FROM])) if FROM in old else None
     after = without_credentials(as_text(new[FROM])) if FROM in new else None
     line = manifest.spans.place_of((FROM,), "key").line
     kind = _kind(before, after, "changed")
-    edit = ListedEdit(kind, pair.name, FROM, "system", "the system", FROM, before, after, manifest.name, line)
-    edit = replace(edit, quoted_owners=(edit.owner,))
-    return edit if is_detached(old) else replace(edit, effect="eased", effect_name="coverage")
+    edit = ListedEdit(
+        kind,
+        system=pair.name,
+        path=FROM,
+        noun="system",
+        owner="the system",
+        field=FROM,
+        before=before,
+        after=after,
+        file=manifest.name,
+        line=line,
+        quoted_owners=("the system",),
+    )
+    if was_none:
+        return edit
+    # The manifest now reads no deployment files, so less is checked.
+    return replace(edit, effect="eased", effect_name="coverage")
 
 
 def _with_inner_edits(edits: Iterable[ClassifiedEdit]) -> Iterator[ClassifiedEdit]:
     """Yield the edits. Follow each added or removed element with its links and its fields that ease a check."""
     for edit in edits:
         keys = edit.owner.keys
-        if edit.is_declared or not keys or keys[0] not in _ONLY_FOR_CHECKS or (edit.effect and keys[0] == SETTINGS):
+        # Deployment files give so many settings and billing fields that they would bury the other edits.
+        is_imported_detail = not edit.is_declared and bool(keys) and keys[0] in _BULKY_IMPORTED_KEYS
+        is_setting_with_effect = bool(edit.effect) and keys[:1] == (SETTINGS,)
+        if not is_imported_detail or is_setting_with_effect:
             yield edit
         if edit.change.either.is_whole and not keys:
             inner = (replace(edit, change=change, effect=None) for change in _links_of(edit.change))
             yield from _with_inner_edits(inner)
-            yield from _excuses_of(edit)
+            yield from _fields_that_ease_checks(edit)
 
 
 def _links_of(whole: ChangedField) -> Iterator[ChangedField]:
@@ -248,9 +319,9 @@ def _links_of(whole: ChangedField) -> Iterator[ChangedField]:
             location = FieldLocation(member.version, member.path)
             route = (*whole.route, key, "")
             if whole.new:
-                yield ChangedField(route, None, member, None, location)
+                yield ChangedField(route, old=None, new=member, old_location=None, new_location=location)
             else:
-                yield ChangedField(route, member, None, location, None)
+                yield ChangedField(route, old=member, new=None, old_location=location, new_location=None)
 
 
 def _members_of(key: str, field: Field) -> Iterable[Field]:
@@ -262,7 +333,7 @@ def _members_of(key: str, field: Field) -> Iterable[Field]:
     return ()
 
 
-def _excuses_of(added: ClassifiedEdit) -> Iterator[ClassifiedEdit]:
+def _fields_that_ease_checks(added: ClassifiedEdit) -> Iterator[ClassifiedEdit]:
     """Yield an edit for each field of a new thing that eases a check, such as `duplicates: harmless`."""
     if not added.change.new or not added.is_declared:
         return
@@ -280,8 +351,9 @@ def _kind(old: object, new: object, with_both: EditKind) -> EditKind:
 
 
 def _section_key(owner: Owner) -> str:
-    """Return the key of a section without names that is edited as a whole, and "" for any other owner."""
-    return owner.kind if len(owner.path) == 1 else ""
+    """Return the owner's key if it is a top-level section such as `topology`, and otherwise ""."""
+    is_section = len(owner.path) == 1
+    return owner.kind if is_section else ""
 
 
 def _default_behind(change: ChangedField) -> tuple[str | int, ...] | None:
@@ -289,6 +361,7 @@ def _default_behind(change: ChangedField) -> tuple[str | int, ...] | None:
     fields = [field for field in (change.old, change.new) if field]
     default_paths = []
     for field in fields:
+        # An inherited field is written under `defaults`, and any other at its own path.
         written_path = field.version.written_path(field.path)
         if written_path == field.path:
             return None
@@ -300,10 +373,12 @@ def _display_value(field: Field) -> str:
     """Return a value for a report, redacted and shortened. A whole element is shown without its links and topics."""
     data = field.data
     is_drafted = field.version.is_drafted(field.path)
-    if SETTINGS in field.path[2:-1] and (is_drafted or names_a_secret(str(field.path[-1]))):
+    is_setting = SETTINGS in field.path[2:-1]
+    # Any setting from a deployment file may be a secret, whatever its name.
+    if is_setting and (is_drafted or names_a_secret(str(field.path[-1]))):
         return safe_to_show(str(field.path[-1]), as_text(data)) or HIDDEN
     if field.is_whole and not owner_of(field.path).keys:
-        left_out = _LISTED_APART | _ONLY_FOR_CHECKS if field.version.draft else _LISTED_APART
+        left_out = _LINK_AND_TOPIC_KEYS | _BULKY_IMPORTED_KEYS if field.version.draft else _LINK_AND_TOPIC_KEYS
         data = {key: value for key, value in data.items() if key not in left_out}
     text = field.redacted(data)
     if len(text) <= _MAX_VALUE_LENGTH:

@@ -25,14 +25,16 @@ def is_moved_share(change: ChangedField) -> bool:
         return False
     before = _sends_like(old)
     after = _sends_like(new)
-    old_total = _total(send for send in before if send.name == old.name)
-    if not exceeds(old_total, _total(send for send in after if send.name == new.name)):
+    old_traffic_to_target = _total(send for send in before if send.name == old.name)
+    new_traffic_to_target = _total(send for send in after if send.name == new.name)
+    if not exceeds(old_traffic_to_target, new_traffic_to_target):
         return True
     # A new send to another target is part of a split only if the shares add up exactly.
     return len(after) > len(before) and math.isclose(_total(before), _total(after))
 
 
 def _send_at(location: FieldLocation | None) -> Send | None:
+    """Return the call or publish that a location is in, or None."""
     if location is None or location.version.system is None:
         return None
     path = owner_of(location.path).path
@@ -40,13 +42,18 @@ def _send_at(location: FieldLocation | None) -> Send | None:
 
 
 def _sends_like(send: Send) -> list[Send]:
+    """Return the component's calls and publishes whose amounts can be added to this one's, including itself."""
     assert isinstance(send.owner, Caller)
     sends: list[Send] = [*send.owner.calls, *send.owner.publishes]
     return [other for other in sends if _kind_of(other) == _kind_of(send)]
 
 
 def _kind_of(send: Send) -> tuple[object, ...]:
-    return send.kind, restriction_of(send), pace_of(send), send.access if isinstance(send, Call) else None
+    """Return a key that is equal for calls or publishes whose amounts can be added up."""
+    only_made_for = restriction_of(send)  # flows, operations or topics
+    unit_of_amount = pace_of(send)
+    access = send.access if isinstance(send, Call) else None
+    return send.kind, only_made_for, unit_of_amount, access
 
 
 def _total(sends: Iterable[Send]) -> float:

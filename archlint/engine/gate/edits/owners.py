@@ -50,11 +50,16 @@ class Owner(NamedTuple):
 
 
 def owner_of(path: Path) -> Owner:
-    """Split a field path into the innermost part or link that contains the field, and the keys below that."""
+    """Split a field path into the innermost part or link that contains the field, and the keys below that.
+
+    A path alternates between collections and their items. `services.web.calls[0].retries.attempts` gives the kind
+    `calls`, the owner `services.web.calls[0]`, and the keys `retries` and `attempts`.
+    """
     owner_length = 2 if path[0] in NAMED_SECTIONS else 1
     if path[0] in COMPONENT_SECTIONS:
         for index in (2, 4):  # two levels, because a call may be nested in an operation
-            if len(path) > index + 1 and index == owner_length and path[index] in (TOPICS, "operations", *EDGE_KEYS):
+            has_item_below_owner = index == owner_length and len(path) > index + 1
+            if has_item_below_owner and path[index] in (TOPICS, "operations", *EDGE_KEYS):
                 owner_length = index + 2
     kind = str(path[max(owner_length - 2, 0)])
     return Owner(kind, path[:owner_length], tuple(step for step in path[owner_length:] if isinstance(step, str)))
@@ -82,12 +87,16 @@ def label_of(owner: Owner, version: Version, *, is_quoted: bool = False) -> str:
         return f"'{name}'" if is_quoted else str(name)
 
     if owner.is_link:
-        ends = zip(*ends_of(owner, version), strict=True)
-        return " -> ".join(" or ".join(map(shown, dict.fromkeys(names))) for names in ends)
+        sources_and_targets = zip(*ends_of(owner, version), strict=True)
+        labels = (" or ".join(map(shown, dict.fromkeys(names))) for names in sources_and_targets)
+        return " -> ".join(labels)
     if owner.kind == TOPICS:
-        return shown(f"{owner.path[1]}/{owner.path[3]}")
+        broker = owner.path[1]
+        topic = owner.path[3]
+        return shown(f"{broker}/{topic}")
     if len(owner.path) == 4:
-        return f"operation {shown(owner.path[3])} of {shown(owner.path[1])}"
+        _, service, _, operation = owner.path
+        return f"operation {shown(operation)} of {shown(service)}"
     if len(owner.path) == 1:
         return "the system" if owner.kind in ("system", "as_of") else shown(owner.kind)
     return shown(owner.path[1]) if owner.kind in COMPONENT_SECTIONS else f"{owner.noun} {shown(owner.path[1])}"

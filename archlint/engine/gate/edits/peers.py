@@ -17,19 +17,30 @@ if TYPE_CHECKING:
 def additions_unlike_peers(pairing: Pairing) -> Iterator[Takeover]:
     """Yield a takeover for each added component or link that lacks fields which all existing ones of its kind set."""
     links = Links(pairing)
-    components = (pairing.old_field(part) for part in pairing.old_parts if part.namespace == COMPONENT)
-    peers: dict[tuple[str, Hashable], list[Field]] = {}
-    for field in (*components, *(link.field for link in links.old)):
-        peers.setdefault((pairing.new_name(field.version.name), _kind(field)), []).append(field)
+    peers = _base_elements_by_kind(pairing, links)
     common_keys = {
         kind: frozenset(fields[0].inner).intersection(*(peer.inner for peer in fields))
         for kind, fields in peers.items()
     }
     added = [(part.route, pairing.new_field(part)) for part in pairing.new_parts if part not in pairing.former]
-    for route, field in (*added, *((link.route, link.field) for link in links.gained)):
-        kind = field.version.name, _kind(field)
-        if missing := common_keys.get(kind, frozenset()).difference(field.inner):
-            yield Takeover(field.version.name, route, peers[kind][0], field, is_successor=False, only_keys=missing)
+    added += [(link.route, link.field) for link in links.gained]
+    for route, field in added:
+        system = field.version.name
+        kind = system, _kind(field)
+        missing = common_keys.get(kind, frozenset()).difference(field.inner)
+        if missing:
+            # The addition may be split off from a peer, so it is compared with the first of them.
+            yield Takeover(system, route, peers[kind][0], field, is_successor=False, only_keys=missing)
+
+
+def _base_elements_by_kind(pairing: Pairing, links: Links) -> dict[tuple[str, Hashable], list[Field]]:
+    """Group the base's components and links by their system's name in the head, and by their kind."""
+    components = (pairing.old_field(part) for part in pairing.old_parts if part.namespace == COMPONENT)
+    groups: dict[tuple[str, Hashable], list[Field]] = {}
+    for field in (*components, *(link.field for link in links.old)):
+        system = pairing.new_name(field.version.name)
+        groups.setdefault((system, _kind(field)), []).append(field)
+    return groups
 
 
 def _kind(field: Field) -> Hashable:

@@ -32,7 +32,10 @@ class RevealedValues:
         self._file = file
 
     def hid(self, origin: Origin, value: str, *, was_set: bool) -> bool:
-        """Return whether the value at this place in the head was hidden behind a variable or function in the base."""
+        """Return whether the value at this place in the head was hidden behind a variable or function in the base.
+
+        `was_set` means that the field had a value in the base.
+        """
         if self._only_edits_numbers(origin):
             return False
         for old, new in self._now_known:
@@ -40,7 +43,7 @@ class RevealedValues:
                 return True
         if was_set:
             return False
-        # Production keeps little of some formats, such as Compose. Their lines show the variables.
+        # Some formats, such as Compose, aren't kept as parsed objects, so look for variables in the raw lines.
         file = self._file(origin.file.name)
         line = origin.place.line
         old_lines = (_VARIABLE.sub(UNKNOWN_TEXT, file.old[number - 1]) for number in file.replaced.get(line, ()))
@@ -128,9 +131,10 @@ def _fills_gap(old: str, new: str, value: str) -> bool:
     old_word_pairs = set(pairwise(["", *_WORD.findall(old)]))
     keys_of_unknowns = {key for key, word in old_word_pairs if UNKNOWN_TEXT in word}
     new_word_pairs = [pair for pair in pairwise(["", *_WORD.findall(new)]) if pair not in old_word_pairs]
-    if keys := {key for key, word in new_word_pairs if word == value}:
-        return keys <= keys_of_unknowns
-    # The field spells the value in its own way. Then nothing but the gaps may have changed.
+    keys_of_value = {key for key, word in new_word_pairs if word == value}
+    if keys_of_value:
+        return keys_of_value <= keys_of_unknowns
+    # The text spells the value differently, so its position is unknown. Require that only unknown words changed.
     return old != new and bool(keys_of_unknowns) and _only_gaps_differ(old, new)
 
 

@@ -50,18 +50,21 @@ class RevertTrials:
     ) -> None:
         self._matching = matching
         self._pair = matching.pair(system)
-        self._link = link
+        self._link_with_others = link
         self._request = request
         self._settings_of = settings_of
         self._budget = TrialBudget(FOR_JOINT_ROLLBACKS if link else FOR_ROLLBACKS, least_cost=_MIN_TRIAL_COST)
         self._catalogue = cache(partial(load_catalogue, request))
-        self._linked = cache(self._link_reverted)
+        self._with_rollback_of = cache(self._link_reverted)
         self._trials = cache(lambda code: Trials(partial(self._run_check, code), _is_worse, _risk_without_field))
 
     def is_cause(self, fields: Sequence[ChangedField], finding: ReportedFinding) -> bool | None:
         """Return whether the finding is gone or milder with the old values of these fields; None if not testable."""
-        reverted = self._linked(tuple(fields))
-        if not reverted or not self._findings_like(finding, ()):
+        reverted = self._with_rollback_of(tuple(fields))
+        if not reverted:
+            return None
+        is_reproduced_without_rollback = bool(self._findings_like(finding, fields=()))
+        if not is_reproduced_without_rollback:
             return None
         if self._affects_less(reverted, finding):
             return True
@@ -70,12 +73,15 @@ class RevertTrials:
     def _affects_less(self, reverted: LinkedManifests, finding: ReportedFinding) -> bool:
         """Return whether the rollback spares a flow or write that the finding newly affects."""
         # Compare two trials, because a trial may lack the other systems and their flows.
-        unchanged = self._linked(()) or reverted
+        unchanged = self._with_rollback_of(()) or reverted
         affected_in = partial(self._matching.newly_affected_in, finding=finding)
         return affected_in(reverted.analyses) < affected_in(unchanged.analyses)
 
     def routes_of_spread(self, finding: ReportedFinding) -> set[Route]:
-        """Return the routes of the links, and of their fields, through which an existing finding may have spread."""
+        """If an existing finding affects new flows, return the routes whose edits may be the reason.
+
+        These are the links to and from its component, and their routing fields such as `to` and `required`.
+        """
         if not self._pair.new or not self._matching.newly_affected(finding):
             return set()
         system = self._pair.new.system
@@ -89,12 +95,15 @@ class RevertTrials:
 
     def has_with_old_value(self, field: ChangedField, finding: ReportedFinding) -> bool:
         """Return whether the system has the finding, at least as bad, with the old value of this field."""
-        # It must be as bad in both ways: a rollback that gives only the severity or the exposure explains too little.
-        return any(not _is_worse(finding, old, even_if_milder=True) for old in self._findings_like(finding, (field,)))
+        # With `even_if_milder`, the rollback must reproduce both the finding's severity and its exposure.
+        return any(
+            not _is_worse(finding, reproduced, even_if_milder=True)
+            for reproduced in self._findings_like(finding, (field,))
+        )
 
     def has_risk_without(self, fields: Sequence[ChangedField], code: str, risk: Risk) -> bool | None:
         """Return whether the check reports the risk with these fields rolled back; None if not testable."""
-        if not self._linked(tuple(fields)):
+        if not self._with_rollback_of(tuple(fields)):
             return None
         return replace(risk, field=()) in map(_risk_without_field, self._trials(code).findings(tuple(fields)))
 
@@ -105,7 +114,7 @@ class RevertTrials:
 
     def _run_check(self, code: str, fields: tuple[ChangedField, ...]) -> Sequence[ReportedFinding]:
         """Run one check on the system with these fields rolled back, and return its findings."""
-        if (linked := self._linked(fields)) is None:
+        if (linked := self._with_rollback_of(fields)) is None:
             return ()
         assert self._pair.new is not None
         checks = [check for check in self._settings_of(self._pair.new.document.name).checks if check.code == code]
@@ -117,27 +126,35 @@ class RevertTrials:
         new = self._pair.new
         if self._pair.old is None or new is None:
             return None
-        cost = max(_MIN_TRIAL_COST, len(new.kinds))
-        if not self._budget.spend(cost) and fields:
+        component_count = len(new.kinds)
+        cost = max(_MIN_TRIAL_COST, component_count)
+        is_within_budget = self._budget.spend(cost)
+        # Trials are compared with the unedited system, so that is linked even without a budget.
+        if fields and not is_within_budget:
             return None
+
         rewrites = (rollback_of(field, self._pair) for field in fields)
         edited = load_document(replace(new.document, data=rewritten(new.data, rewrites)))
-        if self._link is None:
+        if self._link_with_others is None:
             linked = link_files([edited], self._request, self._catalogue())
         else:
-            linked = self._link(edited)
+            linked = self._link_with_others(edited)
             self._budget.left -= max(0, linked.size - cost)  # only now is the cost of the other systems known
         if self._pair.name not in linked.analyses.systems:
             return None
         # Another team's export may break a reference in both revisions, so the unedited system may have problems.
-        if self._link and not fields:
+        if self._link_with_others and not fields:
             return linked
         return linked if self._has_no_new_problem(linked, new.document.name) else None
 
     def _has_no_new_problem(self, linked: LinkedManifests, file: str) -> bool:
+        """Return whether a rollback leaves the manifest without link errors, or with no more than it had anyway."""
         problems = linked.workspace.problems[file]
-        unchanged = self._linked(()) if problems and self._link else None
-        return len(problems) <= (len(unchanged.workspace.problems[file]) if unchanged else 0)
+        if not problems:
+            return True
+        # Only another team's system can break a reference without any rollback.
+        without_rollback = self._with_rollback_of(()) if self._link_with_others else None
+        return without_rollback is not None and len(problems) <= len(without_rollback.workspace.problems[file])
 
 
 def _risk_without_field(finding: ReportedFinding) -> Risk:

@@ -27,7 +27,8 @@ def with_rollback(finding: ReportedFinding) -> ReportedFinding:
 
 def _only_declares_risk(edit: Edit, finding: ReportedFinding) -> bool:
     """Return whether the edit only declares the risk, as `backup: none` does. Reverting that would just hide it."""
-    return not edit.before and field_of(edit.name) == field_of(finding.path)
+    was_unset = not edit.before
+    return was_unset and field_of(edit.name) == field_of(finding.path)
 
 
 def _is_advised(edit: Edit, finding: ReportedFinding) -> bool:
