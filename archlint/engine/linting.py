@@ -106,15 +106,9 @@ def check_linked(
         # Only systems give questions: no manifest can answer for an unknown value of an object.
         report = _add_questions(report, outcomes, linked, settings_of)
         if trial is None:
-            report = report.with_notes(_notes_on_blocks(linked, registry))
-            report = report.with_notes(_notes_on_swallowed_answers(linked))
-            own_systems = [system for system in systems if not system.is_other]
-            ceilings = [ceiling for system in own_systems for ceiling in uncompared_ceilings(system, analyses)]
-            unknown = [entry for system in own_systems for entry in unknown_limits(system, analyses)]
-            report = replace(report, uncompared_ceilings=tuple(ceilings), unknown_limits=tuple(unknown))
-            report = replace(report, dated_facts=linked.dated_facts(own_systems, settings_of))
+            report = _add_caveats(report, systems, linked, settings_of, registry)
         file_outcomes = {system: Outcomes() if trial else system.check_files() for system in live_systems}
-    with stage("identify"):  # before they move: twins are numbered in the order of the draft
+    with stage("identify"):  # before findings move, because equal ones are numbered in the order of the draft
         report = linked.drafts.add_sites(report)
         for system in live_systems:
             report = system.identify(report)
@@ -135,6 +129,19 @@ def check_linked(
     return report, checker
 
 
+def _add_caveats(
+    report: Report, systems: Sequence[System], linked: LinkedManifests, settings_of: SettingsOf, registry: Registry
+) -> Report:
+    """Add notes on manifest text that has no effect, the limits that weren't checked, and facts that have a date."""
+    report = report.with_notes(_notes_on_blocks(linked, registry))
+    report = report.with_notes(_notes_on_swallowed_answers(linked))
+    own_systems = [system for system in systems if not system.is_other]
+    ceilings = [ceiling for system in own_systems for ceiling in uncompared_ceilings(system, linked.analyses)]
+    unknown = [entry for system in own_systems for entry in unknown_limits(system, linked.analyses)]
+    report = replace(report, uncompared_ceilings=tuple(ceilings), unknown_limits=tuple(unknown))
+    return replace(report, dated_facts=linked.dated_facts(own_systems, settings_of))
+
+
 def _notes_on_blocks(linked: LinkedManifests, registry: Registry) -> Iterator[Note]:
     """Yield the notes on the `x-` keys of the own manifests that may be meant as components."""
     for document in (file.document for file in linked.files):
@@ -145,6 +152,7 @@ def _notes_on_blocks(linked: LinkedManifests, registry: Registry) -> Iterator[No
 
 
 def _notes_on_swallowed_answers(linked: LinkedManifests) -> Iterator[Note]:
+    """Yield a note for each answer pasted at the end of a manifest that YAML reads as part of the entry above."""
     for file in linked.files:
         if file.manifest is not None and not file.document.is_other and _may_end_with_answer(file.document.text):
             from archlint.manifest.pasted.recognising import notes_on_swallowed

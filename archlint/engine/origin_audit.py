@@ -32,6 +32,7 @@ _KINDS: dict[LostReason, CodeNoteKind] = {
 
 
 def with_origin_audit(report: Report, manifests: Sequence[Source], tree: Tree) -> Report:
+    """Return the report with the number of manifest values that cite code, and a note on each stale citation."""
     audit = Audit(tree)
     total = 0
     notes = []
@@ -48,14 +49,18 @@ def _note(audited: AuditedCitation, locator: Locator, root: str) -> CodeNote:
     value = audited.value
     document = locator.document
     path = format_route(value.paths[0], locator.data)
-    line = value.comment_line or document.spans.nearest(value.origin_path)[1].line
-    values = (CitingValue(path, f"`{path}`", document.name, line),)
+    manifest_line = value.comment_line or document.spans.nearest(value.origin_path)[1].line
+    values = (CitingValue(path, f"`{path}`", document.name, manifest_line),)
     result = audited.result
     file = locator.file_of(value) if isinstance(result, LostReason) else result.file
-    name = value.citation.file if file.problem is Unreadable.OUTSIDE else shown_path(f"{root}/{file.path}")
-    if isinstance(result, LostReason):
-        return CodeNote(_KINDS[result], name, value.citation.first, values, file.problem or "")
-    if result.new is None:
-        return CodeNote("unreadable" if file.problem else "removed", name, result.line, values, file.problem or "")
-    confirming = origin_line(value.holder, value.route, value.citing(str(citation_for(result.new, value, locator))))
-    return CodeNote("changed", name, result.line, values, origin_lines=(OriginsLine(confirming, document.name),))
+    code_file = value.citation.file if file.problem is Unreadable.OUTSIDE else shown_path(f"{root}/{file.path}")
+
+    if isinstance(result, LostReason):  # the code that was originally cited can't be found
+        return CodeNote(_KINDS[result], code_file, value.citation.first, values, file.problem or "")
+    current_code = result.new
+    if current_code is None:
+        return CodeNote("unreadable" if file.problem else "removed", code_file, result.line, values, file.problem or "")
+
+    updated_citation = str(citation_for(current_code, value, locator))
+    confirming = origin_line(value.holder, value.route, value.citing(updated_citation))
+    return CodeNote("changed", code_file, result.line, values, origin_lines=(OriginsLine(confirming, document.name),))

@@ -89,12 +89,21 @@ def compare_production(
         report = with_needed_ignores(report, suppressors, acceptances.needed_ignore)
     # 7. Ask for the facts that the change leaves open. A manifest only answers for the first production.
     unanswered: tuple[FileVerdict, ...] = ()
-    if all(pair.is_first for pair in request.productions) and not (report.since and report.since.has_same_systems):
+    is_first_production = all(pair.is_first for pair in request.productions)
+    has_same_systems = report.since and report.since.has_same_systems
+    if is_first_production and not has_same_systems:
         from archlint.engine.gate.asking.open_questions import open_questions, without_doubtful_fixes
 
         unanswered = open_questions(comparison, other_parents)
         report = without_doubtful_fixes(report, unanswered)
     # 8. Name the checks that failed on the base, the notes that are old, and the systems that were not read.
+    return _finish_comparison(report, comparison, request, unanswered)
+
+
+def _finish_comparison(
+    report: Report, comparison: Comparison, request: Request, unanswered: tuple[FileVerdict, ...]
+) -> ComparedProduction:
+    """Return the result for one production: the report with its final notes, and what couldn't be checked."""
     report = mark_existing_notes(_with_base_faults(report, comparison), comparison)
     needed = _needed_systems(comparison, request.others)
     systems = tuple(comparison.matching.pair(system_of(draft)) for draft in comparison.after.drafts.values())
@@ -183,11 +192,13 @@ def _authors_of(comparison: Comparison, request: Request) -> Authors | None:
 
 def input_for_base(revision: Revision, sources: Sequence[Source], request: Request) -> SideInput:
     """Return the request and the manifests for checking the base revision, given those for the head."""
+    # Before the first commit, or with the stand-in manifest of `--from`, git has no base manifests to read.
     if revision.commit and request.stand_in is None:
         own_names = [source.name for source in sources if not source.is_other]
         committed = old_manifests(revision, request.places, request.exclude, own_names)
         base_manifests = [source for source in committed if source.name not in request.others.replaced]
         sources = [*base_manifests, *request.others.copies]
+    # A second production, such as another region, is only checked for the manifests that have it.
     further_manifests: set[str] = set()
     for pair in request.productions:
         if not pair.is_first:

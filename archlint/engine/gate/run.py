@@ -42,7 +42,7 @@ def check_change(
     """Compare the working tree with the base revision, and return a report in which only new findings count."""
     assert request.revision is not None
     unfollowed: list[FileVerdict] = []
-    displacing: list[ComparedProduction] = []
+    redone_first_comparisons: list[ComparedProduction] = []
 
     def compare(manifests: Sequence[Source], pair_request: Request) -> ComparedProduction:
         """Compare the two revisions for these manifests, and for the productions of the request."""
@@ -67,7 +67,7 @@ def check_change(
         compared = compare(manifests, pair_request)
         unfollowed.extend(compared.unfollowed)
         if all(pair.is_first for pair in pairs):
-            displacing.append(compared)
+            redone_first_comparisons.append(compared)
         return with_tried_fixes(compared, manifests, pair_request)
 
     def check_base(manifests: Sequence[Source]) -> CheckedRevision:
@@ -77,6 +77,7 @@ def check_change(
 
     default_request = _request_for((), request)
     default_comparison = compare(sources, default_request)
+    # Start again without the manifests that are broken in both revisions, or with a corrected base manifest.
     if request.stand_in is None and (readable := without_broken_manifests(default_comparison, sources, request)):
         readable_request, readable_sources = readable
         return check_change(readable_sources, readable_request, checker_for, settings_of, baselines, try_fixes)
@@ -93,22 +94,32 @@ def check_change(
     if request.revision.commit and any(map(is_live, (*default_comparison.before.sources, *sources))):
         from archlint.engine.gate.productions.comparison import check_deployments
 
-        named = {entry.production for baseline in baselines for entry in baseline.entries.values()}
-        report = check_deployments(default_comparison, sources, request, compare_and_try_fixes, settings_of, named)
+        baselined = {entry.production for baseline in baselines for entry in baseline.entries.values()}
+        report = check_deployments(default_comparison, sources, request, compare_and_try_fixes, settings_of, baselined)
     else:
         report = add_uncompared(report, request.revision, request)
     report = add_unread_files(report, default_comparison, sources, request)
     report = add_unchecked_files(report, (*unfollowed, *default_comparison.unfollowed))
-    first = displacing[0] if displacing else default_comparison
+    first = redone_first_comparisons[0] if redone_first_comparisons else default_comparison
     report = add_unchecked_files(report, first.unanswered)
-    # Name what the change does to the way in which it and later changes are checked.
-    policy = changed_policy(request.revision, sources, request)
-    report = report.with_first_notes(map(Note, gate_notes(request.revision, sources, request, report, policy)))
-    if request.revision.commit and (policy or (request.configurations and request.configurations.left_out)):
+    report = _add_configuration_changes(report, default_comparison, sources, request, settings_of)
+    return with_others_named(report, request.others, default_comparison.needed)
+
+
+def _add_configuration_changes(
+    report: Report, compared: ComparedProduction, sources: Sequence[Source], request: Request, settings_of: SettingsOf
+) -> Report:
+    """Add notes and warnings on how the change alters the way in which it and later changes are checked."""
+    revision = request.revision
+    assert revision is not None
+    changed_files = changed_policy(revision, sources, request)
+    report = report.with_first_notes(map(Note, gate_notes(revision, sources, request, report, changed_files)))
+    has_skipped_configuration = request.configurations and request.configurations.left_out
+    if revision.commit and (changed_files or has_skipped_configuration):
         from archlint.engine.gate.file_coverage.configuration_changes import with_policy_changes
 
-        report = with_policy_changes(report, policy, default_comparison, request, settings_of)
-    return with_others_named(report, request.others, default_comparison.needed)
+        report = with_policy_changes(report, changed_files, compared, request, settings_of)
+    return report
 
 
 def _request_for(pairs: Sequence[ProductionPair], request: Request) -> Request:

@@ -52,9 +52,10 @@ def report_of_unrelated_change(request: Request) -> Report | None:
     if not own_manifests or any(is_live(manifest) or _has_ended_waiver(manifest, request) for manifest in manifests):
         return None
     configurations = _configurations(request, revision, own_manifests)
-    exports = [other.path for other in other_paths(request, [manifest.name for manifest in own_manifests])]
-    files = [*(manifest.name for manifest in manifests), *_files_of_settings(request, configurations)]
-    if not all(map(revision.is_file, files)) or _changes_any(revision, [*files, *exports], request.technologies):
+    other_teams_files = [other.path for other in other_paths(request, [manifest.name for manifest in own_manifests])]
+    input_files = [*(manifest.name for manifest in manifests), *_files_of_settings(request, configurations)]
+    all_inputs_are_in_base = all(map(revision.is_file, input_files))
+    if not all_inputs_are_in_base or _changes_any(revision, [*input_files, *other_teams_files], request.technologies):
         return None
     if any(unread_files(revision, own_manifests, request)) or not _settings_load(request, revision, configurations):
         return None
@@ -127,7 +128,7 @@ def _settings_load(request: Request, revision: Revision, configurations: Sequenc
     if not has_plugins and not has_options and not any(configuration.files for configuration in configurations):
         return True
     registry = load_registry(rules=request.rules, source=revision, deferred=True)
-    settings_finder(request, registry)
+    settings_finder(request, registry)  # only to validate the command line's selectors
     for configuration in configurations:
         verify(configuration, registry)
     return not registry.faults

@@ -21,24 +21,25 @@ def redundancy_instruction(mark: Part, slug: str, pods: int, setter: str) -> Ins
     chart = _chart_of(mark, slug)
     if chart is None:
         return Instruction()
-    values = {route: part.text() or "" for route, part in mark["values"].items()}
+    values = {key: part.text() or "" for key, part in mark["values"].items()}
     current = chart.layout_for(values)
     if not mark["has_keys"].value:
+        # This version of the chart may not have the catalogue's keys, so only the key in use can be advised.
         can_scale = current.fails_over and setter and pods
         return Instruction("Set {steps}.", (FixStep(setter, str(pods)),)) if can_scale else Instruction()
     layouts = [layout for layout in chart.layouts if layout.fails_over]
     if not layouts:
         return Instruction(_NO_FAILOVER)
     # Prefer the current layout, and then the one that needs the fewest changes.
-    target = min(layouts, key=lambda layout: (layout != current, len(_switches(chart, layout, values))))
-    changes = _switches(chart, target, values) | _counts(target, values, pods)
-    changes |= {
-        route: value for route, value in target.needs.items() if not is_reached((values | changes)[route], value)
-    }
+    target = min(layouts, key=lambda layout: (layout != current, len(_layout_changes(chart, layout, values))))
+    changes = _layout_changes(chart, target, values) | _count_changes(target, values, pods)
+    planned = values | changes
+    changes |= {key: value for key, value in target.needs.items() if not is_reached(planned[key], value)}
     if not changes:
         return Instruction()
     prefix = mark["prefix"].text() or ""
-    steps = tuple(FixStep(prefix + route, value) for route, value in changes.items())
+    steps = tuple(FixStep(prefix + key, value) for key, value in changes.items())
+    # This selects the precaution that switching layouts leaves the old volumes behind.
     described = ("chart-volumes",) if target.new_volumes and target != current else ()
     return Instruction("Set {steps} in the chart values.", steps, described=described)
 
@@ -54,16 +55,18 @@ def _chart_of(mark: Part, slug: str) -> ChartFacts | None:
     return None
 
 
-def _switches(chart: ChartFacts, target: ChartLayout, values: Mapping[str, str]) -> dict[str, str]:
+def _layout_changes(chart: ChartFacts, target: ChartLayout, values: Mapping[str, str]) -> dict[str, str]:
     """Return the values to change so that the chart has this layout."""
-    # A layout of a single pod may come first, and would win.
-    wanted = {route: chart.defaults[route] for layout in chart.layouts if not layout.counts for route in layout.when}
+    # The first layout whose `when` values match applies, so reset those that would select a single-pod layout.
+    single_pod_layouts = [layout for layout in chart.layouts if not layout.counts]
+    wanted = {key: chart.defaults[key] for layout in single_pod_layouts for key in layout.when}
     wanted.update(target.when)
-    return {route: value for route, value in wanted.items() if values[route] != value}
+    return {key: value for key, value in wanted.items() if values[key] != value}
 
 
-def _counts(layout: ChartLayout, values: Mapping[str, str], pods: int) -> dict[str, str]:
-    """Return the counts to raise. Each role that has pods needs enough of its own, such as masters and data nodes."""
-    roles = [route for route in layout.counts if values[route] != "0"] or layout.counts[:1]
-    count = str(max(1, pods - layout.fixed))
-    return {route: count for route in roles if not is_reached(values[route], count)}
+def _count_changes(layout: ChartLayout, values: Mapping[str, str], pods: int) -> dict[str, str]:
+    """Return the chart values to raise for at least `pods` pods in each role, such as masters and data nodes."""
+    keys_in_use = [key for key in layout.counts if values[key] != "0"] or layout.counts[:1]
+    uncounted_pods = layout.fixed  # such as a primary next to its counted replicas
+    count = str(max(1, pods - uncounted_pods))
+    return {key: count for key in keys_in_use if not is_reached(values[key], count)}

@@ -18,7 +18,8 @@ def configured_choice(configuration: Configuration) -> Choice:
     env = configuration.stated("env")
     folders = configuration.entries("applications")
     for name, setting in folders.items():
-        if not setting.file.label and not os.path.isdir(setting.located(setting.value)):
+        is_from_base_revision = bool(setting.file.label)
+        if not is_from_base_revision and not os.path.isdir(setting.located(setting.value)):
             raise setting.error(f"the source path `{setting.value}` for '{name}' is not a folder")
     located = tuple((name, setting.located(setting.value)) for name, setting in folders.items())
     roles = tuple(

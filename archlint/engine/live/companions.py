@@ -16,7 +16,10 @@ from archlint.records import replace
 def with_companions(
     fix: Sequence[ReportedAlternative], number: int, subject: FixSubject, steps: Sequence[FixStep]
 ) -> Sequence[ReportedAlternative]:
-    """Return the fix with the further steps that the platform requires before it accepts alternative `number`."""
+    """Return the fix with the further steps that the platform requires before it accepts alternative `number`.
+
+    For example, enabling Multi-AZ also requires removing a pinned zone.
+    """
     if not fix[number].values and not any(step.value for step in steps):
         return fix
     deployed = subject.resource or subject.item
@@ -30,12 +33,20 @@ def with_companions(
     corrections = [correction for correction in needed if _as_step(correction) not in fix[number].steps]
     if not corrections:
         return fix
+    return _with_corrections(fix, number, subject, corrections)
+
+
+def _with_corrections(
+    fix: Sequence[ReportedAlternative], index: int, subject: FixSubject, corrections: Sequence[Correction]
+) -> Sequence[ReportedAlternative]:
+    """Return the fix with each correction's step, precaution and sentence added to the alternative at `index`."""
     route = format_route(subject.path, {})
     precautions = filter(None, (correction.precaution(subject.target, route) for correction in corrections))
-    added_steps = map(_as_step, corrections)
-    completed = replace(fix[number], steps=(*fix[number].steps, *added_steps)).with_precautions(precautions)
+    steps = (*fix[index].steps, *map(_as_step, corrections))
+    alternatives = list(fix)
+    alternatives[index] = replace(fix[index], steps=steps).with_precautions(precautions)
     sentences = " ".join(correction.as_companion for correction in corrections)
-    return with_sentence([*fix[:number], completed, *fix[number + 1 :]], number, sentences)
+    return with_sentence(alternatives, index, sentences)
 
 
 def _as_step(correction: Correction) -> FixStep:
@@ -47,23 +58,28 @@ def _changes(
 ) -> dict[str, str]:
     """Return the new value of each constrained key that the alternative changes."""
     fields = subject.advised_fields
-    advised = {fields[value.path]: value.value or UNSET for value in alternative.values if value.path in fields}
+    value_by_field = {fields[value.path]: value.value or UNSET for value in alternative.values if value.path in fields}
     format_keys = subject.keys_in(subject.source)
-    named = {format_keys.key(field): value for field, value in advised.items()}
-    named |= {".".join(step.path): step.value for step in steps if step.value}
-    if not named:
+    value_by_key = {format_keys.key(field): value for field, value in value_by_field.items()}
+    value_by_key |= {".".join(step.path): step.value for step in steps if step.value}
+    if not value_by_key:
         return {}
-    endings = {f".{folded(name)}": value for name, value in named.items()}
-    counts = {field: value for field, value in advised.items() if value.isdecimal() and field in subject.places}
+
+    # A fix may only name the end of a nested key, so match the resource's keys by suffix.
+    value_by_suffix = {f".{folded(name)}": value for name, value in value_by_key.items()}
+    advised_counts = {
+        field: value for field, value in value_by_field.items() if value.isdecimal() and field in subject.places
+    }
     changes = {}
     for key in settings.keys:
         dotted = f".{folded(key)}"
-        for ending, value in endings.items():
-            # A module that nests an input in a block also decides the rest of that block.
-            if dotted == ending or (dotted.endswith(ending) and not subject.call):
+        for suffix, value in value_by_suffix.items():
+            # A module's input must match exactly: if the module nests it in a block, it sets that whole block.
+            if dotted == suffix or (dotted.endswith(suffix) and not subject.call):
                 changes[key] = value
-        if subject.resource and subject.field in counts and _holds_field(settings, key, subject):
-            changes.setdefault(key, counts[subject.field])
+        # A key that shares a variable with the advised count changes along with it.
+        if subject.resource and subject.field in advised_counts and _holds_field(settings, key, subject):
+            changes.setdefault(key, advised_counts[subject.field])
     return changes
 
 

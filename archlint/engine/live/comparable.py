@@ -50,17 +50,15 @@ def import_comparable(
     if request.is_base:
         values = tuple(filter(revision.tree.has, choice.values))
         var_files = tuple(filter(revision.tree.has, choice.var_files))
-        base_sources = []
-        for source in sources:
-            base_paths = [_path_at_revision(path, revision) for path in source.paths]
-            if existing_paths := tuple(filter(None, base_paths)):
-                base_sources.append(SourceRequest(source.source, existing_paths))
+        base_sources = _sources_at_revision(sources, revision)
         try:
             return read(base_sources, replace(choice, values=values, var_files=var_files))
         except UsageError:  # the environment is new
             return read([], Choice())
     imported = read(sources, choice)
     notes = []
+
+    # If only one revision has a production environment, read the head again with the environment that the base used.
     before = base and base.inventory
     after = imported.inventory
     if before and after and before.has_deployment and before.is_production != after.is_production:
@@ -70,8 +68,19 @@ def import_comparable(
         )
         imported = read(sources, replace(choice, environment=environment))
         imported = replace(imported, inventory=imported.inventory and replace(imported.inventory, is_chosen=False))
-    imported.reads.is_repeatable &= not notes
+    if notes:
+        imported.reads.is_repeatable = False  # the result depends on the base revision too
     return replace(imported, remarks=(*imported.remarks, *(Remark("note", note) for note in notes)))
+
+
+def _sources_at_revision(sources: Sequence[SourceRequest], revision: Revision) -> list[SourceRequest]:
+    """Return the sources with the paths that they had at the base revision, without those that didn't exist."""
+    base_sources = []
+    for source in sources:
+        base_paths = [_path_at_revision(path, revision) for path in source.paths]
+        if existing_paths := tuple(filter(None, base_paths)):
+            base_sources.append(SourceRequest(source.source, existing_paths))
+    return base_sources
 
 
 def _memory_of_comparison(request: Request) -> Memory | None:

@@ -24,8 +24,9 @@ def declared_links(data: dict[str, Any]) -> Iterator[tuple[Path, DeclaredLink]]:
         if fields.get(DEPLOYED) == "none":
             continue
         for path, item in links_of(fields):
+            list_name = str(path[-2])  # such as `calls`
             for reference in sorted(targets_of_link(item)):
-                yield (section, name, *path), _link(name, str(path[-2]), reference, item, components)
+                yield (section, name, *path), _link(name, list_name, reference, item, components)
 
 
 def _link(owner: str, field: str, reference: str, item: dict[str, Any], components: _Components) -> DeclaredLink:
@@ -48,28 +49,37 @@ def _link(owner: str, field: str, reference: str, item: dict[str, Any], componen
 
 
 def _deployed_name(name: str, fields: dict[str, Any]) -> str:
+    """Return a component's name in the deployment files: its `deployed` field, unless that is `elsewhere`."""
     deployed: str = fields.get(DEPLOYED, name)
     return name if deployed == ELSEWHERE else deployed
 
 
 def take_link_settings(manifest_data: dict[str, Any], finished: FinishedDraft, matching: Matching) -> None:
-    """Move the settings of declared links from the fitted draft to `link_settings`, and drop the stand-ins."""
+    """Move the imported settings of links that only the manifest declares to `matching.link_settings`.
+
+    The draft holds them on placeholder links between placeholder components (stand-ins). Both are removed from it.
+    """
     nodes = {node.source: node for _, node in matching.tree.walk()}
-    settings = {key: nodes[source] for key, source in finished.declared_links.items() if source in nodes}
+    settings = {key: nodes[draft_path] for key, draft_path in finished.declared_links.items() if draft_path in nodes}
     for path, link in declared_links(manifest_data):
         if link.key in settings:
             matching.link_settings.setdefault(path, settings[link.key])
     removed: set[DraftNode] = set(settings.values())
-    for source in finished.stand_ins & nodes.keys():
+    for draft_path in finished.stand_ins & nodes.keys():
+        section, name = draft_path[:2]
+        is_in_manifest = name in matching.names
         # Other workloads may call a database, so it stays if the manifest no longer has it.
-        if source[1] in matching.names or source[0] != "datastores":
-            removed.add(nodes[source])
+        if is_in_manifest or section != "datastores":
+            removed.add(nodes[draft_path])
     matching.tree.drop(removed)
 
 
 def overridden_leases(layers: Layers, finished: FinishedDraft) -> frozenset[Path]:
-    """Return the path of each declared `lease` that takes the place of its queue's or subscription's."""
-    leases = (
-        (*path, "lease") for path, source in layers.declared_links.items() if (*source, "lease") in finished.defaults
-    )
-    return frozenset(path for path in leases if path not in layers.drafted)
+    """Return the path of each `lease` in the manifest that overrides the one imported from its queue."""
+    overridden: set[Path] = set()
+    for link_path, imported_path in layers.declared_links.items():
+        queue_has_lease = (*imported_path, "lease") in finished.defaults
+        uses_imported_lease = (*link_path, "lease") in layers.drafted
+        if queue_has_lease and not uses_imported_lease:
+            overridden.add((*link_path, "lease"))
+    return frozenset(overridden)

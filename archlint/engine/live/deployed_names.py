@@ -61,6 +61,7 @@ def _names_in_cluster(item: Object, autoscaler: Object | None, production: Produ
 
 
 def _name_of_object(item: Object, production: Production) -> str:
+    """Return a Kubernetes object's name, or "" if archlint only assumed it or it isn't safe in a shell."""
     is_invented = KNOWN_CHART in item.part.value or item.part.value.get(GUESS) == Guess.UNREAD.value
     if is_invented or item.name in assumed_names_of(production):
         return ""
@@ -68,9 +69,11 @@ def _name_of_object(item: Object, production: Production) -> str:
 
 
 def _name_in_cloud(resource: Resource) -> str:
+    """Return the name by which the provider's commands address a resource, or "" if it isn't known."""
     # A draft merges the equal instances of a block, which each have their own name.
     if resource.guess is Guess.UNREAD or getattr(resource, "count", 1) > 1:
         return ""
+    # Most types go by their physical name. The table lists the others, with no attributes if they have no name.
     attributes = _NAME_ATTRIBUTES.get(resource.type)
     if attributes is None:
         return _if_safe(resource.physical)

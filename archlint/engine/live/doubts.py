@@ -24,6 +24,7 @@ class Doubts:
 
     def __init__(self, repositories: Sequence[Repository], addresses: Iterable[Address]) -> None:
         self._roots = {address.scope for address in addresses if address.format == TERRAFORM}
+        # There is only doubt where archlint, and not the user, chooses which files are production.
         self._repositories = [repository for repository in repositories if repository.chooses]
         self._reasons: dict[SourceFile, str | None] = {}
 
@@ -97,7 +98,9 @@ def lower_if_guessed(finding: ReportedFinding, guess: Guess | None, *, is_stated
     """
     if guess is Guess.UNDECIDED and not finding.is_doubted:
         return _mark_as_doubted(finding, guess)
-    if guess is None or finding.severity <= WARNING or (guess is Guess.STAND_IN and is_stated):
+    if guess is None or finding.severity <= WARNING:
+        return finding
+    if guess is Guess.STAND_IN and is_stated:  # the module is unread, but the files set this value themselves
         return finding
     return replace(finding, severity=WARNING, remarks=(*finding.remarks, f"This is a guess: {guess}"))
 

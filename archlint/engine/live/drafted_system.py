@@ -23,11 +23,14 @@ class DraftedSystem:
         self.production = imported.production
         self._imported = imported
         self._draft = draft
-        self._paths = {
-            imported.addresses[str(drafted[1])]: path
-            for path, drafted in draft.layers.drafted.items()
-            if len(path) == 2 and path[0] in COMPONENT_SECTIONS and drafted[1] in imported.addresses
-        }
+        self._paths: dict[Address, Path] = {}
+        for path, drafted_path in draft.layers.drafted.items():
+            is_component = len(path) == 2 and path[0] in COMPONENT_SECTIONS
+            if not is_component:
+                continue
+            drafted_name = str(drafted_path[1])
+            if drafted_name in imported.addresses:
+                self._paths[imported.addresses[drafted_name]] = path
 
     @cached_property
     def linked(self) -> System | None:

@@ -28,19 +28,20 @@ def draft_for(manifest: Document, request: Request) -> JoinedManifest:
     files = _files_to_read(manifest, request)
     if request.from_files is not None:
         return _draft_without_manifest(manifest, files, request)
-    last = request.imports.last
+    last_imports = request.imports.last
+    # While a manifest is unsaved, an editor reuses its last import instead of reading the files again.
     if request.imports.may_read:
-        last.pop(manifest.name, None)  # if reading fails, an editor must not go on with the old files
-        last[manifest.name] = _read_for_manifest(files, request)
-    if manifest.name not in last:
+        last_imports.pop(manifest.name, None)  # if reading fails, an editor must not go on with the old files
+        last_imports[manifest.name] = _read_for_manifest(files, request)
+    if manifest.name not in last_imports:
         raise JoinError(
             [Problem(UNKNOWN_REFERENCE, "save the manifest to load the files listed in `from`", (FROM,), "key")]
         )
     if _is_further_production(manifest, request):
         from archlint.engine.live.other_production import join_without_load
 
-        return join_without_load(manifest, last[manifest.name])
-    return _join(manifest, last[manifest.name], request, is_written=request.stand_in is None)
+        return join_without_load(manifest, last_imports[manifest.name])
+    return _join(manifest, last_imports[manifest.name], request, is_written=request.stand_in is None)
 
 
 def _join(manifest: Document, imported: Imported, request: Request, *, is_written: bool) -> JoinedManifest:
@@ -82,7 +83,9 @@ def _files_of_production(manifest: Document, request: Request) -> FromFiles:
     if name is None:
         return FromFiles((), None, Choice())
     files = request.from_files or _files_named_by_from(manifest, request)
-    return replace(files, choice=choose_production(files.choice, name, pair.names)) if name else files
+    if not name:  # the default production
+        return files
+    return replace(files, choice=choose_production(files.choice, name, pair.names))
 
 
 def _pair_of(manifest: Document, request: Request) -> ProductionPair | None:
@@ -160,6 +163,7 @@ def _draft_without_manifest(stand_in: Document, files: FromFiles, request: Reque
     message = _no_component_message(files.asked, imported)
     if not imported.production.objects:
         raise UsageError(message)
+    # Objects that aren't components may still have findings. The error is only raised later if they have none.
     return JoinedManifest(stand_in, imported, is_written=False, no_components_error=message)
 
 

@@ -52,22 +52,23 @@ class Drafts:
             return report
         from archlint.files.inventory import merge_searches
 
-        missing = dict.fromkeys(self.unread, "the files listed in `from` were not read")
-        empty = {name: draft.gap for name, draft in self.of.items() if draft.gap}
-        is_only_system = len(self.of) + len(self.unread) == 1 and len(report.scope.codes_of) <= 1
-        gaps = _describe_gaps(missing | empty, is_only_system)
-        contents = merge_searches([draft.inventory for draft in self.of.values() if draft.inventory is not None])
+        unread_reasons = dict.fromkeys(self.unread, "the files listed in `from` were not read")
+        empty_reasons = {name: draft.gap for name, draft in self.of.items() if draft.gap}
+        checked_systems = report.scope.codes_of
+        is_only_system = len(self.of) + len(self.unread) == 1 and len(checked_systems) <= 1
+        gaps = _describe_gaps(unread_reasons | empty_reasons, is_only_system)
+        inventory = merge_searches([draft.inventory for draft in self.of.values() if draft.inventory is not None])
         if gaps and is_only_system:
-            share = 0.0
-        elif contents:
-            share = contents.read_share(report.summary.components)
+            read_share = 0.0
+        elif inventory:
+            read_share = inventory.read_share(report.summary.components)
         else:
-            share = 1.0
+            read_share = 1.0
         return replace(
             report,
-            summary=replace(report.summary, read_share=share, no_verdict=gaps[0] if gaps else ""),
-            inventory=contents,
-            gaps=_describe_gaps(missing, is_only_system) if allow_empty else gaps,
+            summary=replace(report.summary, read_share=read_share, no_verdict=gaps[0] if gaps else ""),
+            inventory=inventory,
+            gaps=_describe_gaps(unread_reasons, is_only_system) if allow_empty else gaps,
             source_error_records=tuple(dict.fromkeys(error for draft in self.of.values() for error in draft.errors)),
         )
 

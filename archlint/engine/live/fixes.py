@@ -156,7 +156,7 @@ class FixSubject:
 
     @property
     def _dialect(self) -> str:
-        """Return the format that the field's resource was converted from, or ""."""
+        """Return the format that the field's resource was converted from, such as AWS SAM, or ""."""
         properties = self.current_values
         if properties is None:
             return ""
@@ -175,18 +175,19 @@ class Remedies:
 
     def translate(self, finding: ReportedFinding, subject: FixSubject) -> Sequence[ReportedAlternative]:
         """Return the finding's Fix with the keys of its deployment file, and with an instruction for that format."""
-        if subject.source not in DEPLOYED or subject.path[2:3] == ("no_effect",):  # that has the file's own keys
+        quotes_file_keys_already = subject.path[2:3] == ("no_effect",)
+        if subject.source not in DEPLOYED or quotes_file_keys_already:
             return finding.alternatives
         file_format = self._source_of(subject.origin.file)
         source = file_format or subject.source
         index, value = advice_for_field(finding.alternatives, finding.path)
         # 1. Some fields have a format-specific instruction that replaces the whole fix.
-        if replacement := _instruction(ANY, source, subject):
+        if replacement := _instruction_from_table(ANY, source, subject):
             is_template = subject.field == "deploy.replicas" and ".Values" in subject.origin.file.text
             text = _ONLY_WITHOUT_AUTOSCALER if is_template else replacement.text
             return [replace(finding.alternatives[index], text=text).with_precautions(subject.precautions(replacement))]
         # 2. Replace manifest fields with the file's keys. `setter` is the variable or chart value behind the field.
-        setter = _setter(subject, is_native=file_format is not None)
+        setter = _key_that_sets_field(subject, is_native=file_format is not None)
         installer_instruction = _instruction_of_installer(finding, subject, source, setter)
         keys_source = source if installer_instruction is None else _INSTALLER
         fix = [
@@ -194,19 +195,13 @@ class Remedies:
         ]
         fix[index] = _with_steps(fix[index], _steps_for_field(subject.field, subject.keys_in(keys_source)))
         # 3. Handle charts, clusters, module calls and single hosts, where setting the usual key isn't the fix.
-        if chart_instruction := _chart_instruction(finding, subject, setter, value):
-            fix[0] = fix[0].with_precautions(subject.precautions(chart_instruction))
-            return with_sentence(fix, 0, chart_instruction.text)
-        if source == "kubernetes" and subject.field == "nodes" and subject.has_one_node:
-            return with_sentence(fix, 0, _add_nodes_instruction(subject, setter, value))
-        if source == "kubernetes" and subject.field == "replication.mode" and subject.value == "none":
-            return with_sentence(fix, 0, _use_operator_instruction(subject))
-        if sentence := _members_instruction(subject, value):
-            return with_sentence(fix, index, sentence)
+        cluster_fix = _with_cluster_instruction(fix, finding, source, subject, setter)
+        if cluster_fix is not None:
+            return cluster_fix
         if installer_instruction is not None:
             fix[index] = fix[index].with_precautions(subject.precautions(installer_instruction.with_value(value)))
             return _with_instruction(fix, index, _fit_to_files(installer_instruction.with_value(value), subject))
-        if file_format is None and not setter and _has_other_keys(source, subject.origin):
+        if file_format is None and not setter and _is_in_values_or_release(source, subject.origin):
             return fix
         is_single_instance = Trait.SINGLE_INSTANCE in finding.traits
         needs_other_host = subject.field not in _REPLICA_FIELDS or is_single_instance
@@ -215,24 +210,17 @@ class Remedies:
             return with_sentence(fix, index, _ONE_HOST) if advises_other_host else fix
         # 4. Otherwise, add the format's instruction for setting the key.
         instruction = self._choose_instruction(finding, source, subject, setter).with_value(value)
-        fix[index] = fix[index].with_precautions(subject.precautions(instruction))
-        # Elsewhere the setter may be only a part of an expression, so it doesn't take the advised value itself.
-        if setter and (source == "kubernetes" or _key_of_count(subject)):
-            instruction = instruction.with_field_key(setter)
-        covered = instruction.names
-        if subject.field == "nodes" and instruction.steps:  # the usual key may conflict with those of the instruction
-            covered.add(subject.keys_in(source).key("nodes"))
-        fix = [replace(alternative, text=_without_repeated_keys(alternative.text, covered)) for alternative in fix]
-        return _with_instruction(fix, index, _fit_to_files(instruction, subject, setter))
+        return _with_key_instruction(fix, index, instruction, source, subject, setter)
 
     def _choose_instruction(
         self, finding: ReportedFinding, source: str, subject: FixSubject, setter: str
     ) -> Instruction:
         """Return the instruction that says which key to set in this format. It may be empty."""
-        instruction = _instruction(finding.selector, source, subject)
+        instruction = _instruction_from_table(finding.selector, source, subject)
+        # The table has no row for this replica count, and the fix doesn't name its key yet.
         if not instruction and subject.field in _REPLICA_FIELDS and not _names_field(finding, subject.field):
             return self._count_instruction(source, subject, setter)
-        # A count that the file sets is easier to change than a resource is to add.
+        # An instruction without keys says to add a resource. If the file has a node count, raising that is easier.
         names_keys = instruction.needs_value or instruction.steps
         if subject.field == "nodes" and not names_keys and (key := _key_of_count(subject)):
             return Instruction(_SET_KEYS, (FixStep(key, ADVISED_VALUE),))
@@ -262,9 +250,10 @@ class Remedies:
         def translate(quote: Quote) -> str:
             """Use the file's key for a field, or plain words if there is none. A field of the manifest stays."""
             field = quote.field
-            if keys.key(field):  # it needs no explanation in the words of the manifest
+            if keys.key(field):  # drop an explanation such as "(the visibility timeout)"
                 quote = quote.without_gloss()
-            if any(route.endswith(f".{field}") for route in subject.written):
+            is_set_in_manifest = any(route.endswith(f".{field}") for route in subject.written)
+            if is_set_in_manifest:
                 return quote.written_as(quote.text)
             if keys.key(field):
                 assignment = keys.assignment(field, quote.value, self._key_to_edit(field, source, subject, setter))
@@ -282,9 +271,10 @@ class Remedies:
         # Compose has two keys for a memory limit, and rejects a service with both.
         if origin is not None and source in ("compose", "kubernetes"):
             return self._key_at(origin, subject, usual)
-        if source == "kubernetes" and f".{subject.field}".endswith(f".{field}"):
+        is_reported_field = f".{subject.field}".endswith(f".{field}")
+        if source == "kubernetes" and is_reported_field:
             return setter or usual
-        if subject.field == f"settings.{field}":  # `throughput`, or `max_throughput`
+        if subject.field == f"settings.{field}":  # the file may use another key, as `max_throughput` for `throughput`
             return _key_of_count(subject) or usual
         return usual
 
@@ -293,7 +283,7 @@ class Remedies:
         if origin.is_absent:
             return origin.absent_key or usual
         is_native = self._source_of(origin.file) is not None
-        setter = _setter(replace(subject, origin=origin, is_stated=True), is_native=is_native)
+        setter = _key_that_sets_field(replace(subject, origin=origin, is_stated=True), is_native=is_native)
         if setter or not is_native:
             return setter or usual
         return _key_of_number(origin, usual)
@@ -302,21 +292,29 @@ class Remedies:
         """Return the instruction that sets the number of instances. With an autoscaler, it sets the bounds."""
         if subject.deployment.type == "Pod":
             return Instruction(_BARE_POD, (FixStep(_REPLICAS_KEY, ADVISED_VALUE),))
-        origin = subject.origin
-        key = subject.keys_in(source).key("replicas.min" if origin.partner else subject.field)
-        if origin.is_absent and source == "kubernetes":
-            key = origin.absent_key
-        elif subject.is_stated and (not key or self._source_of(origin.file)):
-            key = _key_of_number(origin, key) if _key_of_count(subject) else key
+        key = self._key_for_instances(source, subject)
         if not key:
             return Instruction()
         steps = [FixStep(key, ADVISED_VALUE, holds_field=True)]
-        maximum_key = origin.partner and self._key_at(
-            origin.partner, subject, subject.keys_in(source).key("replicas.max")
-        )
-        if maximum_key and maximum_key not in (key, setter):  # one variable may give both bounds
-            steps.append(FixStep(maximum_key, ADVISED_VALUE))
+        if autoscaler_maximum := subject.origin.partner:
+            maximum_key = self._key_at(autoscaler_maximum, subject, subject.keys_in(source).key("replicas.max"))
+            if maximum_key and maximum_key not in (key, setter):  # one variable may give both bounds
+                steps.append(FixStep(maximum_key, ADVISED_VALUE))
         return Instruction(_SET_KEYS, tuple(steps))
+
+    def _key_for_instances(self, source: str, subject: FixSubject) -> str:
+        """Return the key for the number of instances or an autoscaler's minimum, or "" if it is unknown."""
+        origin = subject.origin
+        if origin.is_absent and source == "kubernetes":
+            return origin.absent_key
+        is_autoscaled = bool(origin.partner)
+        usual_key = subject.keys_in(source).key("replicas.min" if is_autoscaled else subject.field)
+        if not subject.is_stated:
+            return usual_key
+        # Prefer the key that is written in the file, unless that is only a file of values or variables.
+        if usual_key and not self._source_of(origin.file):
+            return usual_key
+        return _key_of_number(origin, usual_key) if _key_of_count(subject) else usual_key
 
     def _source_of(self, file: SourceFile) -> str | None:
         """Return the source whose importer recognises the file as its format, or None, as for a values file."""
@@ -333,16 +331,18 @@ def _instruction_of_installer(
     It is empty if the input to set is unknown. Return None if the field is set in another way, or if `setter`, the key
     that sets it today, can be used instead.
     """
+    if source == "kubernetes" and not setter and is_in_release(subject.origin):
+        return Instruction()
     if source != "terraform":
-        return Instruction() if source == "kubernetes" and not setter and is_in_release(subject.origin) else None
+        return None
     call = subject.call
     module = module_called_at(call.origin if call else subject.origin)
     if module is None:
         return None
-    switches = [f"{name}={part.text()}" for name, part in call.values.items()] if call else []
-    rows = ((finding.selector, _INSTALLER, module, field) for field in (*switches, subject.field, ANY))
-    for row in rows:
-        if instruction := format_fixes().get(row):
+    # A row for one of the call's inputs, written `input=value`, wins over a row for the field.
+    inputs = [f"{name}={part.text()}" for name, part in call.values.items()] if call else []
+    for field in (*inputs, subject.field, ANY):
+        if instruction := format_fixes().get((finding.selector, _INSTALLER, module, field)):
             return instruction
     return None if setter else Instruction()
 
@@ -353,29 +353,35 @@ def _chart_instruction(finding: ReportedFinding, subject: FixSubject, setter: st
     if not chart:
         return Instruction()
     if subject.field == "failover":
-        return redundancy_instruction(chart, subject.slug, 0, setter)
-    is_count = subject.field in ("nodes", "replicas") and not subject.origin.partner
+        return redundancy_instruction(chart, subject.slug, pods=0, setter=setter)
+    is_autoscaled = bool(subject.origin.partner)  # the partner is the autoscaler's maximum
+    if subject.field not in ("nodes", "replicas") or is_autoscaled or not count.isdecimal():
+        return Instruction()
     is_single = subject.has_one_node or Trait.SINGLE_INSTANCE in finding.traits
-    if is_count and count.isdecimal() and (is_single or (subject.field == "replicas" and not setter)):
+    has_default_replicas = subject.field == "replicas" and not setter
+    if is_single or has_default_replicas:
         return redundancy_instruction(chart, subject.slug, int(count), setter)
     return Instruction()
 
 
 def _members_instruction(subject: FixSubject, count: str) -> str:
-    """Return how a cluster gets this number of instances from `count` or `for_each`; "" for anything else."""
+    """Return a sentence on how to give a Terraform cluster `count` instances through its `count` or `for_each`.
+
+    Return "" if the field isn't such a number of nodes, or is already high enough.
+    """
     origin = subject.resource.counted_at if subject.resource else None
     if origin is None or subject.field != "nodes" or not count or is_reached(str(subject.value), count):
         return ""
     key = _key_in_terraform(origin)
-    literal = literal_at(origin)
+    current_text = literal_at(origin)
     if not key:
         return ""
-    if literal == str(subject.value):
+    if current_text == str(subject.value):
         return f"Set `{key}` to {count}."
-    if literal.isdecimal():  # it counts something else, such as the readers
+    if current_text.isdecimal():  # it counts something else, such as the readers
         return f"Raise `{key}` until the cluster has {count} instances."
-    if literal in ("true", "false"):
-        return f"Set `{key}` to `{'false' if literal == 'true' else 'true'}`."
+    if current_text in ("true", "false"):  # a switch, as in `count = var.replicated ? 2 : 1`
+        return f"Set `{key}` to `{'false' if current_text == 'true' else 'true'}`."
     return f"Add entries to `{key}` until the cluster has {count} instances."
 
 
@@ -401,6 +407,7 @@ def _terraform_setter(step: FixStep, values: Part) -> str:
 
 
 def _opens_mapping(origin: Origin) -> bool:
+    """Return whether the text at this place starts an HCL block or a mapping, rather than setting a value."""
     return _OPENS_MAPPING.match(origin.file.text, origin.start) is not None
 
 
@@ -427,6 +434,51 @@ def _with_instruction(
     alternatives = list(fix)
     alternatives[number] = _with_steps(fix[number], instruction.steps)
     return with_sentence(alternatives, number, instruction.text)
+
+
+def _with_cluster_instruction(
+    fix: Sequence[ReportedAlternative], finding: ReportedFinding, source: str, subject: FixSubject, setter: str
+) -> Sequence[ReportedAlternative] | None:
+    """Add to the fix how a chart, an operator or a Terraform cluster gets more nodes. None for any other subject."""
+    index, count = advice_for_field(finding.alternatives, finding.path)
+    if chart_instruction := _chart_instruction(finding, subject, setter, count):
+        first = fix[0].with_precautions(subject.precautions(chart_instruction))
+        return with_sentence([first, *fix[1:]], 0, chart_instruction.text)
+    if source == "kubernetes" and subject.field == "nodes" and subject.has_one_node:
+        return with_sentence(fix, 0, _add_nodes_instruction(subject, setter, count))
+    if source == "kubernetes" and subject.field == "replication.mode" and subject.value == "none":
+        return with_sentence(fix, 0, _use_operator_instruction(subject))
+    if sentence := _members_instruction(subject, count):
+        return with_sentence(fix, index, sentence)
+    return None
+
+
+def _with_key_instruction(
+    fix: Sequence[ReportedAlternative],
+    index: int,
+    instruction: Instruction,
+    source: str,
+    subject: FixSubject,
+    setter: str,
+) -> Sequence[ReportedAlternative]:
+    """Add an instruction to the alternative at `index`, and drop the mentions of keys that it makes redundant.
+
+    `setter` is the variable or chart value that sets the field today, or "".
+    """
+    alternatives = list(fix)
+    alternatives[index] = fix[index].with_precautions(subject.precautions(instruction))
+    # Elsewhere the setter may be only a part of an expression, so it doesn't take the advised value itself.
+    if setter and (source == "kubernetes" or _key_of_count(subject)):
+        instruction = instruction.with_field_key(setter)
+
+    redundant_keys = instruction.names
+    if subject.field == "nodes" and instruction.steps:  # the usual key may conflict with those of the instruction
+        redundant_keys.add(subject.keys_in(source).key("nodes"))
+    shortened = [
+        replace(alternative, text=_without_repeated_keys(alternative.text, redundant_keys))
+        for alternative in alternatives
+    ]
+    return _with_instruction(shortened, index, _fit_to_files(instruction, subject, setter))
 
 
 def advice_for_field(fix: Sequence[ReportedAlternative], route: str) -> tuple[int, str]:
@@ -462,8 +514,8 @@ def _in_unit_of_key(quote: Quote, values: Iterable[AdvisedValue], keys: FormatKe
 
 
 def instruction_for_key(check: str, subject: FixSubject) -> Instruction:
-    """Return the instruction that says where its source sets the field; empty if there is none."""
-    return _instruction(check, subject.source, subject).with_value("")
+    """Return the instruction for the subject's field in its file format, or an empty one if it needs a value."""
+    return _instruction_from_table(check, subject.source, subject).with_value("")
 
 
 def _key_of_count(subject: FixSubject) -> str:
@@ -472,16 +524,22 @@ def _key_of_count(subject: FixSubject) -> str:
     They differ if the count is a sum, or if the key counts something else, such as the replicas next to a leader.
     """
     match = _KEY_WITH_NUMBER.match(subject.origin.file.text, subject.origin.start)
-    return _key_of_number(subject.origin, "") if match and match[2] == str(subject.value) else ""
+    if match is None:
+        return ""
+    _, number = match.groups()
+    return _key_of_number(subject.origin, usual="") if number == str(subject.value) else ""
 
 
 def _key_of_number(origin: Origin, usual: str) -> str:
     """Return the key of `key: 3` or `key = 3` at the place, or else `usual`."""
     match = _KEY_WITH_NUMBER.match(origin.file.text, origin.start)
-    # The default of a variable or a parameter is no such key.
-    if match is None or match[1].lower() in ("default", "value") or f".{usual}".endswith(f".{match[1]}"):
+    if match is None:
         return usual
-    return match[1]
+    key = match[1]
+    if key.lower() in ("default", "value"):  # these belong to the declaration of a variable or parameter
+        return usual
+    is_end_of_usual_key = f".{usual}".endswith(f".{key}")  # `replicas` for `spec.replicas`
+    return usual if is_end_of_usual_key else key
 
 
 @cache
@@ -490,27 +548,34 @@ def _manifest_keys() -> frozenset[str]:
     return frozenset(key for fields, _, _ in MODELS.values() for key, _, _ in fields)
 
 
-def _has_other_keys(source: str, origin: Origin) -> bool:
+def _is_in_values_or_release(source: str, origin: Origin) -> bool:
     """Return whether the place is in a values file or in what installs a chart, and not in the resource itself."""
     return bool(key_path(origin)) or (source == "kubernetes" and not _OBJECT_OR_PATCH.search(origin.file.text))
 
 
-def _instruction(check: str, source: str, subject: FixSubject) -> Instruction:
+def _instruction_from_table(check: str, source: str, subject: FixSubject) -> Instruction:
     """Return the most specific instruction in format_fixes.tsv for the check, source and subject. It may be empty."""
+    # Both go from specific to general. A row's field column may also hold an engine, or the reported key.
+    technologies = (subject.deployment.type, subject.slug, ANY)
     fields = (f"engine={subject.engine}", excerpt_of(subject.origin), subject.field, ANY)
-    rows = product([check], [source], (subject.deployment.type, subject.slug, ANY), fields)
-    return next(filter(None, map(format_fixes().get, rows)), Instruction())
+    instructions = format_fixes()
+    for technology, field in product(technologies, fields):
+        if instruction := instructions.get((check, source, technology, field)):
+            return instruction
+    return Instruction()
 
 
 def _rewrite_field_without_key(subject: FixSubject, quote: Quote) -> str:
     """Return the text with plain words for a manifest field that the format lacks. Anything else stays quoted."""
     field = quote.field
-    if not _manifest_keys().issuperset(field.split(".")) or subject.field == f"settings.{field}":
+    is_manifest_field = _manifest_keys().issuperset(field.split("."))
+    is_native_setting = subject.field == f"settings.{field}"
+    if not is_manifest_field or is_native_setting:
         return quote.written_as(quote.text)
     # A field with a value, or the date of a test, belongs in the manifest rather than a deployment file.
     if quote.value or field.endswith("proven"):
         return quote.written_as(f"{quote.text} in the manifest")
-    if quote.only_names_the_field:
+    if quote.only_names_the_field:  # as in "Add a timeout (`timeout`)"
         return quote.left_out()
     return quote.written_as(field.replace(".", " ").replace("_", " "))
 
@@ -534,8 +599,11 @@ def _use_operator_instruction(subject: FixSubject) -> str:
     return f"Raising `replicas` alone doesn't replicate the data, so use a managed service or {operator}."
 
 
-def _setter(subject: FixSubject, *, is_native: bool) -> str:
-    """Return the key of a values file, an overlay, an operator or a variable that sets the field, or ""."""
+def _key_that_sets_field(subject: FixSubject, *, is_native: bool) -> str:
+    """Return the key of a values file, an overlay, an operator or a variable that sets the field, or "".
+
+    `is_native` means that the file is in the deployment format itself, such as a Kubernetes object, not a values file.
+    """
     origin = subject.origin
     if not subject.is_stated or _opens_mapping(origin):
         return ""
@@ -544,6 +612,7 @@ def _setter(subject: FixSubject, *, is_native: bool) -> str:
     if subject.field == "settings.image":  # the finding points at the tag, but the image name must change
         key = _TAG.sub(lambda match: "newName" if match[0] == "newTag" else "repository", key)
     if is_native:
+        # Such a file has the usual key, except in the values of a Helm release and in an operator's own count.
         is_operator_count = excerpt in _OPERATOR_COUNT_KEYS and key != _REPLICAS_KEY
         return key if key.startswith(_RELEASE_VALUES) or is_operator_count else ""
     if subject.source != "terraform":

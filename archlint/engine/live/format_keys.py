@@ -45,6 +45,7 @@ class FormatKeys:
 
     def assignment(self, field: str, value: str, key: str) -> str:
         """Return `key: value` in the notation of the file, or just the key if that notation is not known."""
+        # The table may have a row for this exact value, with the whole assignment in place of a key.
         if fixed_assignment := self.key(f"{field}: {value}"):
             return fixed_assignment
         _, notation = self._row(field)
@@ -78,8 +79,8 @@ def has_format_keys(source: str) -> bool:
 
 def _format_in_notation(value: str, notation: str) -> str:
     """Return a quantity in this notation, rounded up to a whole step."""
-    size, step, form = _NOTATIONS[notation]
-    return form.format(math.ceil(quantity(value) / size / step) * step)
+    unit_size, step, template = _NOTATIONS[notation]
+    return template.format(math.ceil(quantity(value) / unit_size / step) * step)
 
 
 @cache

@@ -29,23 +29,8 @@ def add_address_fingerprints(
     manifest. The system's name is then left out, because it is only the name of the checkout's folder.
     """
     findings = [finding for finding in report.with_subsumed if finding.system == system]
-    topics = {resource.address for resource in production.resources if resource.type in TOPICS}
-    queues = {name for name, address in addresses.items() if address in topics}
-    systems = ("",) if named is None else (system, "")  # a baseline may be older than the manifest
-    history: list[list[str]] = []
-    alarms = {" ".join((*ALARMS, name)): address for name, address in production.alarms.items()}
-    # Fingerprint all findings once for each combination of addresses, system name and key. The first is current.
-    for past_addresses in _address_history({**addresses, **alarms}, production.moves):
-        names = _NameReplacer(past_addresses, queues)
-        routes = [names.in_route(finding.path) for finding in findings]
-        # A key such as `memory` may be a word, and older than the component of that name.
-        spellings = [names.in_text(finding.key) for finding in findings], [finding.key for finding in findings]
-        for name, keys in product(systems, spellings):
-            rows = [
-                (finding.code, name, route, key) for finding, route, key in zip(findings, routes, keys, strict=True)
-            ]
-            history.append(fingerprints(rows, ADDRESS_VERSION))
-    digests_per_finding = zip(*history, strict=True)
+    system_names = ("",) if named is None else (system, "")  # a baseline may be older than the manifest
+    digests_per_finding = _fingerprint_history(findings, system_names, addresses, production)
     digests_by_id = dict(zip(map(id, findings), digests_per_finding, strict=True))
 
     def with_fingerprints(finding: ReportedFinding) -> ReportedFinding:
@@ -69,6 +54,32 @@ def add_address_fingerprints(
     )
 
 
+def _fingerprint_history(
+    findings: list[ReportedFinding],
+    system_names: tuple[str, ...],
+    addresses: Mapping[str, Address],
+    production: Production,
+) -> Iterator[tuple[str, ...]]:
+    """Return for each finding all fingerprints by address that a baseline may have for it, the current one first."""
+    topics = {resource.address for resource in production.resources if resource.type in TOPICS}
+    queues = {name for name, address in addresses.items() if address in topics}
+    alarms = {" ".join((*ALARMS, name)): address for name, address in production.alarms.items()}
+
+    history: list[list[str]] = []
+    for past_addresses in _address_history({**addresses, **alarms}, production.moves):
+        replacer = _NameReplacer(past_addresses, queues)
+        routes = [replacer.in_route(finding.path) for finding in findings]
+        keys_with_addresses = [replacer.in_text(finding.key) for finding in findings]
+        # A key such as `memory` may be a plain word, and older than the component of that name.
+        plain_keys = [finding.key for finding in findings]
+        for system, keys in product(system_names, (keys_with_addresses, plain_keys)):
+            rows = [
+                (finding.code, system, route, key) for finding, route, key in zip(findings, routes, keys, strict=True)
+            ]
+            history.append(fingerprints(rows, ADDRESS_VERSION))
+    return zip(*history, strict=True)
+
+
 class _NameReplacer:
     """Replaces the names of components by their addresses. `queues` are brokers with one topic of the same name."""
 
@@ -83,13 +94,18 @@ class _NameReplacer:
         Only steps that name a component change: a component called `backup` changes no field of that name.
         """
         steps = route_steps(route)
+        # A step in brackets names a link's target, as in `calls[db]`.
         renamed = [self.in_text(step) if f"[{step}]" in route else step for step in steps]
-        if steps[0] in (COMPONENT, "flows") and steps[1:]:
-            renamed[1] = self.in_text(steps[1])
-            if steps[1] in self._queues and steps[2:3] == ("topics",) and steps[3:]:
-                renamed[3] = renamed[1]
-        elif steps[:2] == ALARMS and steps[2:]:
-            renamed[2] = self._identities.get(" ".join(steps[:3]), steps[2])
+        if steps[0] in (COMPONENT, "flows") and len(steps) > 1:
+            name = steps[1]
+            address = self.in_text(name)
+            renamed[1] = address
+            is_in_topic = len(steps) > 3 and steps[2] == "topics"
+            if is_in_topic and name in self._queues:
+                renamed[3] = address  # a queue's only topic has the queue's name
+        elif steps[:2] == ALARMS and len(steps) > 2:
+            alarm = steps[2]
+            renamed[2] = self._identities.get(" ".join((*ALARMS, alarm)), alarm)
         return " ".join(renamed)
 
     def in_text(self, text: str) -> str:
@@ -109,5 +125,7 @@ def _address_history(addresses: Mapping[str, Address], moves: Iterable[Move]) ->
     """Yield today's addresses by name, then the addresses before each earlier `moved` block."""
     reversed_moves = [Move(move.new, move.old, move.origin) for move in moves if move.new is not None]
     trails = {name: list(islice(trail(address, reversed_moves), _MAX_MOVES)) for name, address in addresses.items()}
-    for age in range(max(map(len, trails.values()), default=1)):
-        yield {name: former[min(age, len(former) - 1)] for name, former in trails.items()}
+    longest_trail = max(map(len, trails.values()), default=1)
+    for moves_back in range(longest_trail):
+        # A component with fewer moves stays at its oldest address.
+        yield {name: former[min(moves_back, len(former) - 1)] for name, former in trails.items()}

@@ -61,39 +61,44 @@ class FileIgnores:
 
     def _places(self) -> Iterator[tuple[Path, Origin]]:
         """Yield each place that the system was drafted from, and each call of a module, with its component's path."""
-        # Only the component, because its parts have no names without the draft.
+        # Paths are cut to (section, component), because list items below that have no names without the draft.
         origins = self.draft.finished.origins
         for path, origin in origins.items():
             yield from ((path[:2], place) for place in (origin, *origin.aliases))
-        ways = self.draft.production.ways_through_calls()
-        if not ways:
+        call_chains = self.draft.production.ways_through_calls()
+        if not call_chains:
             return
         for path in origins:
             if len(path) == 2 and path[0] in COMPONENT_SECTIONS:
-                way = ways.get(self.draft.addresses.get(str(path[1]), NOWHERE), ())
-                yield from ((path, call) for call in places_of_calls(way))
+                call_chain = call_chains.get(self.draft.addresses.get(str(path[1]), NOWHERE), ())
+                yield from ((path, call) for call in places_of_calls(call_chain))
 
     def _apply_comments(
-        self, file: SourceFile, comments: Sequence[Comment], paths: Mapping[int, Path], report: Report
+        self, file: SourceFile, comments: Sequence[Comment], path_by_line: Mapping[int, Path], report: Report
     ) -> Report:
         """Return the report with one file's ignore comments applied, and with the findings about these comments."""
         request = self.request
         settings_of = self.settings_of
+        # Ignores belong to a system, so an empty one stands in for the file. The checker reports bad or unused ignores.
         workspace = empty_system(self.draft.system_name, file.name)
         systems = workspace.systems.values()
         catalogue = Catalogue(request.technologies)
         checks = all_checks([settings_of(file.name)])
         analyses = Analyses(workspace.systems, catalogue, request.today)
         checker = SystemChecker(systems, settings_of, analyses, request.check_timeout, self.registry.distributions)
-        line_of = partial(_component_line, file, self.draft)
-        calls = calls_by_argument_line(file, self.draft.production.ways_through_calls().values())
+
+        component_line_of = partial(_component_line, file, self.draft)
+        module_call_by_line = calls_by_argument_line(file, self.draft.production.ways_through_calls().values())
         texts = [
-            CommentedText(system, file.text, file.lines, comments, paths.get, [line_of], calls.get)
+            CommentedText(
+                system, file.text, file.lines, comments, path_by_line.get, [component_line_of], module_call_by_line.get
+            )
             for system in systems
         ]
-        checked = RunInput([], workspace, checks, request.today, settings_of=settings_of)
+
+        run_input = RunInput([], workspace, checks, request.today, settings_of=settings_of)
         targets = Targets(self.registry, catalogue, settings_of, self.system)
-        report = apply_ignores(report, checked, texts, targets, checker.run, self.admits)
+        report = apply_ignores(report, run_input, texts, targets, checker.run, self.admits)
         self.seen.extend(ignore for system in systems for ignore in system.ignores)
         return report
 

@@ -23,7 +23,8 @@ def module_called_at(origin: Origin) -> str | None:
     """Return the source of the Terraform module in whose call the place is, or None."""
     text = origin.file.text
     blocks = [block for block in _BLOCK.finditer(text) if block.start() <= origin.start]
-    if not blocks or blocks[-1][1] not in ("module", "terraform"):  # Terragrunt uses a `terraform` block
+    enclosing_keyword = blocks[-1][1] if blocks else None
+    if enclosing_keyword not in ("module", "terraform"):  # Terragrunt uses a `terraform` block
         return None
     from archlint.importers.expanders.hcl.sources import registry_address
 
@@ -47,6 +48,7 @@ def remote_call_of(address: Address, calls: Iterable[Inputs]) -> Inputs | None:
     call = next((call for call in calls if call.address.holds(address)), None)
     if call is None or len(address.modules) == len(call.address.modules):
         return call
-    # The module calls another one for each entry of an input, such as `services`.
-    entries = (part[str(address.modules[-1][1])] for part in call.values.values())
+    # The resource is in a nested module that is called for each entry of an input, such as `services`. Use its entry.
+    _, instance_key = address.modules[-1]
+    entries = (part[str(instance_key)] for part in call.values.values())
     return replace(call, values=next((entry for entry in entries if entry.is_mapping), call.values))

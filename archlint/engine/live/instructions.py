@@ -53,10 +53,12 @@ class Instruction:
     def precautions(self, target: PrecautionTarget, path: str) -> list[Precaution]:
         """Return the precautions for following the instruction on a resource, to fix the field at `path`."""
         changes = {".".join(step.path): step.value.lower() or UNSPECIFIED for step in self.steps}
+        # Add the changes that only the sentence mentions, each written `key` or `key=value`.
         for change in self.described:
             key, _, value = change.partition("=")
             changes[key] = value or UNSPECIFIED
-        precautions = (find_precaution(target, KEY + key, UNSPECIFIED, new, path) for key, new in changes.items())
+        old = UNSPECIFIED
+        precautions = (find_precaution(target, KEY + key, old, new, path) for key, new in changes.items())
         return list(filter(None, precautions))
 
     def with_value(self, value: str) -> Instruction:
@@ -89,11 +91,14 @@ def format_fixes() -> dict[tuple[str, ...], Instruction]:
     """Return the instructions of format_fixes.tsv by check, source, technology and field."""
     instructions: dict[tuple[str, ...], Instruction] = {}
     for *columns, steps, template in rows_of("format_fixes.tsv"):
+        # A step in parentheses is only described in the sentence, and serves to select precautions.
         cells = [] if steps == "-" else steps.split()
         keys = [cell for cell in cells if not cell.startswith("(")]
         described = [cell.strip("()") for cell in cells if cell.startswith("(")]
         instruction = Instruction(template, tuple(map(_parse_step, keys)), described=tuple(described))
-        instructions |= dict.fromkeys(product(*map(str.split, columns)), instruction)
+        # Each column may list several values, and the row applies to every combination.
+        for combination in product(*map(str.split, columns)):
+            instructions[combination] = instruction
     return instructions
 
 
@@ -121,6 +126,7 @@ def current_part(step: FixStep, values: Part) -> Part:
 
 
 def enclosing_part(step: FixStep, values: Part) -> Part:
+    """Return the block in `values` that holds the step's key, such as `settings` for `settings.tier`."""
     for name in step.blocks:
         values = values[name]
         if values.is_list:  # Terraform's nested blocks

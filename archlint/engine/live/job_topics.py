@@ -27,28 +27,32 @@ def replace_placeholder(placeholder: PlaceholderTopic, manifest_data: dict[str, 
     )
     worker = tree.at((section, worker_name))
     drafted_consume = next((node for node in _children(worker, "consumes") if node.plain()["from"] == reference), None)
-    declared = fields.get("consumes", ())
-    if drafted_consume is None or not declared:
+    declared_consumes = fields.get("consumes", ())
+    if drafted_consume is None or not declared_consumes:
         return
     referenced = {text for _, _, text in references(manifest_data)} | topics_in(manifest_data)
-    on_library = [consume for consume in declared if consume["from"].startswith(f"{broker_name}/")]
-    job_topics = on_library or [
-        consume for consume in declared if _may_hold_jobs(consume["from"], placeholder, manifest_data, tree)
+    library_consumes = [consume for consume in declared_consumes if consume["from"].startswith(f"{broker_name}/")]
+    # Prefer the topics on the job library's own broker. Without any, take those whose broker could hold jobs.
+    job_consumes = library_consumes or [
+        consume for consume in declared_consumes if _may_hold_jobs(consume["from"], placeholder, manifest_data, tree)
     ]
-    for index, consume in enumerate(declared):
-        if consume in job_topics:
+    for index, consume in enumerate(declared_consumes):
+        if consume in job_consumes:
             path = (section, worker_name, "consumes", index)
             matching.link_settings.setdefault(path, _inherited_retries(consume, drafted_consume))
-    if reference in referenced or not job_topics:
+    if reference in referenced or not job_consumes:
         return
-    # Payments that were found in the code are only reported for a job topic that isn't declared safe.
-    if "operations" in worker.value and all(consume.get("dedupe") == "natural" for consume in on_library):
+    # Payments that were found in the code are only reported for a job topic that isn't declared safe, so keep one.
+    has_imported_operations = "operations" in worker.value
+    if has_imported_operations and all(consume.get("dedupe") == "natural" for consume in library_consumes):
         return
+
+    # Remove the placeholder and its consumer, and the broker too if nothing else needs it.
     broker = tree.at(("brokers", broker_name))
     topics = broker.value["topics"].value
-    topic = topics.pop(placeholder.worker)
-    for consume in on_library:
-        _inherit_delivery(consume, topic, topics, manifest_data)
+    placeholder_topic = topics.pop(placeholder.worker)
+    for consume in library_consumes:
+        _inherit_delivery(consume, placeholder_topic, topics, manifest_data)
     removed = {drafted_consume}
     if not topics:
         is_declared = broker_name in matching.names.values() or broker_name in referenced
@@ -64,20 +68,25 @@ def _may_hold_jobs(
     reference: str, placeholder: PlaceholderTopic, manifest_data: dict[str, Any], tree: DraftNode
 ) -> bool:
     """Return whether a topic's broker may be the queue of the worker's job library, as Kafka can't for Sidekiq."""
-    path = ("brokers", reference.partition("/")[0])
-    sides = [side for side in (value_at(tree.plain(), path), value_at(manifest_data, path)) if side is not ABSENT]
-    if not sides:
+    broker_path = ("brokers", reference.partition("/")[0])
+    declarations = [
+        declaration
+        for declaration in (value_at(tree.plain(), broker_path), value_at(manifest_data, broker_path))
+        if declaration is not ABSENT
+    ]
+    if not declarations:
         return False
-    fields = {key: value for side in sides for key, value in side.items()}
-    if fields.get("mode") == JOB_QUEUES or "technology" not in fields:
+    broker_fields = {key: value for declaration in declarations for key, value in declaration.items()}
+    if broker_fields.get("mode") == JOB_QUEUES or "technology" not in broker_fields:
         return True
-    protocols = protocols_of(Catalogue().running(fields["technology"], fields.get("mode")).lineage)
+    # The broker must speak the protocol of a store that the library supports. If its protocols are unknown, it may.
+    protocols = protocols_of(Catalogue().running(broker_fields["technology"], broker_fields.get("mode")).lineage)
     return not protocols or not protocols.isdisjoint(placeholder.stores)
 
 
 def _inherited_retries(consume: dict[str, Any], drafted: DraftNode) -> DraftNode:
     """Return the library's retry settings for a declared consumer. A job's own settings override the library's."""
-    # The delay between attempts follows from their number.
+    # The library's delay follows from its number of attempts, so a job that sets its own number inherits nothing.
     if "max_deliveries" in consume:
         return DraftNode({}, drafted.source)
     return DraftNode({key: node for key, node in drafted.value.items() if key not in consume}, drafted.source)

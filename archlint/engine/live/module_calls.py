@@ -26,7 +26,10 @@ _CHOICE_OF_NUMBERS = re.compile(r"[^?\r\n]++\? *+(\d++) *+: *+(\d++) *+(?:[#}\r\
 
 
 def places_of_calls(way: Sequence[Origin]) -> Iterator[Origin]:
-    """Yield each place at which an ignore acts for one call on the way to a block, the innermost call first."""
+    """Yield the places of the module calls that lead to a resource, innermost first, each with its aliases.
+
+    `way` has these calls, outermost first, and then the resource's own block.
+    """
     for call in reversed(way[:-1]):
         yield call
         yield from call.aliases
@@ -34,15 +37,15 @@ def places_of_calls(way: Sequence[Origin]) -> Iterator[Origin]:
 
 def calls_by_argument_line(file: SourceFile, ways: Iterable[Sequence[Origin]]) -> dict[int, int]:
     """Return the line of each call in this file, by the lines of its arguments. These are indented below it."""
-    calls = {call.place.line for way in ways for call in places_of_calls(way) if call.file.name == file.name}
-    lines = _LINE_END.split(file.text) if calls else []
+    call_lines = {call.place.line for way in ways for call in places_of_calls(way) if call.file.name == file.name}
+    lines = _LINE_END.split(file.text) if call_lines else []
     by_argument: dict[int, int] = {}
-    for call in sorted(calls):
-        for number, line in enumerate(lines[call:], call + 1):
+    for call_line in sorted(call_lines):
+        for number, line in enumerate(lines[call_line:], call_line + 1):
             is_code = line.strip() and not line.lstrip().startswith(("#", "//"))
-            if is_code and _indentation(line) <= _indentation(lines[call - 1]):
+            if is_code and _indentation(line) <= _indentation(lines[call_line - 1]):
                 break
-            by_argument[number] = call
+            by_argument[number] = call_line
     return by_argument
 
 
@@ -51,7 +54,10 @@ def _indentation(line: str) -> int:
 
 
 def ignorable_at_calls(finding: ReportedFinding, way: Sequence[Origin]) -> ReportedFinding:
-    """Return the finding with the lines of the calls among those at which an ignore accepts it."""
+    """Return the finding so that an ignore on any module call that leads to it suppresses it.
+
+    `way` has the Terraform module calls, outermost first, and then the resource's block.
+    """
     lines = [(call.file.name, call.place.line) for call in places_of_calls(way)]
     return replace(finding, ignorable_at=(*finding.ignorable_at, *lines), module_call=lines[0]) if lines else finding
 
@@ -82,12 +88,15 @@ def moved_to_call(finding: ReportedFinding, origin: Origin, way: Sequence[Origin
     )
 
 
-def _call_of_module_with(origin: Origin, way: Sequence[Origin]) -> Origin | None:
-    """Return the call of the module that has this place, or None if no called module has it."""
+def _call_of_module_with(origin: Origin, call_chain: Sequence[Origin]) -> Origin | None:
+    """Return the innermost call of the Terraform module whose folder contains `origin`, or None.
+
+    In `call_chain`, each module call is followed by a block inside the module that it calls.
+    """
     if not origin.file.name.endswith((".tf", ".tofu")):
         return None
     folder = os.path.dirname(origin.file.name)
-    calls = [call for call, block in pairwise(way) if os.path.dirname(block.file.name) == folder]
+    calls = [call for call, block in pairwise(call_chain) if os.path.dirname(block.file.name) == folder]
     return calls[-1] if calls else None
 
 
@@ -95,9 +104,11 @@ def _deciding_variables(origin: Origin, steps: Sequence[FixStep]) -> list[str]:
     """Return the variable whose default is at this place, or the variables that the value there is computed from."""
     text = origin.file.text
     blocks = [block for block in _BLOCK.finditer(text) if block.start() <= origin.start]
-    if blocks and blocks[-1][1] == "variable":
-        return [blocks[-1][2]]
-    # A null value has no place, so its finding stands at the block. Many variables have that default.
+    if blocks:
+        block_type, block_name = blocks[-1].groups()
+        if block_type == "variable":
+            return [block_name]
+    # A finding on a null value points at the whole block. In that case, use the assignments that its fix changes.
     places = [origin] if _ASSIGNMENT.match(text, origin.start) else _assignments_to_change(origin, steps)
     assignments = filter(None, (_ASSIGNMENT.match(text, place.start) for place in places))
     return list(dict.fromkeys(name for assignment in assignments for name in _VARIABLE.findall(assignment[0])))
@@ -126,8 +137,9 @@ def _can_reach(step: FixStep, assignment: Origin) -> bool:
 
 
 def _causes_at_call(causes: Iterable[Cause], origin: Origin, call: Origin, variables: Sequence[str]) -> Iterator[Cause]:
-    """Yield the causes with the call's variables in place of the module's line: each is a decision of its own."""
+    """Yield the causes, with those at `origin` moved to the module call, because each call sets its own values."""
     in_module = origin.file.name, origin.place.line, origin.place.column
     at_call: Cause = (*variables, call.file.name, call.place.line, call.place.column)
     for cause in causes:
+        # A cause is a tuple. If it has a position, it ends with the file, line and column.
         yield (*cause[:-3], *at_call) if cause[-3:] == in_module else cause

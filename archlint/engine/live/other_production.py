@@ -28,9 +28,10 @@ def join_without_load(manifest: Document, imported: Imported) -> JoinedManifest:
     try:
         joined = JoinedManifest(replace(manifest, data=data), imported)
     except JoinError:
-        return JoinedManifest(replace(manifest, data=_only_objectives(data, set())), imported)
+        return JoinedManifest(replace(manifest, data=_only_objectives(data, deployed=set())), imported)
     loaded = load_document(joined.document)
-    if loaded.manifest is not None and not any(link([loaded]).problems.values()):
+    is_valid = loaded.manifest is not None and not any(link([loaded]).problems.values())
+    if is_valid:
         return joined
     return JoinedManifest(replace(manifest, data=_only_objectives(data, set(joined.addresses))), imported)
 

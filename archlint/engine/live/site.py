@@ -20,7 +20,10 @@ from archlint.system.build import COMPONENT_SECTIONS
 
 
 def site_of(draft: JoinedManifest) -> Site:
-    """Return the project and production environment that a draft was read for, with its read and unread files."""
+    """Return the project and production environment that a draft was read for, with its read and unread files.
+
+    With `--from`, no manifest is written, so the project, source and objective come from the command line.
+    """
     assert draft.imported.question is not None
     sources, choice = draft.imported.question
     contents = draft.imported.inventory or Contents()
@@ -57,6 +60,7 @@ def _chosen_name(choice: Choice) -> str:
 
 def _name_from_files(sources: Sequence[SourceRequest], choice: Choice) -> str:
     """Return a name for what the files of the command line choose: `prod-us` for `--values values-prod-us.yaml`."""
+    # The paths after a source's first may override it, as `compose.prod.yaml` does.
     layers = [path for source in sources for path in source.paths[1:] if _names_environment(path)]
     words = [word for file in (*layers, *choice.values, *choice.var_files) for word in _words_of_file(file)]
     if words and choice.environment:
@@ -79,16 +83,17 @@ def _words_of_file(file: str) -> tuple[str, ...]:
 
 def _name_of_read(contents: Contents, requested: str | None) -> str:
     """Return the name of the environment that was read, as the repository spells it if it does."""
-    read = contents.environments
+    environments = contents.environments
+    # Of several productions, a run reads the first.
     for productions in contents.productions:
-        if productions.others or len(read) > 1:
+        if productions.others or len(environments) > 1:
             return productions.first
     if requested is None:
-        return read[0] if read else ""
-    # A variant, such as `shop/prod-us`, is read as its folder.
-    if len(read) == 1 and not requested.startswith(f"{read[0]}/"):
-        return read[0]
-    return next((name for name in read if is_same_production(name, requested)), requested)
+        return environments[0] if environments else ""
+    # A variant such as `shop/prod-us` is listed as just `shop`, so it keeps the requested name.
+    if len(environments) == 1 and not requested.startswith(f"{environments[0]}/"):
+        return environments[0]
+    return next((name for name in environments if is_same_production(name, requested)), requested)
 
 
 def _other_productions(contents: Contents, choice: Choice) -> tuple[str, ...]:
@@ -102,24 +107,26 @@ def _other_productions(contents: Contents, choice: Choice) -> tuple[str, ...]:
 
 def _is_default(draft: JoinedManifest, choice: Choice, contents: Contents) -> bool:
     """Return whether a run without `--env` reads the same production."""
-    if choice.production:
+    if choice.production:  # the gate has picked one of several productions
         return False
     from_field = (draft.manifest.data or {}).get(FROM)
     manifest_environment = from_field.get("env") if isinstance(from_field, dict) else None
     default = manifest_environment or choice.configured_environment
     if choice.environment == default:
         return True
-    if default is None and choice.environment in WantedEnvironment().spellings:
+    if default is None and choice.environment in WantedEnvironment().spellings:  # `prod`, `production` and so on
         return True
     return contents.is_production and not _other_productions(contents, choice)
 
 
 def _files_of_production(draft: JoinedManifest, contents: Contents) -> Iterator[str]:
     """Yield the files that were read, except those that the search only opened to set them aside."""
+    # An entry with a subject is only about a part of its file.
     roles = {entry.path: entry.role for entry in contents.listed if not entry.subject}
     roles |= {entry.path: entry.role for entry in contents.of("deploys", "describes")}
     drawn_from = {file.name for file in draft.imported.drawn_from}
     for name in draft.files:
+        # A file without a role has that of its nearest folder.
         path = name
         while path not in roles and posixpath.dirname(path) != path:
             path = posixpath.dirname(path)

@@ -43,19 +43,25 @@ class LiveSystem:
 
     def check_files(self) -> Outcomes:
         """Run the checks of objects and resources, and in a comparison also the checks of changes."""
+        # These checks don't read a manifest, but their findings need a system to belong to.
         (system,) = empty_system(self._draft.system_name, self._draft.document.name).systems.values()
         subjects = SubjectFinder(system, self._now, self._settings.checks)
         distributions = self._registry.distributions
         outcomes = Outcomes()
         outcomes.add(run_file_checks(subjects.deployed(), self._settings, self._request, distributions))
         if self._base_draft is not None:
-            committed = dict(self._request.drafts_before).get(self._draft.manifest.name)
-            before = DeployedRevision(self._base_draft, committed if isinstance(committed, JoinedManifest) else None)
-            # Each finding on a change is new, so under `strict` one unknown value would stop every commit.
-            settings = replace(self._settings, profile="standard")
-            change_outcomes = run_file_checks(subjects.changes(before), settings, self._request, distributions)
-            change_outcomes.clear_in.clear()  # most subjects are unchanged, and must not inflate the checked share
-            outcomes.add(change_outcomes)
+            outcomes.add(self._check_changes(subjects, self._base_draft))
+        return outcomes
+
+    def _check_changes(self, subjects: SubjectFinder, base_draft: JoinedManifest) -> Outcomes:
+        """Run the checks that compare the deployment files with those of the base revision."""
+        committed = dict(self._request.drafts_before).get(self._draft.manifest.name)
+        before = DeployedRevision(base_draft, committed if isinstance(committed, JoinedManifest) else None)
+        # Each finding on a change is new, so under `strict` one unknown value would block every commit.
+        settings = replace(self._settings, profile="standard")
+        outcomes = run_file_checks(subjects.changes(before), settings, self._request, self._registry.distributions)
+        # Forget the subjects that passed: most are unchanged, and must not inflate the checked share.
+        outcomes.clear_in.clear()
         return outcomes
 
     def identify(self, report: Report) -> Report:
@@ -125,6 +131,7 @@ class LiveSystem:
             if other is None:
                 remaining.append(finding)
             elif finding.code in checks[other.code].hides:
+                # This is a separate risk, so it reappears if the other finding is suppressed.
                 subsumed.append(replace(finding, hidden_by=((other.code, other.system, other.path),)))
             else:
                 subsumed.append(finding)

@@ -33,14 +33,20 @@ class SubjectFinder:
         by_kind = {"Production": [self._subject(NOWHERE, None, production)]}
         for kind, members in members_by_kind.items():
             by_kind[kind] = [self._subject(member.address, member.origin, member, production) for member in members]
-        for kinds in self._kinds:
-            if by_kind.keys() >= set(kinds.split(" | ")):
-                by_kind[kinds] = [subject for kind in kinds.split(" | ") for subject in by_kind[kind]]
+        # A check may take a union, such as "Object | Resource".
+        for union in self._kinds:
+            kinds = union.split(" | ")
+            if set(kinds) <= by_kind.keys():
+                by_kind[union] = [subject for kind in kinds for subject in by_kind[kind]]
         return FileSubjects(self._system, by_kind, (production,), self._subject)
 
     def changes(self, before: DeployedRevision) -> FileSubjects:
-        """Return the pair of revisions, and the changes since `before`, as subjects by kind."""
+        """Return the pair of revisions, and the changes since `before`, as subjects by kind.
+
+        A kind is the type that a check takes, such as "Revisions" or "Change[Object]".
+        """
         revisions = Revisions(before.production, self._now.production)
+        # The change as a whole has neither an address nor a place in a file.
         whole = [self._subject(NOWHERE, None, revisions)]
         by_kind = {"Revisions": whole, f"Revisions{OR_EDITED_FIELD}": whole}
         for kind in self._kinds.intersection(CHANGE_SUBJECTS):
@@ -50,7 +56,8 @@ class SubjectFinder:
     def _changes(self, kind: str, revisions: Revisions) -> Iterator[FileSubject]:
         """Yield a subject for each changed object or resource that this kind of subject includes."""
         for change in revisions.changes:
-            if ("Object" if change.is_of_object else "Resource") in kind:
+            changed_type = "Object" if change.is_of_object else "Resource"
+            if changed_type in kind:  # a kind is a check's annotation, such as "Change[Object | Resource]"
                 yield self._subject(change.address, None, change, revisions)
 
     def _subject(self, address: Address, origin: Origin | None = None, *arguments: object) -> FileSubject:

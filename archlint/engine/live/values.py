@@ -30,17 +30,23 @@ class DraftValues:
         self._written = manifest
         self._draft = draft
         self._finished = imported.finished
-        files = {
-            name for source, names in imported.sources.items() if source not in _AUTHORITATIVE_SOURCES for name in names
-        }
-        self._describing = files.difference(*(imported.sources.get(source, ()) for source in _AUTHORITATIVE_SOURCES))
-        self._filled: dict[tuple[Path, tuple[str, ...]], Any] = {}
+        # Authoritative sources, such as Kubernetes, decide what runs. The others only describe it.
+        authoritative_files: set[str] = set()
+        other_files: set[str] = set()
+        for source, names in imported.sources.items():
+            if source in _AUTHORITATIVE_SOURCES:
+                authoritative_files.update(names)
+            else:
+                other_files.update(names)
+        self._descriptive_files = other_files - authoritative_files
+        self._spec_cache: dict[tuple[Path, tuple[str, ...]], Any] = {}
 
     def is_weak(self, source: Path) -> bool:
         """Return whether a drafted value is a default or an assumption, or is from a file that only describes."""
         origin = self._finished.origin(source)
-        is_default = any(source[:length] in self._finished.defaults for length in (len(source), len(source) - 1))
-        return origin is None or is_default or bool(origin.basis) or origin.file.name in self._describing
+        parent = source[:-1]
+        is_default = source in self._finished.defaults or parent in self._finished.defaults
+        return origin is None or is_default or bool(origin.basis) or origin.file.name in self._descriptive_files
 
     def is_same(self, written: Path, source: Path) -> bool:
         """Return whether the manifest's value at `written` means the same as the draft's value at `source`."""
@@ -64,18 +70,26 @@ class DraftValues:
         return self._is_variant(manifest_value, drafted)
 
     def setting_for(self, written: Path, component: Path) -> tuple[str, bool] | None:
-        """Return the drafted setting that fills the manifest's field, and whether both agree; None if none fills it."""
+        """Return the imported setting that implies the manifest's field at `written`, and whether both agree.
+
+        For example, `max_connections` implies `connections.max`. Return None if no explicit setting implies the field.
+        """
         settings = value_at(self._draft.data, (*component, "settings"))
-        firm_keys = tuple(key for key in settings if not self.is_weak((*component, "settings", key)))
+        explicit_keys = tuple(key for key in settings if not self.is_weak((*component, "settings", key)))
         field = ".".join(map(str, written[2:]))
-        value = stated(self._with_settings(component, firm_keys), field)
-        if value is None or stated(self._with_settings(component, ()), field) is not None:
+        implied_value = stated(self._with_settings(component, explicit_keys), field)
+        if implied_value is None:
             return None
-        key = next(
-            (key for key in firm_keys if stated(self._with_settings(component, (key,)), field) is not None),
-            firm_keys[0],
+        is_set_without_settings = stated(self._with_settings(component, keys=()), field) is not None
+        if is_set_without_settings:
+            return None
+
+        sufficient_keys = (
+            key for key in explicit_keys if stated(self._with_settings(component, (key,)), field) is not None
         )
-        return key, equal(_validated_value_at(self._manifests[0], written), value, field)
+        key = next(sufficient_keys, explicit_keys[0])  # it may take several settings together
+        manifest, _ = self._manifests
+        return key, equal(_validated_value_at(manifest, written), implied_value, field)
 
     @cached_property
     def _manifests(self) -> tuple[Manifest | None, Manifest | None]:
@@ -102,15 +116,16 @@ class DraftValues:
 
     def _with_settings(self, component: Path, keys: tuple[str, ...]) -> Any:
         """Return the spec of a drafted component with only these of its settings applied to its fields."""
-        if (component, keys) not in self._filled:
+        if (component, keys) not in self._spec_cache:
             fields = value_at(self._draft.data, component)
             reduced = fields | {"settings": {key: fields["settings"][key] for key in keys}}
+            # Settings are applied to linked systems, so build one with just this component.
             data = {"archlint": 1, "system": {"name": "draft"}, component[0]: {component[1]: reduced}}
             workspace = link([load_document(replace(self._draft, data=data))], self._catalogue)
             read_settings(workspace, self._catalogue)
             system = workspace.systems.get("draft")
-            self._filled[component, keys] = system and system.components[str(component[1])].spec
-        return self._filled[component, keys]
+            self._spec_cache[component, keys] = system and system.components[str(component[1])].spec
+        return self._spec_cache[component, keys]
 
 
 def _validated_value_at(manifest: Manifest | None, path: Path) -> Any:

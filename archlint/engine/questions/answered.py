@@ -71,9 +71,9 @@ _MACHINE_FIELDS = (
 )
 _MULTI_NODE_FIELDS = ("failover", "voters", "on_partition", "replication.", "min_insync_replicas")
 _PER_INSTANCE_FIELDS = ("capacity.per_replica", "capacity.concurrency", "queue", "memory.working_set", "autoscaling")
-_NOT_OF_BUCKETS = ("capacity.", "load.", "replication.", "connections.", "consistency", "growth")
-_NOT_OF_CONTROLLERS = ("capacity.", "load.", "connections.", "disk.", "size", "growth")
-_NOT_OF_CONSUMERS = ("queue", "latency.", "rate_limit")
+_IRRELEVANT_TO_BUCKETS = ("capacity.", "load.", "replication.", "connections.", "consistency", "growth")
+_IRRELEVANT_TO_CONTROLLERS = ("capacity.", "load.", "connections.", "disk.", "size", "growth")
+_IRRELEVANT_TO_CONSUMERS = ("queue", "latency.", "rate_limit")
 _UPPER_BOUNDS = {
     "duration_max": ("timeout",),
     "processing.mean": ("processing.p99", "processing.p999", "timeout"),
@@ -173,10 +173,12 @@ def _has_known_spread(element: Element) -> bool:
         return False
     key = key_of(element)
     hot = place_with_most_writes(key)
-    # In a composite key that increases over time, another part may or may not spread the writes.
-    has_open_part = len(key.parts) > 1 and (hot is None or hot.is_least or bool(hot.assumes))
-    is_only_rising = key.rises and not has_open_part
-    return key.values == 1 or is_only_rising or _sets_any(element, "partition_key.zipf") or _has_unique_key(element)
+    # A key that increases over time sends all writes to one place, unless another of its parts spreads them.
+    # That is possible if the hottest share is unknown, only a lower bound (`is_least`), or assumed.
+    other_part_may_spread = len(key.parts) > 1 and (hot is None or hot.is_least or bool(hot.assumes))
+    if key.values == 1 or (key.rises and not other_part_may_spread):
+        return True
+    return _sets_any(element, "partition_key.zipf") or _has_unique_key(element)
 
 
 def _cannot_rise_into_one_unit(element: Element) -> bool:
@@ -184,6 +186,7 @@ def _cannot_rise_into_one_unit(element: Element) -> bool:
     if not isinstance(element, Component):
         return True
     key = key_of(element)
+    # In sorted storage, a key that starts with something like a timestamp puts every new item in the last range.
     may_fill_last_range = key.is_in_order and (key.begins_with_rising_part or len(key.parts) == 1)
     return not may_fill_last_range and not any(part.kind == "period" for part in key.parts)
 
@@ -196,7 +199,10 @@ def _has_known_largest_value(store: Element) -> bool:
 
 
 def _has_known_item_size(store: Element) -> bool:
-    """Return whether the item size needs no question: it is known, or the writes' `payload` is asked for instead."""
+    """Return whether a datastore's item size needs no question.
+
+    That is so if it is known, if nothing writes, or if a write has no `payload`, which is asked for instead.
+    """
     if not isinstance(store, Datastore):
         return False
     payloads = [call.spec.payload for call in calls_to(store) if call.writes]
@@ -238,7 +244,10 @@ def _is_declared_harmless(call: Element) -> bool:
 
 def _may_be_guarded(call: Element) -> bool:
     """Return whether an earlier call may stop a resent request before this one. The question is then about `guard`."""
-    if not isinstance(call, Call) or resend_of(call) is not None or call.caller.consumes:
+    if not isinstance(call, Call):
+        return False
+    # A guard only stops repeated incoming requests, not this call's own retries or a redelivered message.
+    if resend_of(call) is not None or call.caller.consumes:
         return False
     return suggested_guard(call) is not None and not isinstance(call.caller, Job) and call.trigger == "request"
 
@@ -284,7 +293,7 @@ def _is_before_no_service(network: Element) -> bool:
 
 
 def _is_kept_apart(component: Element) -> bool:
-    """Return whether the instances cannot share a machine, or there is only one."""
+    """Return whether the instances cannot share a machine, or there aren't known to be several."""
     if not isinstance(component, Component):
         return True
     count = least_instances(component)
@@ -376,9 +385,9 @@ def _team_knows(element: Element, field: str) -> bool:
     """Return whether the field has an answer that the team decides or can look up."""
     if field.startswith("partition_key"):
         return _team_chose_a_key(element) and not _is_one_partition(element) and not _takes_dead_letters(element)
-    if field.startswith(_NOT_OF_BUCKETS) and isinstance(element, Datastore) and keeps_objects(element):
+    if field.startswith(_IRRELEVANT_TO_BUCKETS) and isinstance(element, Datastore) and keeps_objects(element):
         return False
-    if field.startswith(_NOT_OF_CONTROLLERS) and _only_controls_failovers(element):
+    if field.startswith(_IRRELEVANT_TO_CONTROLLERS) and _only_controls_failovers(element):
         return False
     if not can_be_set(element, field):
         return False
@@ -388,7 +397,7 @@ def _team_knows(element: Element, field: str) -> bool:
         return False
     if field == "nodes" and _is_rented_nat_gateway(element):
         return False  # it has one in each of its zones
-    if field.startswith(_NOT_OF_CONSUMERS) and is_consumer_only(element):
+    if field.startswith(_IRRELEVANT_TO_CONSUMERS) and is_consumer_only(element):
         return False
     if field.startswith("capacity.") and isinstance(element, Datastore) and spreads_itself(element):
         return False  # its quotas are known
@@ -400,10 +409,12 @@ def _team_knows(element: Element, field: str) -> bool:
         return False
     if field not in (*_NODE_FIELDS, *_MACHINE_FIELDS) or not isinstance(element, Component):
         return True
+
+    # What remains are fields on placement, such as `nodes`, `zones` or `failover`. A host or provider may decide those.
     if _is_part_of_another(element.host):
         return False
     if field == "failover" and stated(element.spec, "kind") in ("resolver", "cdn"):
-        return True  # to a second provider
+        return True  # it can fail over to a second provider
     if field == "failover" and fails_over_itself(element):
         return False
     if field == "zones" and _zones_are_decided(element):
@@ -486,5 +497,6 @@ def _has_no_own_instances(component: Component, field: str) -> bool:
     """Return whether the platform starts an instance for each request, or the team sees no instance at all."""
     if behaves(component, "runs-requests-apart"):
         return True
-    # The data of a cache must fit its plan too.
-    return not has_nodes(component) and not (isinstance(component, Cache) and field == "memory.working_set")
+    if isinstance(component, Cache) and field == "memory.working_set":
+        return False  # even without visible instances, the data must fit the cache's plan
+    return not has_nodes(component)

@@ -14,7 +14,10 @@ if TYPE_CHECKING:
 
 
 def answers_behind(raised: Raised, paths: Sequence[Path]) -> list[Path]:
-    """Return the paths whose answer leads to the finding: the finding's field, else a field of the nearest element."""
+    """Return the paths whose answer leads to the finding: the finding's field, else a field of the nearest element.
+
+    A trial sets the same answer at all `paths` at once, so the cause of a finding has to be inferred.
+    """
     finding = raised.finding
     is_about_flows = paths[0][0] == "flows"
     if is_about_flows and isinstance(finding.at, Call):
@@ -23,8 +26,10 @@ def answers_behind(raised: Raised, paths: Sequence[Path]) -> list[Path]:
     if finding_field in paths:
         return [finding_field]
     for elements in _nearest_first(raised):
-        if nearest := [path for element in elements for path in paths if path[: len(element.path)] == element.path]:
-            return nearest if len(elements) > 1 else nearest[:1]
+        nearest = [path for element in elements for path in paths if path[: len(element.path)] == element.path]
+        if nearest:
+            is_joint_cause = len(elements) > 1
+            return nearest if is_joint_cause else nearest[:1]
     # A flow's answer can cause findings on distant components.
     return [paths[0]] if is_about_flows else []
 
@@ -57,17 +62,25 @@ def _nearest_first(raised: Raised) -> Iterator[Sequence[Element]]:
         yield finding.at.incoming_calls
     yield from ([element] for element in named[1:])
     for element in named:
-        if isinstance(element, Call):
-            yield from ([target] for target in element.targets)
-            yield element.through
-        if isinstance(element, Topic):
-            yield from ([consume] for consume in element.consumers)
-            yield element.publishers
-        yield [topic for field in ("topic", "dead_letter") if (topic := getattr(element, field, None))]
-        if element.component is not None:
-            yield [element.component]
+        yield from _groups_next_to(element)
     if (component := finding.at.component) is not None:
         # The call comes before its caller, which may also call other targets.
         yield [edge.item for edge in component.incoming if edge.call is not None]
         yield from ([edge.source] for edge in component.incoming)
         yield from ([target] for edge in component.outgoing for target in edge.targets)
+
+
+def _groups_next_to(element: Element) -> Iterator[Sequence[Element]]:
+    """Yield an element's neighbours: a call's targets and networks, a topic's users, then its topics and owner."""
+    if isinstance(element, Call):
+        for target in element.targets:
+            yield [target]
+        yield element.through
+    if isinstance(element, Topic):
+        for consume in element.consumers:
+            yield [consume]
+        yield element.publishers
+    topics = (getattr(element, "topic", None), getattr(element, "dead_letter", None))
+    yield [topic for topic in topics if topic]
+    if element.component is not None:
+        yield [element.component]

@@ -43,7 +43,7 @@ def _needed_by_instance(service: Service, path: Path, analyses: Analyses) -> Sta
     """Return the rate or concurrency that each instance needs at peak, when the service is fully scaled out."""
     rate = analyses.load.at_least(service)
     instances = most_runs(service)
-    if not instances or rate < instances:
+    if not instances or rate < instances:  # under 1/s for each instance isn't worth a threshold
         return None
     work = work_at(service.system, path)
     harm = f"{work}s pile up at peak"
@@ -52,7 +52,7 @@ def _needed_by_instance(service: Service, path: Path, analyses: Analyses) -> Sta
     if path[-1] == "per_replica":
         return Stake(f"Below {_rate_text(rate / instances)}, {harm}, because {load}.", least=rate / instances)
     seconds = usual_time(service) or 0.0
-    concurrency = math.ceil(rate * seconds / instances)
+    concurrency = math.ceil(rate * seconds / instances)  # Little's law
     if concurrency <= 1:
         return None
     time = f"{show(seconds, 's')} per {work}"

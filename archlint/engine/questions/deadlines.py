@@ -33,7 +33,7 @@ def questions_on_deadlines(system: System, analyses: Analyses, codes: Sequence[s
         consumes = [part for part in work_started_by([(flow, flow.entry)]) if isinstance(part, Consume)]
         untimed = [consume for consume in consumes if _has_no_deadline(consume, analyses)]
         if untimed:
-            question = question_at(system, (*flow.path, "slo", "completion"), words, 1, codes)
+            question = question_at(system, (*flow.path, "slo", "completion"), words, reach=1, codes=codes)
             yield replace(question, is_general=not any(map(_has_one_instance, untimed)))
 
 

@@ -58,7 +58,8 @@ def example_at(system: System, path: Path, example: str) -> str:
     if path[-1] == "primary" and (store_zones := zones(system.datastores[str(path[1])])):
         return store_zones[0]
     if path == ("topology", "links") and len(regions := list(_regions(system))) > 1:
-        return re.sub(r"\[[^][]*\]", lambda _: _as_list(regions[:2]), example)
+        bracketed_list = r"\[[^][]*\]"
+        return re.sub(bracketed_list, lambda _: _as_list(regions[:2]), example)
     if path == ("topology", "regions") and (known_zones := _known_zones(system)):
         return f"{{main: {{zones: {_as_list(known_zones)}}}}}"
     if path[0] == "transactions" and path[-1] == "state":
@@ -131,7 +132,10 @@ def _within_bounds(element: Element, field: str, example: str) -> str:
 
 
 def _numbers_of(element: Element, fields: Iterable[str]) -> list[float]:
-    """Return the positive numbers that the element declares for these fields."""
+    """Return the positive numbers that the element declares for these fields.
+
+    A topic has the `nodes` of its broker.
+    """
     host = element.host if isinstance(element, Component) else element
     values = (stated((host if field == "nodes" else element).spec, field) for field in fields)
     return [value for value in values if isinstance(value, int | float) and 0 < value < math.inf]

@@ -28,7 +28,7 @@ class Stake:
     effect: str = "it may be overloaded"
 
     def applied_to(self, words: FieldQuestion) -> FieldQuestion:
-        """Return the words with an example on the safe side of the threshold."""
+        """Return the question's wording with its example value on the safe side of the threshold."""
         return replace(words, example=self._safe_example(words.example))
 
     def in_short(self, example: str) -> str:
@@ -45,6 +45,7 @@ class Stake:
         return f"{'Below' if self.least else 'Above'} {value}"
 
     def _safe_example(self, example: str) -> str:
+        """Return the example, moved if needed to stay a factor of `_MARGIN` on the safe side of the threshold."""
         if self.least and quantity(example) < self.least * _MARGIN:
             return round_up(self.least * _MARGIN, unit_of(example)).text
         if self.most and quantity(example) > self.most / _MARGIN:

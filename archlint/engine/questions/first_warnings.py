@@ -24,11 +24,12 @@ if TYPE_CHECKING:
 
 _MOST_TRIALS = 2
 """One warning can replace another that begins even sooner."""
-_STEP = 1.02
+_SAFETY_FACTOR = 1.02
 """The factor by which the answer stays away from its threshold."""
 
 
 def may_warn_sooner(check: Check) -> bool:
+    """Return whether the check warns before a limit is reached: of low headroom, or of an uneven load."""
     return check.limit_kind == "near" or Trait.MARGIN in check.traits or Trait.PARTITION_LOAD in check.traits
 
 
@@ -37,14 +38,18 @@ def first_warnings(
     stakes: Mapping[Path, Stake],
     findings_with: Callable[[Iterable[CandidateAnswer]], Iterable[Raised]],
 ) -> dict[Path, Stake]:
-    """Return a stake with a stricter threshold for each path at which a warning begins before the current one."""
-    sooner: dict[Path, Stake] = {}
-    moved = stakes
+    """Return a stake with a stricter threshold for each path at which a warning begins before the current one.
+
+    Try an answer just on the safe side of each threshold. If a check still warns, move the threshold to where that
+    warning begins, and try again.
+    """
+    stricter: dict[Path, Stake] = {}
+    to_try = stakes
     for _ in range(_MOST_TRIALS):
-        if answers := _safe_answers(candidate, moved):
-            moved = _sooner_stakes(stakes, answers, findings_with(answers.values()))
-            sooner.update(moved)
-    return sooner
+        if answers := _safe_answers(candidate, to_try):
+            to_try = _sooner_stakes(stakes, answers, findings_with(answers.values()))
+            stricter.update(to_try)
+    return stricter
 
 
 def _safe_answers(candidate: CandidateAnswer, stakes: Mapping[Path, Stake]) -> dict[Path, CandidateAnswer]:
@@ -55,9 +60,9 @@ def _safe_answers(candidate: CandidateAnswer, stakes: Mapping[Path, Stake]) -> d
     answers = {}
     for path, stake in stakes.items():
         if stake.least:
-            answers[path] = replace(candidate, paths=(path,), value=at_least(stake.least * _STEP, unit).text)
+            answers[path] = replace(candidate, paths=(path,), value=at_least(stake.least * _SAFETY_FACTOR, unit).text)
         elif stake.most:
-            answers[path] = replace(candidate, paths=(path,), value=at_most(stake.most / _STEP, unit).text)
+            answers[path] = replace(candidate, paths=(path,), value=at_most(stake.most / _SAFETY_FACTOR, unit).text)
     return answers
 
 
@@ -81,25 +86,31 @@ def _sooner_stakes(
 def _start_of(raised: Raised, path: Path, answer: float, stake: Stake) -> float | None:
     """Return the answer at which the finding begins, or None if the finding does not show that."""
     finding = raised.finding
+    # The finding may name the value of this field that would clear it.
     for clear in finding.clears:
         if concrete_path(clear.at or finding.at, clear.field) == path and not isinstance(clear.value, str):
             return clear.value
     # If the finding is on the answer's own element, its exposure scales with the answer.
     is_on_same_element = path[: len(finding.at.path)] == finding.at.path
-    excess = (finding.exposure or 0) / (NEAR if raised.check.limit_kind == "near" else 1)
+    exposure_at_start = NEAR if raised.check.limit_kind == "near" else 1  # as a share of the limit
+    excess = (finding.exposure or 0) / exposure_at_start
     if not is_on_same_element or excess <= 1:
         return None
-    return answer * excess if stake.least else answer / excess
+    is_higher_safer = bool(stake.least)
+    return answer * excess if is_higher_safer else answer / excess
 
 
 def _with_strictest_threshold(stake: Stake, starts: list[tuple[float, Raised]], unit: str) -> Stake:
     """Return the stake with the strictest of the values at which these findings start as its threshold."""
-    first_reached = max if stake.least else min
-    start, raised = first_reached(starts, key=lambda pair: (pair[0], pair[1].check.code))
-    moved = replace(stake, least=start) if stake.least else replace(stake, most=start)
+    # `least` is a safe minimum, so its highest value is the strictest. The check's code only breaks ties.
+    strictest = max if stake.least else min
+    start, raised = strictest(starts, key=lambda pair: (pair[0], pair[1].check.code))
+    stricter = replace(stake, least=start) if stake.least else replace(stake, most=start)
     effect = _effect_of(raised) or stake.effect
     return replace(
-        moved, effect=effect, sentence=f"{moved.threshold_in(unit)}, {effect} ({raised.check.code}). {stake.sentence}"
+        stricter,
+        effect=effect,
+        sentence=f"{stricter.threshold_in(unit)}, {effect} ({raised.check.code}). {stake.sentence}",
     )
 
 

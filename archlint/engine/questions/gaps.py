@@ -183,13 +183,13 @@ class GapFinder:
         only: Container[Element] | None = None,
     ) -> None:
         self._system = system
-        self._unknown = unknown
+        self._unevaluated = unknown
         self._analyses = analyses
         self._checks = checks
         self._codes = {check.code for check in checks}
         self._codes_of_unused = [check.code for check in checks if Trait.UNUSED_COMPONENT in check.traits]
         self._scope = QuestionScope(system, not_production, only)
-        self._most_places = _MAX_CANDIDATES if only is None else None
+        self._max_places = _MAX_CANDIDATES if only is None else None
         self._codes_of_topics = [check.code for check in checks if check.asks == "consumes"]
         self._flows = list(filter(self._scope.includes, system.flows.values()))
         components = (element for element in filter(self._scope.includes, unused) if isinstance(element, Component))
@@ -203,7 +203,7 @@ class GapFinder:
             return Gaps(
                 objective=self._question_on_objective(),
                 calls=self._question_on_calls(),
-                missed=LazyRows(self._missed_fields),  # the first questions need none
+                missed=LazyRows(self._missed_fields),  # lazy, because the first round of questions doesn't use them
                 candidates=self._candidates(),
                 topics=self._question_on_topics(),
                 load=self._question_on_load(),
@@ -214,7 +214,11 @@ class GapFinder:
             )
 
     def typical_risks(self) -> list[CandidateAnswer]:
-        """Return the typical answers for the core risks. A generic one is only tried where its risk is indicated."""
+        """Return the typical answers to try for duplicates, single points of failure and hot partitions.
+
+        An answer that "any" system could give is limited to its `specific` paths, where a declared fact points to the
+        risk.
+        """
         with remembering():
             candidates = self._candidates(only_typical_risks=True)
         # Two bad answers at once aren't typical.
@@ -229,21 +233,35 @@ class GapFinder:
             return list(self._missed())
 
     def _missed(self) -> Iterator[MissedFieldQuestion]:
-        """Yield a question for each field that checks missed, and one on who calls an unused component."""
+        """Yield the questions on fields that checks missed, on ambiguous loads, and on an unused component."""
+        yield from self._questions_on_missed_fields()
+        yield from self._questions_on_ambiguous_loads()
+        if callee := self._likeliest_callee():
+            yield self._question_on_caller(callee)
+
+    def _missed_by_route(self) -> dict[str, _MissedField]:
+        """Return the fields that checks missed, by a route pattern such as `services.*.replicas`."""
         by_route: dict[str, _MissedField] = {}
-        for (code, fields), elements in self._unknown.items():
+        for (code, fields), elements in self._unevaluated.items():
             included = list(filter(self._scope.includes, elements))
             for name in fields:
                 self._add_missed(by_route, code, name, included)
-                if name in LOAD_FIELDS:
+                if name in LOAD_FIELDS:  # a load may be unknown because an upstream publish has no `share`
                     self._add_missed(by_route, code, "share", publishes_without_share(included, self._analyses.load))
-        by_route.pop(_OBJECTIVE, None)
-        for route, place in by_route.items():
+        by_route.pop(_OBJECTIVE, None)  # the SLO has a question of its own
+        return by_route
+
+    def _questions_on_missed_fields(self) -> Iterator[MissedFieldQuestion]:
+        """Yield a question for each missed field. One on capacity also names the minimum that serves the peak."""
+        for route, place in self._missed_by_route().items():
             words = field_questions()[route]
-            if stake := needed_capacity(self._system, place.path, self._analyses):
-                words = replace(stake.applied_to(words), stake=f"{stake.sentence} {_MAY_WARN_SOONER}")
+            if minimum := needed_capacity(self._system, place.path, self._analyses):
+                words = replace(minimum.applied_to(words), stake=f"{minimum.sentence} {_MAY_WARN_SOONER}")
             question = question_at(self._system, place.path, words, place.reach, place.codes, place.count)
-            yield MissedFieldQuestion(route, question, _weight(words, place.reach), has_threshold=stake is not None)
+            yield MissedFieldQuestion(route, question, _weight(words, place.reach), has_threshold=minimum is not None)
+
+    def _questions_on_ambiguous_loads(self) -> Iterator[MissedFieldQuestion]:
+        """Yield a question for each field that would settle a load, such as whether a call reads or writes."""
         for load in open_loads(self._system, self._analyses, self._checks):
             if not self._scope.includes(load.at):
                 continue
@@ -255,15 +273,22 @@ class GapFinder:
             yield MissedFieldQuestion(
                 route_pattern(path), question, weight, has_threshold=True, is_specific=load.is_specific
             )
-        if callee := self._callee():
-            words = replace(_CALLER, example=f"[{callee.name}]")
-            question = question_at(self._system, callee.path, words, 1, self._codes_of_unused, len(self._unused))
-            line = AnswerLine("services.CALLER.calls", words.example, words.explanation)
-            question = replace(question, answer_lines=(line,), at_stake=_UNTIL_DECLARED)
-            yield MissedFieldQuestion(words.kind, question, _weight(words, 1))
+
+    def _question_on_caller(self, callee: Component) -> MissedFieldQuestion:
+        """Return the question which service calls an unused component."""
+        words = replace(_CALLER, example=f"[{callee.name}]")
+        question = question_at(
+            self._system, callee.path, words, reach=1, codes=self._codes_of_unused, count=len(self._unused)
+        )
+        line = AnswerLine("services.CALLER.calls", words.example, words.explanation)
+        question = replace(question, answer_lines=(line,), at_stake=_UNTIL_DECLARED)
+        return MissedFieldQuestion(words.kind, question, _weight(words, reach=1))
 
     def _add_missed(self, by_route: dict[str, _MissedField], code: str, name: str, elements: Sequence[Element]) -> None:
-        """Record that a check missed a field of these elements, at the most important element of each kind."""
+        """Record that a check missed a field of these elements, at the most important element of each kind.
+
+        `by_route` has one entry for each route pattern, such as `services.*.replicas`.
+        """
         for same_kind in _by_kind(elements):
             path = _path_of_field(same_kind[0], name)
             if "*" in path:  # the field of any component
@@ -277,12 +302,12 @@ class GapFinder:
             if not candidates:
                 continue
             element = max(candidates, key=self._importance)
-            place = by_route.setdefault(route, _MissedField(_path_of_field(element, name), self._reach(element)))
-            if self._reach(element) > place.reach:
-                place.path = _path_of_field(element, name)
-                place.reach = self._reach(element)
-            place.codes.add(code)
-            place.count = max(place.count, len(same_kind))
+            entry = by_route.setdefault(route, _MissedField(_path_of_field(element, name), self._reach(element)))
+            if self._reach(element) > entry.reach:
+                entry.path = _path_of_field(element, name)
+                entry.reach = self._reach(element)
+            entry.codes.add(code)
+            entry.count = max(entry.count, len(same_kind))
 
     def _candidates(self, *, only_typical_risks: bool = False) -> tuple[CandidateAnswer, ...]:
         """Return a candidate for each ordinary answer that can be tried. Paired answers become one candidate."""
@@ -306,7 +331,7 @@ class GapFinder:
             return None
         if answer.topic == "overload" and not self._has_load:
             return None  # nothing can be overloaded without a load
-        places = list(islice(self._open_places(answer), self._most_places))
+        places = list(islice(self._open_places(answer), self._max_places))
         if not places:
             return None
         places.sort(key=lambda place: self._importance(place[0]), reverse=True)
@@ -320,6 +345,7 @@ class GapFinder:
             specific=tuple(path for element, path in places if element in specific_elements),
             value=self._value_of(answer),
             may_have_threshold=self._may_have_threshold(answer, [path for _, path in places]),
+            # Once the manifest answers a one-off question anywhere, it gets the lowest rank for the other places.
             raised_by="few" if answer.is_asked_once and self._has_written(answer) else answer.raised_by,
         )
 
@@ -372,9 +398,11 @@ class GapFinder:
         steps = field_keys(field)
         path = (*element.path, *steps)
         value = value_at(self._system.document.data, path)
-        if value == {} or (steps[0] == "settings" and value in (None, ABSENT)):
+        if value == {}:
             return [path]
-        return () if steps[0] == "settings" else _open_paths(element.path, element.spec, field)
+        if steps[0] == "settings":  # free-form keys, so the document is checked instead of the spec
+            return [path] if value in (None, ABSENT) else ()
+        return _open_paths(element.path, element.spec, field)
 
     @cached_property
     def _has_load(self) -> bool:
@@ -403,11 +431,11 @@ class GapFinder:
     def _missed_by_check(self) -> Mapping[str, list[tuple[str, Sequence[Element]]]]:
         """Return by code each field that the check missed, with the subjects that it could not evaluate."""
         missed: dict[str, list[tuple[str, Sequence[Element]]]] = defaultdict(list)
-        for (code, fields), elements in self._unknown.items():
+        for (code, fields), elements in self._unevaluated.items():
             missed[code] += [(name, elements) for name in fields]
         return missed
 
-    def _callee(self) -> Component | None:
+    def _likeliest_callee(self) -> Component | None:
         """Return the unused component that is most likely called, or None. Prefer a service that calls nothing."""
         return min(
             self._unused, key=lambda unused: (not isinstance(unused, Service), bool(unused.outgoing)), default=None
@@ -418,7 +446,7 @@ class GapFinder:
         entries = (flow.entry for flow in self._flows if isinstance(flow.entry, Service))
         isolated = (entry for entry in entries if not entry.outgoing and entry.system is self._system)
         isolated_entry = next((entry for entry in isolated if not _is_set(entry, "calls")), None)
-        if isolated_entry is None or (callee := self._callee()) is None:
+        if isolated_entry is None or (callee := self._likeliest_callee()) is None:
             return None
         words = replace(_CALLEES, example=f"[{callee.name}]")
         question = question_at(
@@ -465,18 +493,19 @@ class GapFinder:
         return sorted(users, key=lambda pair: self._analyses.load.at_least(pair[0]), reverse=True)
 
     def _questions_on_users(self) -> tuple[Question, ...]:
-        """Return a question for each missing user that no other question or finding covers."""
+        """Return a question for each missing publisher, consumer or writer that nothing else reports."""
         if not self._codes_of_unused or not self._has_manifest or not _may_lack_users(self._system):
             return ()
         from archlint.engine.questions.missing_users import missing_users
 
+        # `_question_on_topics` asks about the first.
         already_asked = [missing for _, missing in self._likely_users[:1]]
         questions = []
         with remembering():
             all_missing = list(missing_users(self._system, self._analyses))
         for missing in all_missing:
-            has_finding = not self._system.drafted and not self._analyses.uses.of(missing.component)
-            if self._scope.includes(missing.component) and not has_finding and missing not in already_asked:
+            is_reported_as_unused = not self._system.drafted and not self._analyses.uses.of(missing.component)
+            if self._scope.includes(missing.component) and not is_reported_as_unused and missing not in already_asked:
                 questions.append(missing.question(self._codes_of_unused))
         return tuple(questions)
 
@@ -487,8 +516,10 @@ class GapFinder:
         return layers is None or not layers.is_all_imported
 
     def _questions_on_plans(self) -> tuple[Question, ...]:
-        """Return the questions for the plans that a check of limits has missed."""
-        missed_codes = {code for code, fields in self._unknown if any(name.startswith("settings.") for name in fields)}
+        """Return the questions on providers' pricing plans. A plan is a setting, so a check must have missed one."""
+        missed_codes = {
+            code for code, fields in self._unevaluated if any(name.startswith("settings.") for name in fields)
+        }
         checks = [check for check in self._checks if check.code in missed_codes]
         if not checks:
             return ()
@@ -600,14 +631,14 @@ def _runs(element: Element, technologies: Sequence[str]) -> bool:
 
 def _open_paths(path: Path, spec: object, name: str) -> Iterator[Path]:
     """Yield each path at which the field is unset, and not inside a `none`. `*` means each item of a list."""
-    items, star, rest = name.partition(".*.")
-    value = stated(spec, items)
-    if not star and value is None:
-        yield (*path, *name.split("."))
-    if not star or value in (None, NONE):
-        return
-    for index, item in enumerate(value):
-        yield from _open_paths((*path, *items.split("."), index), item, rest)
+    field, wildcard, item_field = name.partition(".*.")
+    value = stated(spec, field)
+    if not wildcard:
+        if value is None:
+            yield (*path, *field.split("."))
+    elif value not in (None, NONE):
+        for index, item in enumerate(value):
+            yield from _open_paths((*path, *field.split("."), index), item, item_field)
 
 
 def _keeps_data(element: Element) -> bool:

@@ -25,7 +25,8 @@ def question_on_guess(system: System, findings: Iterable[Raised]) -> Question | 
     doubtful = [raised for raised in findings if raised.deciding_guess and raised.finding.at.system is system]
     for raised in sorted(doubtful, key=lambda raised: (-raised.reach, -raised.check.harm, -raised.dependants)):
         path = given(raised.deciding_guess)
-        if isinstance(path[-1], int):
+        is_guessed_link = isinstance(path[-1], int)  # a whole list item, such as a call
+        if is_guessed_link:
             return _question_on_edge(system, path, raised)
         if words := field_questions().get(route_pattern(path)):
             question = question_at(system, path, words, raised.reach, [raised.check.code])
@@ -35,6 +36,7 @@ def question_on_guess(system: System, findings: Iterable[Raised]) -> Question | 
 
 
 def _question_on_edge(system: System, path: Path, raised: Raised) -> Question:
+    """Return the question whether the guessed dependency at `path` is real, with how to confirm it."""
     target = target_at(system, path)
     words = replace(_NEED, example=f"[{target}]", stake=f"If so, this is a real risk: {_risk_of(raised.finding)}.")
     question = question_at(system, path, words, raised.reach, [raised.check.code])

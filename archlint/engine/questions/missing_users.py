@@ -84,6 +84,7 @@ class MissingUser:
         return f"{self.role.otherwise} `{route}.{self.role.field}: {self.role.example}`."
 
     def question(self, codes: Sequence[str]) -> Question:
+        """Return the question which service has this role, such as publisher, with the line that would declare it."""
         role = self.role
         entry = role.entry.format(name=self.component.name)
         line = AnswerLine(f"services.SERVICE.{role.links}", f"[{entry}]", f"Replace SERVICE with the {role.name}.")
@@ -146,6 +147,7 @@ def _filled_indirectly(system: System) -> set[Component | None]:
 
 
 def _may_write(edge: Dependency) -> bool:
+    """Return whether a dependency on a datastore may write to it. Replicas and projections only read."""
     if edge.call is not None:
         return edge.call.may_write
     if edge.kind == "depends_on" and isinstance(edge.source, Service | Job):

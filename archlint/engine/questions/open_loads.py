@@ -49,6 +49,7 @@ def gets_load_from_flows(element: Element) -> bool:
 
 @once
 def _fed_by_flows(system: System) -> set[Element]:
+    """Return the flows' entries, and the components whose senders are all fed by flows in turn."""
     fed: set[Element] = set()
     for component in postorder(system.components.values(), direct_senders):
         senders = direct_senders(component)
@@ -92,6 +93,7 @@ def _calls_without_access(system: System, analyses: Analyses, codes: Sequence[st
 
 
 def _unread_schedules(system: System, codes: Sequence[str]) -> Iterator[OpenLoad]:
+    """Yield a question on the interval (`every`) of each job whose `at` schedule can't be parsed."""
     for job in system.jobs.values():
         if job.spec.at is not None and schedule_of(job) is None:
             words = field_questions()["jobs.*.every"]

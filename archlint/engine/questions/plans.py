@@ -42,12 +42,15 @@ def _beyond_some_plan(component: Component, analyses: Analyses) -> list[Breach]:
     comparison = analyses.measures.compare(component)
     if comparison is None:
         return []
-    if comparison.beyond_some_plan or not comparison.in_some_tier:
-        return comparison.beyond_some_plan
-    return list(comparison.beyond_some_plan_in_surge(analyses.surges.highest(component).factor))
+    at_peak = comparison.beyond_some_plan
+    if at_peak or not comparison.in_some_tier:
+        return at_peak
+    surge_factor = analyses.surges.highest(component).factor
+    return list(comparison.beyond_some_plan_in_surge(surge_factor))
 
 
 def _question(component: Component, breach: Breach, checks: Sequence[Check]) -> Question:
+    """Return the question which pricing plan a component uses, given a limit that it exceeds on some plans."""
     technology = breach.subject.technology
     plans = technology.plans
     stake = _stake(breach)

@@ -16,7 +16,7 @@ from archlint.knowledge.questions import RISKS, joint_questions, ordinary_answer
 from archlint.manifest.field_paths import field_of, item_route, parent_of
 from archlint.phrases import listed
 from archlint.plugin import INFO
-from archlint.records import replace
+from archlint.records import NamedTuple, replace
 
 if TYPE_CHECKING:
     from archlint.engine.questions.gaps import CandidateAnswer, Gaps, MissedFieldQuestion
@@ -40,6 +40,15 @@ class QuestionStage(IntEnum):
     INCLUDED = auto()  # a joint question asks for it, or an earlier one for the same field elsewhere
     OCCASIONAL = auto()  # some systems have the answer that is a risk
     RARE = auto()  # few systems have the answer that is a risk
+
+
+class _Rank(NamedTuple):
+    """The sort key of a confirmed question. The lowest comes first."""
+
+    stage: QuestionStage
+    turn_in_topic: int = 0
+    fits_any_system: bool = False
+    negated_severity: int = 0
 
 
 _LATE_STAGES = {"some": QuestionStage.OCCASIONAL, "few": QuestionStage.RARE}
@@ -69,19 +78,21 @@ class Questions(LazyRows[Question]):
             yield [replace(question, turn=(number, position)) for position, question in enumerate(new)]
 
     def _rounds_with_repeats(self) -> Iterator[list[Question]]:
-        """Yield the basic questions, those that decide the three risks, the routine ones, and then the rest."""
+        """Yield the rounds of questions, the most important first. A question may appear in several rounds."""
         yield [question for question in self._basic_questions if not question.is_general]
         candidates = list(filter(_is_for_screen, self._affordable))
         risks = [candidate for candidate in candidates if _topic(candidate.answer) in RISKS]
         other_topics = [candidate for candidate in candidates if _topic(candidate.answer) not in RISKS]
         typical = list(filterfalse(_late_stage, risks))
         occasional = list(filter(_late_stage, risks))
+        # The core risks: duplicates, single points of failure and hot partitions. Rarer answers must give a warning.
         yield self._giving_findings(filterfalse(_is_routine, typical))
         yield self._plans + self._giving_warnings(filterfalse(_is_routine, occasional))
+        # Other topics, if most systems have the risky answer.
         yield self._giving_warnings(candidate for candidate in other_topics if candidate.raised_by == "most")
-        yield self._giving_findings(filter(_is_routine, typical)) + self._giving_warnings(
-            filter(_is_routine, occasional)
-        )
+        # The routine questions on the core risks, and then whatever else this system points to.
+        typical_routine = self._giving_findings(filter(_is_routine, typical))
+        yield typical_routine + self._giving_warnings(filter(_is_routine, occasional))
         yield _raised_by_system(self._ranked([*typical, *other_topics]))
 
     def _giving_findings(self, candidates: Iterable[CandidateAnswer]) -> list[Question]:
@@ -107,7 +118,10 @@ class Questions(LazyRows[Question]):
         return {name for name, gaps in zip(self._systems, self._gaps, strict=True) if gaps.is_drafted}
 
     def _all(self) -> tuple[Question, ...]:
-        """Return all questions. Those shown on screen record their `turn`, so that a cached report shows the same."""
+        """Return all questions in ranked order.
+
+        One that the terminal shows keeps its wording and position there, so that a cached report shows the same.
+        """
         on_screen = {_field_of(question): question for questions in self.rounds() for question in questions}
         return tuple(
             replace(
@@ -163,16 +177,22 @@ class Questions(LazyRows[Question]):
         from archlint.engine.questions.wording import route_pattern
 
         trials = self._trials()
+
+        # A likely risk whose trial didn't fit the budget still leads among the fields that checks missed.
         tried = {candidate.answer for candidate in self._affordable}
         untried = (candidate for candidate in self._candidates if candidate.answer not in tried)
-        untried_risks = {route_pattern(candidate.paths[0]) for candidate in untried if _may_be_raised(candidate)}
+        untried_risks = {route_pattern(candidate.paths[0]) for candidate in untried if _is_likely_core_risk(candidate)}
+
         confirmed = _rank_confirmed(trials.confirmed(candidates))
-        missed = (field for system in self._gaps for field in system.missed)
-        possible = (field for field in missed if (field.question.system, field.question.path) not in trials.ruled_out)
-        deadlines = (question for system in self._gaps for question in system.deadlines)
+        missed = (field for gaps in self._gaps for field in gaps.missed)
+        not_ruled_out = (
+            field for field in missed if (field.question.system, field.question.path) not in trials.ruled_out
+        )
+        deadlines = (question for gaps in self._gaps for question in gaps.deadlines)
+
         questions = [*self._basic_questions, *confirmed, *self._plans, *self._of_plugins, *deadlines]
-        questions += (question for system in self._gaps for question in system.users)
-        questions += _each_field_once(possible, untried_risks)
+        questions += (question for gaps in self._gaps for question in gaps.users)
+        questions += _each_field_once(not_ruled_out, untried_risks)
         return tuple(_merge_duplicates(_specific_first(questions)))
 
 
@@ -202,7 +222,7 @@ def _raised_by_system(questions: Sequence[Question]) -> list[Question]:
     for question in questions:
         if not question.is_general:
             specific.append(question)
-        elif question.in_short:
+        elif question.in_short:  # the short sentence that names its threshold
             general_with_threshold.append(question)
     specific_kinds = {question.kind for question in specific}
     return specific + [question for question in general_with_threshold if question.kind in specific_kinds]
@@ -215,9 +235,12 @@ def _waits_for_zones(question: Question, shown: Container[tuple[str, str]]) -> b
 
 def _is_for_screen(candidate: CandidateAnswer) -> bool:
     """Return whether the terminal report shows the candidate's question, provided its answer gives a finding."""
-    if candidate.raised_by == "any" and _topic(candidate.answer) not in RISKS:
+    fits_any_system = candidate.raised_by == "any"
+    if fits_any_system and _topic(candidate.answer) not in RISKS:
+        # Outside the core risks, a generic question needs a declared fact that points to it, or a threshold.
         return bool(candidate.specific) or candidate.may_have_threshold
-    return candidate.raised_by != "few"
+    is_rare_answer = candidate.raised_by == "few"
+    return not is_rare_answer
 
 
 def _is_routine(candidate: CandidateAnswer) -> bool:
@@ -230,7 +253,7 @@ def _specific_first(questions: Iterable[Question]) -> list[Question]:
 
 def _within_budget(candidates: Iterable[CandidateAnswer]) -> Iterator[CandidateAnswer]:
     """Yield the candidates, in order, whose trials still fit into the work budget."""
-    # The rare answers must not keep a usual one from being tried.
+    # Usual answers (None) and each stage of rarer ones have separate budgets, so rare ones can't crowd them out.
     budgets = {stage: TrialBudget(FOR_QUESTIONS) for stage in (None, *_LATE_STAGES.values())}
     for candidate in candidates:
         if budgets[_late_stage(candidate)].spend(candidate.components):
@@ -242,7 +265,7 @@ def _late_stage(candidate: CandidateAnswer) -> QuestionStage | None:
     return _LATE_STAGES.get(candidate.raised_by)
 
 
-def _may_be_raised(candidate: CandidateAnswer) -> bool:
+def _is_likely_core_risk(candidate: CandidateAnswer) -> bool:
     """Return whether the candidate is about a core risk that this system points to, or that most systems have."""
     answer = ordinary_answers()[candidate.answer]
     return answer.topic in RISKS and (bool(candidate.specific) or answer.raised_by == "most")
@@ -277,10 +300,9 @@ def _by_answer_and_importance(candidate: CandidateAnswer) -> tuple[int, ...]:
 
 def _rank_confirmed(confirmed: Iterable[ConfirmedQuestion]) -> list[Question]:
     """Return the questions by their stage. Within a stage the topics take turns, the worst finding first."""
-    # A row is a sort key (stage, turn within the topic, whether it is generic, negated severity) and its question.
-    ranked: list[tuple[QuestionStage, int, bool, int, Question]] = []
+    ranked: list[tuple[_Rank, Question]] = []
     counts_by_topic = Counter[str]()
-    subjects: set[Hashable] = set()
+    asked_about: set[Hashable] = set()
     worth_asking = (result for result in confirmed if result.severity > INFO or not _late_stage(result.candidate))
     for group in _group_for_joint_questions(sorted(worth_asking, key=_urgency)):
         worst = group[0]
@@ -288,21 +310,25 @@ def _rank_confirmed(confirmed: Iterable[ConfirmedQuestion]) -> list[Question]:
         places = _places_in_turn(group)
         group_subjects = {(topic, worst.question.system, place.subject) for place in places}
         field = worst.question.system, worst.question.path
-        is_new = field not in subjects and not group_subjects <= subjects
+        # A question is new unless an earlier one has its field, or earlier ones cover its risk on all its subjects.
+        is_new = field not in asked_about and not group_subjects <= asked_about
         stage = _stage(worst, is_new)
-        fits_any = worst.answer.raised_by == "any"
+        fits_any_system = worst.answer.raised_by == "any"
         question = _joint_question(worst, places)
         if stage >= QuestionStage.OCCASIONAL:
-            ranked.append((stage, 0, False, 0, question))  # before those for the same field elsewhere
+            ranked.append((_Rank(stage), question))  # before those for the same field elsewhere
         else:
-            ranked.append((stage, counts_by_topic[topic], fits_any, -worst.severity, question))
-            subjects |= {field, *group_subjects}
-            counts_by_topic[topic] += is_new
+            ranked.append((_Rank(stage, counts_by_topic[topic], fits_any_system, -worst.severity), question))
+            asked_about |= {field, *group_subjects}
+            if is_new:
+                counts_by_topic[topic] += 1
+
+        # The group's other questions are covered by this one, so they rank late.
         included = [other.question for other in group[1:]]
         included += [question for other in group for question in other.elsewhere]
-        ranked += [(max(stage, QuestionStage.INCLUDED), 0, False, 0, other) for other in included]
-    ranked.sort(key=lambda row: row[:4])
-    return [replace(question, is_general=stage >= QuestionStage.GENERAL) for stage, *_, question in ranked]
+        ranked += [(_Rank(max(stage, QuestionStage.INCLUDED)), other) for other in included]
+    ranked.sort(key=lambda rank_and_question: rank_and_question[0])
+    return [replace(question, is_general=rank.stage >= QuestionStage.GENERAL) for rank, question in ranked]
 
 
 def _stage(confirmed: ConfirmedQuestion, is_new: bool) -> QuestionStage:
@@ -321,22 +347,25 @@ def _stage(confirmed: ConfirmedQuestion, is_new: bool) -> QuestionStage:
 
 
 def _urgency(confirmed: ConfirmedQuestion) -> tuple[int, ...]:
-    """Return the key that orders the questions of one topic."""
+    """Return a sort key: warnings before info, then specific questions on a core risk, then the worst harm."""
     is_mild = confirmed.severity == INFO
-    order = confirmed.candidate.answer
-    if confirmed.is_specific and confirmed.answer.topic in RISKS:
-        return is_mild, False, order  # the table has the likeliest causes first
+    table_row = confirmed.candidate.answer
+    is_general = not (confirmed.is_specific and confirmed.answer.topic in RISKS)
+    if not is_general:
+        return is_mild, is_general, table_row  # the table of answers has the likeliest causes first
     # A duplicate that has reached a provider, such as a charge or a mail, can't be undone.
-    is_final = confirmed.reaches_provider and confirmed.answer.topic == "duplicates"
-    return is_mild, True, -confirmed.severity, not is_final, order
+    is_irreversible = confirmed.reaches_provider and confirmed.answer.topic == "duplicates"
+    return is_mild, is_general, -confirmed.severity, not is_irreversible, table_row
 
 
 def _group_for_joint_questions(worst_first: Iterable[ConfirmedQuestion]) -> Iterable[list[ConfirmedQuestion]]:
     """Return the confirmed questions in groups that can be asked as one question."""
     groups: dict[Hashable, list[ConfirmedQuestion]] = {}
     for confirmed in worst_first:
+        # An answer without a joint wording forms a group of its own, by its row in the table of answers.
         group = confirmed.answer.group or confirmed.candidate.answer
-        key = group, confirmed.question.system, confirmed.severity == INFO, _late_stage(confirmed.candidate)
+        is_only_info = confirmed.severity == INFO
+        key = group, confirmed.question.system, is_only_info, _late_stage(confirmed.candidate)
         groups.setdefault(key, []).append(confirmed)
     return groups.values()
 
@@ -369,17 +398,17 @@ def _topic(answer: int) -> str:
     return ordinary_answers()[answer].topic
 
 
-def _each_field_once(missed: Iterable[MissedFieldQuestion], first: Container[str]) -> Iterator[Question]:
+def _each_field_once(missed: Iterable[MissedFieldQuestion], priority_keys: Container[str]) -> Iterator[Question]:
     """Yield one question for each missing field, by weight, at the system where it matters most.
 
-    Fields whose key is in `first` lead, followed by those with a threshold. A question is marked as general unless its
-    key is in `first`, or an answer to it is known to give a finding.
+    Fields in `priority_keys` lead, followed by those with a threshold. A question is marked as general unless its field
+    has priority, or an answer to it is known to give a finding.
     """
 
     def order(field: MissedFieldQuestion) -> tuple[bool, bool, float, bool, str]:
         # Among equals, a question about a whole component comes before one about a single call.
         path = field.question.path
-        return field.key not in first, not field.has_threshold, -field.weight, bool(item_route(path)), path
+        return field.key not in priority_keys, not field.has_threshold, -field.weight, bool(item_route(path)), path
 
     questions_by_key: dict[str, list[Question]] = {}
     specific: set[str] = set()
@@ -390,7 +419,9 @@ def _each_field_once(missed: Iterable[MissedFieldQuestion], first: Container[str
     for key, questions in questions_by_key.items():
         codes = tuple(sorted({code for question in questions for code in question.codes}))
         count = sum(question.count for question in questions)
-        yield replace(questions[0], codes=codes, count=count, is_general=key not in first and key not in specific)
+        yield replace(
+            questions[0], codes=codes, count=count, is_general=key not in priority_keys and key not in specific
+        )
 
 
 def _merge_duplicates(questions: Iterable[Question]) -> Iterable[Question]:

@@ -32,12 +32,13 @@ from archlint.system.elements import (
 
 def elements_pointing_to_risk(answer: OrdinaryAnswer, elements: Sequence[Element]) -> set[Element]:
     """Return the elements with a declared fact that points to the risk of the answer."""
-    if answer.raised_by == "own":
+    if answer.raised_by == "own":  # the system's own structure raises this question wherever it applies
         return set(elements)
-    if answer.raised_by in ("some", "few"):
+    if answer.raised_by in ("some", "few"):  # an uncommon answer, which no fact points to
         return set()
     flows = [element for element in elements if isinstance(element, Flow)]
     if flows:
+        # Flows are asked about resent requests. Providers resend webhooks, and risky writes make that harmful.
         return {*filter(is_webhook, flows), *flows_behind(_risky_writes(flows[0].system), flows)}
     if answer.field == "zones" and elements:
         return set(elements) if _do_zones_matter(elements) else set()
@@ -51,7 +52,7 @@ def _points_to_risk(element: Element, answer: OrdinaryAnswer) -> bool:
     if answer.topic == "single point" and isinstance(element, Call):
         return isinstance(element.target, Cache)  # teams assume that they can do without a cache
     if answer.topic == "partition" and isinstance(element, Consume):
-        return parallelism(element) is not None  # more consumers would not help
+        return parallelism(element) is not None  # its parallelism is capped, so more consumers would not help
     return False
 
 

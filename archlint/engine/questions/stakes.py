@@ -32,12 +32,15 @@ _MAX_NAMED_FLOWS = 3
 
 
 def stake_of(answer: OrdinaryAnswer, finding: Finding, path: Path, analyses: Analyses) -> Stake:
-    """Return the answer's sentence with names and values; the sentence is "" if its threshold is not known."""
+    """Return what is at stake in a question: the answer's template, filled in from the finding that it caused.
+
+    An answer with a `risky_side` is harmful above or below a threshold. If that is unknown, the sentence is "".
+    """
     system = finding.at.system
     threshold = threshold_of(answer, finding) if answer.risky_side else None
     if answer.risky_side and threshold is None:
         return Stake("")
-    words = {
+    placeholders = {
         "name": f"'{label_at(system, path)}'",
         "target": target_in_words(system, path),
         "work": work_at(system, path),
@@ -48,8 +51,9 @@ def stake_of(answer: OrdinaryAnswer, finding: Finding, path: Path, analyses: Ana
     template = answer.stake
     effect = _EFFECT_BY_FIELD.get(answer.field, "you may get a finding")
     if answer.risky_side and is_about_a_row(system, path):
-        template, effect = _ONE_ROW, "writes may queue up for the row lock"
-    sentence = template.format_map(words)
+        template = _ONE_ROW
+        effect = "writes may queue up for the row lock"
+    sentence = template.format_map(placeholders)
     if finding.unstated == "idempotency" and answer.field != "idempotency":
         # Otherwise, answering only this question would raise a warning on a safe write.
         sentence += " For a write that is safe to repeat, also set `idempotency`."
@@ -59,9 +63,13 @@ def stake_of(answer: OrdinaryAnswer, finding: Finding, path: Path, analyses: Ana
 
 
 def threshold_of(answer: OrdinaryAnswer, finding: Finding) -> float | None:
-    """Return the value at which the finding begins, for a duration or where the question names it; else None."""
+    """Return the value of the answer's field at which the finding begins, or None if it is unknown.
+
+    Only durations have one, and answers whose `risky_side` says that they are harmful above or below a value.
+    """
     if not answer.risky_side and not _is_duration(answer.value):
         return None
+    # The finding may name the value that would clear it.
     for clear in finding.clears:
         if clear.field == answer.field and not isinstance(clear.value, str):
             return clear.value

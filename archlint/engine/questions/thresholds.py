@@ -18,20 +18,17 @@ if TYPE_CHECKING:
 
 
 def condition_of(ceiling: OpenCeiling) -> str:
-    """Return the condition under which the ceiling is reached: the words after "saturated if" in `headroom`."""
+    """Return the condition under which the ceiling is reached: the words after "saturated if" in `headroom`.
+
+    `ceiling.missing` says which value is unknown, such as "key" for the hottest key's share of the load, "key alone" if
+    the load is unknown too, or "share" for the share of requests that publish.
+    """
     threshold = ceiling.threshold
     load = show(ceiling.load, ceiling.unit)
     limit = show(ceiling.limit, ceiling.unit)
     owner = (ceiling.at.component or ceiling.component).label
-    key = "one index key" if ceiling.field.startswith("indexes") else "one key"
-    if ceiling.missing == "key" and threshold < 1:
-        share = at_most(threshold, "fraction").text
-        details = f"{load} in total, limit {limit} per {ceiling.part}"
-        if exceeds(ceiling.limit, threshold * ceiling.load):
-            details += ", which other keys share"
-        return f"{key} gets over {share} of the {ceiling.what} ({details})"
     if ceiling.missing in ("key", "key alone"):
-        return f"{key} exceeds {limit} in {ceiling.what}"
+        return _hot_key_condition(ceiling, load, limit)
     if ceiling.missing == "largest":
         return f"one key holds over {show(threshold, 'B')}"
     bound = f"a backlog builds above {limit} at peak" if ceiling.is_of_consumers else f"limit {limit}"
@@ -54,10 +51,23 @@ def condition_of(ceiling: OpenCeiling) -> str:
     return f"items are larger than {show(threshold, 'B')} ({ceiling.what}: {load})"
 
 
-def thresholds_in(analyses: Analyses) -> dict[Path, Stake | None]:
-    """Return for each open ceiling a sentence on the value at which it is full, by the path of the missing field.
+def _hot_key_condition(ceiling: OpenCeiling, load: str, limit: str) -> str:
+    """Return when one key saturates its partition: as a share of the load if that is under 100%, else as a limit."""
+    key = "one index key" if ceiling.field.startswith("indexes") else "one key"
+    is_load_known = ceiling.missing == "key"
+    if is_load_known and ceiling.threshold < 1:
+        share = at_most(ceiling.threshold, "fraction").text
+        details = f"{load} in total, limit {limit} per {ceiling.part}"
+        if exceeds(ceiling.limit, ceiling.threshold * ceiling.load):
+            details += ", which other keys share"
+        return f"{key} gets over {share} of the {ceiling.what} ({details})"
+    return f"{key} exceeds {limit} in {ceiling.what}"
 
-    It is None if no answer fills the ceiling.
+
+def thresholds_in(analyses: Analyses) -> dict[Path, Stake | None]:
+    """Return, by the path of each unset field that a limit depends on, the value at which that limit is reached.
+
+    The value is None if no answer reaches the limit.
     """
     ceilings = OpenCeilings(analyses)
     sentences: dict[Path, Stake | None] = {}
@@ -76,10 +86,11 @@ def _threshold_sentence(ceiling: OpenCeiling) -> Stake | None:
     load = show(ceiling.load, ceiling.unit)
     limit = show(ceiling.limit, ceiling.unit)
     overload = f"{name} may be overloaded"
-    has_room = ceiling.missing == "key" and ceiling.threshold >= 1
-    if (has_room or ceiling.missing == "key alone") and _has_consumer_of_unknown_pace(ceiling.component):
+    # For "key", the threshold is the hottest key's share of the load. With "key alone", the load is unknown.
+    all_load_fits_one_key = ceiling.missing == "key" and ceiling.threshold >= 1
+    if (all_load_fits_one_key or ceiling.missing == "key alone") and _has_consumer_of_unknown_pace(ceiling.component):
         return Stake("Messages with the same key go to one consumer, so adding consumers doesn't help a hot key.")
-    if has_room:
+    if all_load_fits_one_key:
         return None
     if ceiling.missing in ("key", "key alone"):
         return _key_sentence(ceiling)

@@ -95,7 +95,7 @@ class AnswerTrials:
         self._findings = findings
         self._thresholds_by_file: dict[str, Mapping[Path, Stake | None]] = {}
         self._results: dict[CandidateAnswer, ConfirmedQuestion | None] = {}
-        self._sooner: dict[CandidateAnswer, Mapping[Path, Stake]] = {}
+        self._stricter_stakes: dict[CandidateAnswer, Mapping[Path, Stake]] = {}
         self.ruled_out: set[tuple[str, str]] = set()
 
     def confirmed(self, candidates: Sequence[CandidateAnswer]) -> list[ConfirmedQuestion]:
@@ -116,16 +116,20 @@ class AnswerTrials:
         serious = ((raised, path) for raised, path in self._causes(candidate, outcomes) if _is_serious_risk(raised))
         causes = [cause for cause in serious if self._is_likely(candidate, cause, analyses)]
         if causes and reverted:
-            base = self._link(reverted(_with_answers(self._document_of(candidate.file), [candidate])))
-            before = run_named_checks(base, self._checks(candidate), self._settings_of)
-            at_risk = {route_of(old.finding.at) for old in (*before.raised, *before.subsumed) if _is_serious_risk(old)}
-            causes = [(raised, path) for raised, path in causes if route_of(raised.finding.at) not in at_risk]
-        self._sooner[candidate] = self._first_warnings(candidate, causes, analyses)
+            already_at_risk = self._routes_at_risk_in_base(candidate, reverted)
+            causes = [(raised, path) for raised, path in causes if route_of(raised.finding.at) not in already_at_risk]
+        self._stricter_stakes[candidate] = self._first_warnings(candidate, causes, analyses)
         questions: dict[Path, Question] = {}
         for raised, path in causes:
             stake = self._stake(candidate, (raised, path), analyses)
             questions.setdefault(path, self._question(candidate, raised.finding.at.system, path, raised.reach, stake))
         return questions
+
+    def _routes_at_risk_in_base(self, candidate: CandidateAnswer, reverted: Callable[[Document], Document]) -> set[str]:
+        """Return the routes of the elements at which the answer causes a serious risk even without the change."""
+        answered = _with_answers(self._document_of(candidate.file), [candidate])
+        before = run_named_checks(self._link(reverted(answered)), self._checks(candidate), self._settings_of)
+        return {route_of(old.finding.at) for old in (*before.raised, *before.subsumed) if _is_serious_risk(old)}
 
     def _run_checks(self, candidate: CandidateAnswer) -> tuple[Analyses, Outcomes]:
         """Run a candidate's checks on a copy of its system with the answer, and return the analyses and outcomes."""
@@ -141,12 +145,15 @@ class AnswerTrials:
         """Run the trial of one candidate, and return its question if the answer matters, else None."""
         analyses, outcomes = self._run_checks(candidate)
         causes = list(self._causes(candidate, outcomes))
+        # The first cause decides the question's wording, so lead with harmful writes and risks that declared facts
+        # point to.
         if ordinary_answers()[candidate.answer].field in ("access", "idempotency"):
             causes = _ranked_by_harm(causes)
         causes.sort(key=lambda cause: _is_specific_risk(cause, candidate), reverse=True)
         system = next(iter(analyses.systems.values()))
-        self._sooner[candidate] = self._first_warnings(candidate, causes, analyses)
+        self._stricter_stakes[candidate] = self._first_warnings(candidate, causes, analyses)
         confirmed = [self._confirm_by_finding(candidate, causes, analyses)] if causes else []
+        # A named partition key may be worth a question even without a new finding.
         confirmed += self._confirm_by_named_keys(candidate, system)
         if not confirmed:
             return self._confirm_by_named_period(candidate, system)
@@ -181,26 +188,32 @@ class AnswerTrials:
             severity = min(severity, WARNING)  # two bad answers at once are less likely than one
         stake = self._stake(candidate, (raised, path), analyses)
         question = self._question(candidate, raised.finding.at.system, path, raised.reach, stake)
+
+        # An answer with a `group` has a joint question that names all equally bad places.
         equally_bad = [(other, other_path) for other, other_path in causes if other.severity >= min(severity, WARNING)]
         places = _places(equally_bad if answer.group else [(raised, path)])
         has_threshold = stake.least is not None or stake.most is not None
         is_specific = likely is not None and (has_threshold or path in candidate.specific)
         reaches_provider = _calls_provider(raised.finding.at)
-        # Asking one component at a time would take a round for each.
-        asks_everywhere = (
-            answer.topic in RISKS or answer.raised_by == "most" or (is_specific and answer.raised_by == "any")
-        )
+
+        # Important questions are asked for all components at once, because each would otherwise take its own round.
+        is_core_risk = answer.topic in RISKS
+        is_likely_here = answer.raised_by == "most" or (is_specific and answer.raised_by == "any")
+        asks_everywhere = is_core_risk or is_likely_here
         elsewhere = tuple(self._questions_elsewhere(candidate, causes, path, analyses)) if asks_everywhere else ()
         return ConfirmedQuestion(question, candidate, severity, is_specific, places, reaches_provider, elsewhere)
 
     def _questions_elsewhere(
         self, candidate: CandidateAnswer, causes: Sequence[tuple[Raised, Path]], first: Path, analyses: Analyses
     ) -> Iterator[Question]:
-        """Yield a question for each other place whose answer gives a finding, and for the fields of the partner."""
+        """Yield a question for each other place whose answer gives a finding, and for the fields of the partner.
+
+        The partner is a second answer that only gives the finding together with this one.
+        """
         asked = {first}
         answer = ordinary_answers()[candidate.answer]
-        # Once the others are answered, a usual question on the three risks is also asked for an `info` finding.
-        min_severity = INFO if answer.topic in RISKS and candidate.raised_by not in ("some", "few") else WARNING
+        is_common_core_risk = answer.topic in RISKS and candidate.raised_by not in ("some", "few")
+        min_severity = INFO if is_common_core_risk else WARNING
         for raised, path in causes:
             if raised.severity < min_severity:
                 continue
@@ -212,12 +225,12 @@ class AnswerTrials:
             partner = candidate.partner
             if not partner:
                 continue
-            for paired in answers_behind(raised, partner.paths):
-                if paired not in asked:
-                    asked.add(paired)
+            for partner_path in answers_behind(raised, partner.paths):
+                if partner_path not in asked:
+                    asked.add(partner_path)
                     # No threshold holds for this answer alone.
-                    stake = stake_of(ordinary_answers()[partner.answer], raised.finding, paired, analyses)
-                    yield self._question(partner, system, paired, raised.reach, stake)
+                    stake = stake_of(ordinary_answers()[partner.answer], raised.finding, partner_path, analyses)
+                    yield self._question(partner, system, partner_path, raised.reach, stake)
 
     def _stake(self, candidate: CandidateAnswer, cause: tuple[Raised, Path], analyses: Analyses) -> Stake:
         """Return what is at stake: a partition or capacity threshold if there is one, or else the answer's own text."""
@@ -228,6 +241,7 @@ class AnswerTrials:
         return threshold or stake_of(answer, raised.finding, path, analyses)
 
     def _is_likely(self, candidate: CandidateAnswer, cause: tuple[Raised, Path], analyses: Analyses) -> bool:
+        """Return whether the real value at the cause's path may plausibly exceed the threshold of its finding."""
         raised, path = cause
         return not is_unlikely(raised.finding.at.system, path, self._stake(candidate, cause, analyses), analyses)
 
@@ -243,6 +257,7 @@ class AnswerTrials:
         for path in candidate.paths:
             if key_name_at(system, path) is None or self._has_finding_on_key(system, path):
                 continue
+            # None means that no answer reaches the limit. A key without a known limit gets a general sentence.
             if stake := self._thresholds(candidate.file).get(path, ONE_KEY):
                 confirmed.append(self._confirmed_on_key(candidate, system, path, stake))
         return confirmed
@@ -260,8 +275,10 @@ class AnswerTrials:
     def _confirmed_on_key(
         self, candidate: CandidateAnswer, system: System, path: Path, stake: Stake
     ) -> ConfirmedQuestion:
+        """Return a question on a field of `partition_key`, ranked as if its answer had given a warning."""
         question = self._question(candidate, system, path, candidate.reach, stake)
-        place = AnswerPlace(question.path, label_at(system, path), path[:-2])
+        component_path = path[:-2]
+        place = AnswerPlace(question.path, label_at(system, path), subject=component_path)
         return ConfirmedQuestion(
             question, candidate, WARNING, is_specific=True, places=(place,), reaches_provider=False
         )
@@ -274,7 +291,7 @@ class AnswerTrials:
     def _question(self, candidate: CandidateAnswer, system: System, path: Path, reach: int, stake: Stake) -> Question:
         """Return the question for the field at `path`, with the candidate's checks and with what is at stake."""
         codes = [check.code for check in self._checks(candidate)]
-        stake = self._sooner.get(candidate, {}).get(path, stake)
+        stake = self._stricter_stakes.get(candidate, {}).get(path, stake)
         words = stake.applied_to(field_questions()[route_pattern(path)])
         question = question_at(system, path, words, reach, codes, len(candidate.paths))
         topic = ordinary_answers()[candidate.answer].topic
@@ -355,7 +372,7 @@ def _ranked_by_harm(causes: Iterable[tuple[Raised, Path]]) -> list[tuple[Raised,
 def _is_serious_risk(raised: Raised) -> bool:
     """Return whether the finding is a warning or an error, and more than a missing practice."""
     traits = (*raised.check.traits, *raised.finding.traits)
-    # Only its first user knows how a topic's or table's keys are spread.
+    # While nothing uses a topic or table, nobody can know how its keys are spread.
     if Trait.PARTITION_LOAD in traits and _is_unused(raised.finding.at):
         return False
     return raised.severity >= WARNING and Trait.PRACTICE not in traits

@@ -43,11 +43,15 @@ def is_unlikely(system: System, path: Path, stake: Stake, analyses: Analyses) ->
 
 
 def is_typical_at(element: Element, answer: OrdinaryAnswer) -> bool:
-    """Return whether the answer is a plausible cause of its risk at this element."""
+    """Return whether the answer is a plausible cause of its risk at this element.
+
+    A field may have several answers: `raised_by` says how common each is, and a paired one is tried with a second
+    answer.
+    """
     if answer.field == "failover.time" and answer.raised_by == "some":
         return stated(element.spec, "failover.automatic") is False  # only a manual failover typically takes long
     if answer.field == "duplicates" and answer.is_paired and isinstance(element, External):
-        # A retry of any other write is a warning without this answer.
+        # Only notifications, such as mail, need this answer: retrying any other write is a warning anyway.
         return any(is_notice(call, element) for call in element.incoming_calls)
     if answer.field == "zones" and answer.topic == "duplicates":
         # A lock that is scoped to one zone doesn't exclude holders in other zones.
@@ -61,12 +65,14 @@ def is_typical_at(element: Element, answer: OrdinaryAnswer) -> bool:
 
 
 def _is_typical_of_call(call: Call, answer: OrdinaryAnswer) -> bool:
+    """Return whether the answer is a plausible cause of its risk on this call."""
     if answer.topic == "duplicates" and answer.field == "retries.attempts":
-        if answer.raised_by == "any" and not _is_decided_by_retries(call):
+        is_generic_question = answer.raised_by == "any"
+        if is_generic_question and not _is_decided_by_retries(call):
             return False
         return harm_of_call(call) is not Harm.HARMLESS
     if answer.field == "idempotency" and answer.is_paired:
-        # Any other repeated write has a finding without this answer.
+        # This answer is tried together with `access: write`. Only a scheduled call needs both to get a finding.
         return call.access is None and runner_of(call) is not None
     if answer.topic == "single point" and answer.field == "timeout":
         return not call.is_required  # a required target takes down the flow anyway
@@ -82,15 +88,16 @@ def _is_decided_by_retries(call: Call) -> bool:
 
 def _is_unlikely_share(system: System, path: Path, threshold: float) -> bool:
     """Return whether the hottest key is unlikely to get more than the `threshold` share of the load."""
-    name = key_name_at(system, path)
-    if name is None:
+    key_name = key_name_at(system, path)
+    if key_name is None:
         return threshold > _MOST_OF_THE_LOAD
     owner = next((component for component in system.components.values() if component.path == path[:-2]), None)
-    values = None if owner is None else stated(owner.spec, "partition_key.cardinality")
+    cardinality = None if owner is None else stated(owner.spec, "partition_key.cardinality")
     # One tenant, status or date can outweigh any number of others. Plain IDs follow Zipf's law at worst.
-    if not values or any(part.kind != "id" for part in parts_of(name)):
+    if not cardinality or any(part.kind != "id" for part in parts_of(key_name)):
         return False
-    return threshold > _MARGIN * hottest_share(values, 1.0)
+    worst_share = hottest_share(cardinality, exponent=1.0)
+    return threshold > _MARGIN * worst_share
 
 
 def _stays_small(system: System, path: Path, analyses: Analyses) -> bool:
@@ -135,6 +142,7 @@ def needs_no_objective(system: System) -> bool:
 
 
 def _takes_no_requests(service: Service) -> bool:
+    """Return whether nothing calls the service, and it consumes messages or only makes background calls."""
     if service.incoming_calls:
         return False
     return bool(service.consumes) or (bool(service.calls) and not any(call.follows_request for call in service.calls))

@@ -20,21 +20,23 @@ _WITHOUT_DEPTH = ("#", "//", "{{")
 
 def secret_lines(lines: Sequence[str]) -> set[int]:
     """Return the numbers (from 1) of the lines in the data of a Secret, or in any block named for secrets."""
-    has_secret = any(map(_SECRET_KIND.search, lines))
+    has_secret_object = any(map(_SECRET_KIND.search, lines))
     numbers: set[int] = set()
-    block_depth: int | None = None
+    block_indent: int | None = None  # of the line that opened the current block of secrets
     for number, line in enumerate(lines, 1):
         text = line.lstrip()
-        depth = len(line) - len(line.lstrip(" \t-"))
-        has_depth = bool(text) and not text.startswith(_WITHOUT_DEPTH)
-        if block_depth is not None and (depth > block_depth or not has_depth):
+        indent = len(line) - len(line.lstrip(" \t-"))
+        # Blank lines, comments and template actions may have any indentation, so they never end a block.
+        indent_matters = bool(text) and not text.startswith(_WITHOUT_DEPTH)
+        if block_indent is not None and (indent > block_indent or not indent_matters):
             numbers.add(number)
-        elif has_depth and (_HOLDS_SECRETS.search(text) or (has_secret and _DATA.search(text))):
-            block_depth = depth
+        elif indent_matters and (_HOLDS_SECRETS.search(text) or (has_secret_object and _DATA.search(text))):
+            block_indent = indent
+            # The opening line only counts if it has values too, as in `data: {pin: 1234}`.
             if _INLINE_CONTENT.search(text):
                 numbers.add(number)
         else:
-            block_depth = None
+            block_indent = None
     return numbers
 
 

@@ -20,8 +20,10 @@ def lost_parts(comparisons: Iterable[ComparedProduction]) -> set[str]:
     for comparison in comparisons:
         old = list(_auxiliary_inputs(comparison.before))
         new = list(_auxiliary_inputs(comparison.after))
-        names.update(_count_by_name(old) - _count_by_name(new))
-        names.update(_count_by_name(unread for unread in new if unread.is_rejected) - _count_by_name(old))
+        removed = _count_by_name(old) - _count_by_name(new)
+        # A rejected input is one that the deployment tool fails on too, such as a missing file of secrets.
+        newly_missing = _count_by_name(unread for unread in new if unread.is_rejected) - _count_by_name(old)
+        names.update(removed, newly_missing)
     return names
 
 

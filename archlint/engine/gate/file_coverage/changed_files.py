@@ -54,7 +54,7 @@ class ChangedFileVerdicts:
         self._revision = revision
         self._request = request
         self._comparisons = comparisons
-        self._usual = usual.report.inventory or Contents()
+        self._default_inventory = usual.report.inventory or Contents()
         self._sides = (*base_sides, *head_sides)
         self._old = _merge_inventories(base_sides, revision)
         self._new = _merge_inventories(head_sides, revision)
@@ -81,9 +81,9 @@ class ChangedFileVerdicts:
             compared = FileVerdict(shown_path(path), "compared")
             return self._environments.verdict(compared, self._file(path)) or compared
         if programs := self._edited_unsupported_programs(path):
-            counted = list(filter(self._counts, programs))
+            counted = list(filter(self._needs_review, programs))
             return self._unused.by_name(path) or (_unchecked_verdict(path, counted) if counted else None)
-        if any(unread.path == path and not self._counts(unread) for unread in self._unread_inputs):
+        if any(unread.path == path and not self._needs_review(unread) for unread in self._unread_inputs):
             return None
         return self._verdict_on_skipped_file(path)
 
@@ -95,15 +95,19 @@ class ChangedFileVerdicts:
             return verdict
         from archlint.engine.gate.file_coverage.guessed_roles import verdict_on_guess
 
-        return verdict_on_guess(path, entry, self._usual, self._revision, self._request) or verdict
+        return verdict_on_guess(path, entry, self._default_inventory, self._revision, self._request) or verdict
 
     def _verdict_on_unused_file(self, path: str) -> FileVerdict | None:
+        """Return the verdict on a file that no production reads.
+
+        "Not checked" becomes None if only image tags change, or if `exclude` lists the file's part ID.
+        """
         verdict = self._unused.verdict(path)
         if verdict is None or verdict.status != "not-judged":
             return verdict
         if changes_only_image_tags(self._file(path)):
             return None
-        # Unlike the file's own path, this pattern hides nothing if production starts to use the file.
+        # Unlike the file's own path, its part ID in `exclude` hides nothing if production starts to use the file.
         part = part_id(path, "unread-file")
         return None if is_excluded_part(part, self._request.exclude) else replace(verdict, parts=(part,))
 
@@ -111,8 +115,12 @@ class ChangedFileVerdicts:
     def _unread_inputs(self) -> list[UnreadInput]:
         return list(dict.fromkeys((*self._new.unread_inputs, *self._old.unread_inputs)))
 
-    def _counts(self, unread: UnreadInput, reduced: Container[str] = ()) -> bool:
-        """Return whether editing a part makes the change "Incomplete". `reduced` names parts that lose settings."""
+    def _needs_review(self, unread: UnreadInput, reduced: Container[str] = ()) -> bool:
+        """Return whether editing an unread part makes the result "Incomplete".
+
+        An excluded part never does. An auxiliary one, such as a private link, only does if the change removes it or if
+        it is in `reduced`, the names of the parts that lose settings.
+        """
         if unread.is_auxiliary and unread.name not in self._lost_parts and unread.name not in reduced:
             return False
         return not is_excluded_part(unread.part_id, self._request.exclude)
@@ -121,7 +129,7 @@ class ChangedFileVerdicts:
         """Return whether the file is excluded from the run, or is a manifest."""
         paths = with_folders(path)
         is_excluded = any(
-            rules.verdict(ancestor, ancestor != path) for ancestor in paths for rules in self._request.exclude
+            rules.verdict(ancestor, is_folder=ancestor != path) for ancestor in paths for rules in self._request.exclude
         )
         return is_excluded or is_discovered(os.path.basename(path))
 
@@ -132,9 +140,9 @@ class ChangedFileVerdicts:
         return {*self._old.inputs, *self._new.inputs, *map(os.path.realpath, set(drawn))}
 
     def _touched_unread_parts(self, path: str) -> list[UnreadInput]:
-        """Return the unread parts that count, and that a written or deleted line of the file belongs to.
+        """Return the unread parts that the edits to this file affect, and that need a review.
 
-        The repair of a broken file counts as compared.
+        Unsupported formats (those with a `form`) are left to `_edited_unsupported_programs`.
         """
         # A file that is read may also belong to an unread part that covers one of its folders.
         places = set(with_folders(path)) if path in self._read_paths else {path}
@@ -144,17 +152,28 @@ class ChangedFileVerdicts:
             return []
         file = self._file(path)
         if not any(file.old) and not any(file.new):  # no text, such as an archive
-            return list(filter(self._counts, (*head_parts, *base_parts)))
+            return list(filter(self._needs_review, (*head_parts, *base_parts)))
+        return self._parts_on_edited_lines(path, base_parts, head_parts)
+
+    def _parts_on_edited_lines(
+        self, path: str, base_parts: Sequence[UnreadInput], head_parts: Sequence[UnreadInput]
+    ) -> list[UnreadInput]:
+        """Return those of a file's unread parts that have a written or deleted line of code, and need a review."""
+        file = self._file(path)
         written = _lines_with_code(file.replaced, file.new)
         deleted = _lines_with_code(file.deleted, file.old)
         if (not written and not deleted) or changes_only_comments(path, self._revision):
             return []
+
         touched = [unread for unread in head_parts if unread.has_any(written)]
+        # A rejected base part was broken, and its repair counts as compared.
         touched += [unread for unread in base_parts if unread.has_any(deleted) and not unread.is_rejected]
         if changes_only_image_tags(file):
+            # A new tag is routine, unless the part is newly unread or the disk has the wrong version of it.
             touched = [unread for unread in touched if unread.is_other_version or unread not in base_parts]
+
         reduced = set(reduced_parts(base_parts, head_parts, deleted, written, file))
-        return [unread for unread in touched if self._counts(unread, reduced)]
+        return [unread for unread in touched if self._needs_review(unread, reduced)]
 
     def _edited_unsupported_programs(self, path: str) -> list[UnreadInput]:
         """Return the programs and folders in unsupported formats that this edited file may belong to."""
@@ -170,25 +189,34 @@ class ChangedFileVerdicts:
         ]
         if not programs or changes_only_image_tags(file):
             return []
-        if not _lines_with_code(file.replaced, file.new) and not _lines_with_code(file.deleted, file.old):
+        edits_code = _lines_with_code(file.replaced, file.new) or _lines_with_code(file.deleted, file.old)
+        if not edits_code:
             return []
-        if file.new and _ENCRYPTED.search(text) and is_auxiliary("file", os.path.basename(path)):
+
+        # Editing an auxiliary part, such as an encrypted file of secrets, doesn't make the result "Incomplete".
+        is_encrypted = file.new and _ENCRYPTED.search(text)
+        if is_encrypted and is_auxiliary("file", os.path.basename(path)):
             return [replace(unread, is_auxiliary=True) for unread in programs]
-        return [unread for unread in programs if unread.path in with_folders(path)] or programs
+
+        enclosing_programs = [unread for unread in programs if unread.path in with_folders(path)]
+        return enclosing_programs or programs
 
     @cached_property
     def _unsupported_programs(self) -> list[UnreadInput]:
-        """Return the programs and folders in unsupported formats, except those whose generated output changes too.
+        """Return the programs and folders in formats that archlint can't read, such as a CDK application.
 
-        That output is compared.
+        One is left out if the change also updates its generated output, because that output is compared instead.
         """
-        regenerated = {
+        changed_and_read = {
             ancestor for path in self._revision.changed if path in self._read_paths for ancestor in with_folders(path)
         }
         programs = []
         for unread in self._unread_inputs:
-            output = unread.form and unread_forms()[unread.form].output
-            if unread.form and not (output and os.path.join(unread.path, output) in regenerated):
+            if not unread.form:  # only unsupported formats have one
+                continue
+            output_folder = unread_forms()[unread.form].output
+            is_regenerated = output_folder and os.path.join(unread.path, output_folder) in changed_and_read
+            if not is_regenerated:
                 programs.append(unread)
         return programs
 
@@ -201,21 +229,28 @@ class ChangedFileVerdicts:
         suspects = [path for path in compared if path.endswith((*MODULE_FILES, *VARIABLE_FILES, ".hcl"))] or compared
         if all(changes_only_image_tags(self._file(path)) for path in compared):
             return {}
-        reported_parts = {part for verdict in verdicts.values() for part in verdict.parts}
-        changed_parts = []
-        for inputs, is_removed in _changed_inputs(self._comparisons):
-            side = self._old if is_removed else self._new
-            path = os.path.realpath(inputs.origin.file.name)
-            in_file = (unread for unread in side.unread_inputs if unread.path == path and self._counts(unread))
-            unread = next((unread for unread in in_file if unread.has_any({inputs.origin.place.line})), None)
-            if unread is None or unread.is_rejected:
-                continue
-            is_file_reported = path in verdicts and verdicts[path].status == "not-judged"
-            if not is_file_reported and unread.part_id not in reported_parts:
-                changed_parts.append(unread)
+        changed_parts = self._unreported_parts_with_changed_inputs(verdicts)
         if not changed_parts:
             return {}
         return {suspect: _unchecked_verdict(suspect, changed_parts) for suspect in suspects}
+
+    def _unreported_parts_with_changed_inputs(self, verdicts: Mapping[str, FileVerdict]) -> list[UnreadInput]:
+        """Return the unread Terraform modules and resources whose inputs change, and that no verdict reports yet."""
+        reported_parts = {part for verdict in verdicts.values() for part in verdict.parts}
+        changed_parts = []
+        for inputs, is_removed in _changed_inputs(self._comparisons):
+            inventory = self._old if is_removed else self._new
+            path = os.path.realpath(inputs.origin.file.name)
+            in_file = (
+                unread for unread in inventory.unread_inputs if unread.path == path and self._needs_review(unread)
+            )
+            part_at_line = next((unread for unread in in_file if unread.has_any({inputs.origin.place.line})), None)
+            if part_at_line is None or part_at_line.is_rejected:
+                continue
+            is_file_reported = path in verdicts and verdicts[path].status == "not-judged"
+            if not is_file_reported and part_at_line.part_id not in reported_parts:
+                changed_parts.append(part_at_line)
+        return changed_parts
 
     def _verdicts_for_switched_parts(self) -> Iterator[tuple[str, FileVerdict]]:
         """Yield "not checked" for each unchanged unread part that another edit adds to or removes from production."""
@@ -223,14 +258,17 @@ class ChangedFileVerdicts:
         for side, other_side, verb in ((self._old, self._new, "no longer"), (self._new, self._old, "now")):
             if not other_side.entries:
                 continue  # that side has no live manifest: adding one changes nothing that is deployed
-            known = {*changed, *other_side.inputs, *(unread.path for unread in other_side.unread_inputs)}
-            switched: dict[str, list[UnreadInput]] = {}
+            edited_or_in_both = {*changed, *other_side.inputs, *(unread.path for unread in other_side.unread_inputs)}
+            parts_by_path: dict[str, list[UnreadInput]] = {}
             for unread in side.unread_inputs:
-                if unread.path in known or unread.is_rejected or unread.form or not self._revision.holds(unread.path):
+                if unread.path in edited_or_in_both:
                     continue
-                if self._counts(unread):
-                    switched.setdefault(unread.path, []).append(unread)
-            for path, parts in switched.items():
+                is_broken_or_unsupported = unread.is_rejected or unread.form
+                if is_broken_or_unsupported or not self._revision.holds(unread.path):
+                    continue
+                if self._needs_review(unread):
+                    parts_by_path.setdefault(unread.path, []).append(unread)
+            for path, parts in parts_by_path.items():
                 verdict = _unchecked_verdict(path, parts)
                 reason = f"production {verb} uses it, but {verdict.reason}"
                 yield path, replace(verdict, reason=reason, has_old_state=True)
@@ -264,6 +302,7 @@ def _inputs_by_address(side: CheckedRevision) -> dict[Address, Inputs]:
 
 def _unchecked_verdict(path: str, parts: Sequence[UnreadInput]) -> FileVerdict:
     """Return the verdict "not checked" for a file, with the reason and advice of one of its unread parts."""
+    # Prefer a chart or module of which the disk has the wrong version: it has no base state to compare with.
     unread = max(parts, key=lambda part: part.is_other_version)
     advice = unread.advice or ("fix the file and run the check again" if unread.is_rejected else REVIEW_ADVICE)
     ids = tuple(dict.fromkeys(part.part_id for part in parts))
@@ -284,14 +323,19 @@ def _merge_inventories(sides: Sequence[CheckedRevision], revision: Revision) -> 
     If a file is named after a production that reads it, only that production decides what in it is unread.
     """
     inventories = [side.report.inventory for side in sides if side.report.inventory]
-    inputs: dict[str, set[str]] = {}
+    inputs_by_production: dict[str, set[str]] = {}
     for inventory in inventories:
         if inventory.environments:
-            inputs.setdefault(inventory.environments[0], set()).update(inventory.inputs)
-    counted = [unread for side in sides for unread in inputs_of_named_sources(side)]
+            inputs_by_production.setdefault(inventory.environments[0], set()).update(inventory.inputs)
+    unread_inputs = [unread for side in sides for unread in inputs_of_named_sources(side)]
     for inventory in inventories:
         for unread in inventory.unread_inputs:
-            owner = production_of(revision.from_root(unread.path), inputs) if inventories[1:] else None
-            if owner is None or owner in inventory.environments or unread.path not in inputs[owner]:
-                counted.append(unread)
-    return replace(merge_searches(inventories) or Contents(), unread_inputs=tuple(counted))
+            owner = (
+                production_of(revision.from_root(unread.path), inputs_by_production) if len(inventories) > 1 else None
+            )
+            is_read_by_other = (
+                owner is not None and owner not in inventory.environments and unread.path in inputs_by_production[owner]
+            )
+            if not is_read_by_other:
+                unread_inputs.append(unread)
+    return replace(merge_searches(inventories) or Contents(), unread_inputs=tuple(unread_inputs))

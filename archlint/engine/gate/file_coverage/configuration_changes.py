@@ -44,25 +44,38 @@ def with_policy_changes(
     changed = list(dict.fromkeys((*changed, *edited_configurations(request.revision))))
     if not changed:
         return report
-    dropped = dropped_plugins(request.revision, request.configurations) if request.configurations else []
-    easings = list(find_easings(manifests, request, settings_of))
-    easings += (easing for plugin in dropped for easing in _easings_of_plugin(plugin, report))
-    required = {easing.check.code: easing for easing in reversed(easings) if _is_required(easing) and easing.check}
-    warnings = [_warning(required[code], changed, compared, request) for code in sorted(required)]
+    removed_plugins = dropped_plugins(request.revision, request.configurations) if request.configurations else []
+    relaxed_checks = list(find_easings(manifests, request, settings_of))
+    relaxed_checks += (easing for plugin in removed_plugins for easing in _easings_of_plugin(plugin, report))
+    warnings = _warnings_on_mandatory_checks(relaxed_checks, changed, compared, request)
+    # A waiver that suppresses one of these warnings is no longer unused.
     waived = {name for warning in warnings if warning.suppressed for name in (warning.code, warning.name)}
     remaining_findings = (finding for finding in report.findings if not _is_about_unused_waiver(finding, waived))
-    since = replace(report.since, switched_off=tuple(_sentences(easings)))
-    if missing := set(dropped).difference(entry.distribution for entry in find_entry_points()):
-        reason = f"it removes {listed(sorted(missing))}, which isn't installed, so the lost checks are unknown"
+    since = replace(report.since, switched_off=tuple(_sentences(relaxed_checks)))
+    if not_installed := set(removed_plugins).difference(entry.distribution for entry in find_entry_points()):
+        reason = f"it removes {listed(sorted(not_installed))}, which isn't installed, so the lost checks are unknown"
         verdict = FileVerdict(shown_path(changed[0]), "not-judged", reason, "install the plugin to check this change")
         since = replace(since, files=(*since.files, verdict))
     return replace(with_findings(report, (*remaining_findings, *warnings)), since=since)
 
 
+def _warnings_on_mandatory_checks(
+    relaxed_checks: Sequence[RelaxedCheck], changed: Sequence[str], compared: ComparedProduction, request: Request
+) -> list[ReportedFinding]:
+    """Return one warning for each mandatory check that is relaxed, sorted by code."""
+    first_by_code: dict[str, RelaxedCheck] = {}
+    for relaxed in relaxed_checks:
+        if _is_required(relaxed) and relaxed.check:
+            first_by_code.setdefault(relaxed.check.code, relaxed)
+    return [_warning(first_by_code[code], changed, compared, request) for code in sorted(first_by_code)]
+
+
 def _is_required(easing: RelaxedCheck) -> bool:
     """Return whether the relaxed check is mandatory: it can't be ignored, and is severe enough to block a change."""
     check = easing.check
-    if check is None or easing.is_adopted:
+    if check is None:
+        return False
+    if easing.is_adopted:  # relaxed by a plugin's shared configuration that the change starts to extend
         return False
     # The checks of cited code take a confirmation in place of an ignore, and most manifests don't get them.
     return Trait.NOT_IGNORABLE in check.traits and check.severity >= WARNING and check.subject not in CODE_SUBJECTS

@@ -43,18 +43,22 @@ def unread_deletions(comparisons: Sequence[ComparedProduction], report: Report, 
     if not candidates:
         return ()
     pairs = [pair for comparison in comparisons for pair in comparison.systems if pair.revisions]
-    explained = {(edit.file, edit.line) for finding in report.findings for edit in finding.edits}
-    deleted_lines = {_line_of(origin) for pair in pairs for origin in _origins_of_deleted_subjects(pair)}
+    lines_with_findings = {(edit.file, edit.line) for finding in report.findings for edit in finding.edits}
+    deleted_resource_lines = {_line_of(origin) for pair in pairs for origin in _origins_of_deleted_subjects(pair)}
     evaluated_lines = {_line_of(origin) for pair in pairs for origin in _origins_of_evaluated_values(pair, files)}
     public = _public_values(pairs)
     edits: dict[_Line, Edit] = {}
     for value in candidates:
         file = files[value.file]
-        place = (value.file, file.deleted[value.line])
-        if place in edits or place in explained or (value.file, value.line) in evaluated_lines:
+        line_in_head = file.deleted[value.line]
+        place = (value.file, line_in_head)
+        is_reported = place in edits or place in lines_with_findings
+        if is_reported or (value.file, value.line) in evaluated_lines:
             continue
-        if not any((value.file, line) in deleted_lines for line in file.hunk_at(value.line)):
-            edits[place] = Edit(*place, *_safe_key_and_value(value, file, public))
+        is_in_deleted_resource = any((value.file, line) in deleted_resource_lines for line in file.hunk_at(value.line))
+        if not is_in_deleted_resource:
+            key, old_value = _safe_key_and_value(value, file, public)
+            edits[place] = Edit(value.file, line_in_head, key, old_value)
     return tuple(edits.values())
 
 
@@ -82,18 +86,18 @@ def _deleted_values(files: Mapping[str, ChangedFile]) -> Iterator[_DeletedValue]
     for name, file in files.items():
         new_texts_by_hunk: dict[range, set[str]] = {}
         for line, hunk in file.replaced.items():
-            new_texts_by_hunk.setdefault(hunk, set()).update(*assignments_on(file.new, line).items())
+            for key, text in assignments_on(file.new, line).items():
+                new_texts_by_hunk.setdefault(hunk, set()).update((key, text))
         if not file.new:  # the whole file is deleted
             continue
         for line in file.deleted:
             new_texts = new_texts_by_hunk.get(file.hunk_at(line), set())
             for key, text in assignments_on(file.old, line).items():
-                is_kept = (key, text) in written or key in new_texts or text in new_texts
-                if (
-                    not is_kept
-                    and key not in _KEYS_WITHOUT_VALUE
-                    and _affects_deployment(key, file.old_headings_above(line))
-                ):
+                has_moved = (key, text) in written
+                is_replaced = key in new_texts or text in new_texts
+                if has_moved or is_replaced or key in _KEYS_WITHOUT_VALUE:
+                    continue
+                if _affects_deployment(key, file.old_headings_above(line)):
                     yield _DeletedValue(name, line, key, text)
 
 

@@ -49,6 +49,7 @@ def find_easings(manifests: Sequence[str], request: Request, settings_of: Settin
     head_files = request.revision.head.with_untracked
     head_configurations = request.configurations.at(head_files) if request.configurations else None
     rules: Sequence[str] = request.rules
+    # Rule files that came from the base configuration, not the command line, are replaced by the head's.
     if head_configurations and request.configurations and list(rules) == request.configurations.of_run().paths("rules"):
         rules = head_configurations.of_run().paths("rules")
     registry = load_registry(rules=rules, source=head_files, deferred=True)
@@ -61,15 +62,18 @@ def find_easings(manifests: Sequence[str], request: Request, settings_of: Settin
             continue
         base_run = request.configurations.of_run()
         easings += _easings_of_run(base_run, head_configurations.of_run(), name, before)
+
+        # If the change starts to extend a plugin's shared configuration, find what that alone would relax.
         adopted: list[RelaxedCheck] = []
         policy = _adopted_policy(request.configurations.of_manifest(name), head_configurations.of_manifest(name))
         if policy is not None:
             adopted += _easings_of_settings(before, head_settings.under(policy, name))
             adopted += _easings_of_run(base_run, policy, name, before)
         for easing in easings:
-            # The options of a policy are its standard, and need not be lower than the defaults.
-            if easing not in adopted or easing.action != _OTHER_OPTIONS:
-                yield replace(easing, is_adopted=easing in adopted)
+            is_adopted = easing in adopted
+            if is_adopted and easing.action == _OTHER_OPTIONS:
+                continue  # a shared configuration's options differ from the defaults, but need not be less strict
+            yield replace(easing, is_adopted=is_adopted)
 
 
 def _adopted_policy(before: Configuration, after: Configuration) -> Configuration | None:
@@ -90,19 +94,20 @@ def _easings_of_settings(before: Settings, after: Settings) -> Iterator[RelaxedC
 
 
 def _easings_of_check(old: Check, new: Check, before: Settings, after: Settings) -> Iterator[RelaxedCheck]:
+    """Yield each way in which one check becomes less strict. In a text, `{}` stands for the check's name."""
     code = old.code
-    lowered = _lowered_severity(old, new, "", before, after)
-    if lowered is not None:
-        yield RelaxedCheck(f"downgrades {{}} to {lowered.label}", old, code)
+    lowered_for_check = _lowered_severity(old, new, rule="", before=before, after=after)
+    if lowered_for_check is not None:
+        yield RelaxedCheck(f"downgrades {{}} to {lowered_for_check.label}", old, code)
     for rule in old.rules:
         if not before.selects(code, rule):
             continue
         if not after.selects(code, rule):
             yield RelaxedCheck("disables {}", old, f"{code}/{rule}")
             continue
-        severity = _lowered_severity(old, new, rule, before, after)
-        if severity is not None and severity != lowered:
-            yield RelaxedCheck(f"downgrades {{}} to {severity.label}", old, f"{code}/{rule}")
+        lowered_for_rule = _lowered_severity(old, new, rule, before, after)
+        if lowered_for_rule is not None and lowered_for_rule != lowered_for_check:
+            yield RelaxedCheck(f"downgrades {{}} to {lowered_for_rule.label}", old, f"{code}/{rule}")
     # It is unknown whether a different option or condition is less strict, so every change is reported.
     if (code in before.options or code in after.options) and _options(old, before) != _options(new, after):
         yield RelaxedCheck(_OTHER_OPTIONS, old, code)
@@ -117,6 +122,7 @@ def _lowered_severity(old: Check, new: Check, rule: str, before: Settings, after
 
 
 def _options(check: Check, settings: Settings) -> str:
+    """Return the check's configured options, or else its defaults, as text to compare."""
     return repr(settings.options.get(check.code) or load_check(check).options())
 
 
@@ -128,23 +134,30 @@ def _easings_of_run(
     new_fail_on = after.stated("fail-on")
     old_level = old_fail_on.value if old_fail_on else "error"
     new_level = new_fail_on.value if new_fail_on else "error"
-    passing = set(_FAILING[old_level]) - set(_FAILING[new_level])
-    if passing:
+    no_longer_failing = set(_FAILING[old_level]) - set(_FAILING[new_level])
+    if no_longer_failing:
         yield RelaxedCheck(f"raises `fail-on` from {old_level} to {new_level}")
     if _is_switched_on(before, "fail-on-not-judged") and not _is_switched_on(after, "fail-on-not-judged"):
         yield RelaxedCheck("disables `fail-on-not-judged`")
     if _is_switched_on(before, "others") and not _is_switched_on(after, "others"):
         yield RelaxedCheck("no longer reads other teams' systems (`others`)")
     old_patterns = {pattern for exclude in before.lists("exclude") for pattern in exclude.value}
-    added = [pattern for exclude in after.lists("exclude") for pattern in exclude.value if pattern not in old_patterns]
+    added_patterns = [
+        pattern for exclude in after.lists("exclude") for pattern in exclude.value if pattern not in old_patterns
+    ]
     yield from (
-        RelaxedCheck(f"excludes `{pattern}` from all checks") for pattern in added if not pattern.startswith("!")
+        RelaxedCheck(f"excludes `{pattern}` from all checks")
+        for pattern in added_patterns
+        if not pattern.startswith("!")
     )
-    is_excluded = added and TrackedExclusion(after.exclusion()).leaves_out_path_or_parent(os.path.abspath(manifest))
+    is_manifest_excluded = added_patterns and TrackedExclusion(after.exclusion()).leaves_out_path_or_parent(
+        os.path.abspath(manifest)
+    )
+    # These repeat the above for each check, so they aren't listed. They let a mandatory check get its warning.
     for check in settings.checks:
-        if is_excluded:
+        if is_manifest_excluded:
             yield RelaxedCheck(f"excludes {manifest} from {{}}", check, check.code, is_listed=False)
-        elif settings.severities.get((check.code, ""), check.severity) in passing:
+        elif settings.severities.get((check.code, ""), check.severity) in no_longer_failing:
             yield RelaxedCheck("stops failing the run on {}", check, check.code, is_listed=False)
 
 

@@ -35,7 +35,8 @@ def _read_alone(paths: Sequence[str], files: Files) -> Iterator[ConfigurationFil
     """Yield each file without what it extends. A whole configuration does not load if its plugin is missing."""
     for path in filter(files.is_file, paths):
         with suppress(UsageError):
-            yield from filter(None, [read(path, None, files=files)])
+            if file := read(path, root=None, files=files):
+                yield file
 
 
 def _plugins_of(files: Sequence[ConfigurationFile]) -> Iterator[str]:

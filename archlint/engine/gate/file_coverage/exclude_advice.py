@@ -35,7 +35,7 @@ def exclude_advice(paths: Sequence[str], inputs: Iterable[str], request: Request
     in_use = {os.getcwd(), *(str(folder) for path in inputs for folder in Path(path).parents)}
     targets = sorted({_file_or_folder(path, in_use) for path in missing})
     instruction = None if request.overrides_exclude else _configuration_edit(targets, configuration)
-    instruction = instruction or _options(targets, configuration)
+    instruction = instruction or _command_line_instruction(targets, configuration)
     return advice | dict.fromkeys(missing, f"To skip it permanently, {instruction}")
 
 
@@ -58,7 +58,7 @@ def how_to_exclude_parts(parts: Sequence[str], request: Request) -> str:
     instruction = None if request.overrides_exclude else _configuration_edit(missing, configuration)
     if instruction and request.revision is not None:
         instruction += ", and merge that first"
-    return f"To stop reporting {subject}, {instruction or _options(missing, configuration)}"
+    return f"To stop reporting {subject}, {instruction or _command_line_instruction(missing, configuration)}"
 
 
 def _current_configuration(request: Request) -> Configuration:
@@ -101,7 +101,7 @@ def _configuration_edit(targets: Sequence[str], configuration: Configuration) ->
     return f"{instruction} at the top level"
 
 
-def _options(targets: Sequence[str], configuration: Configuration) -> str:
+def _command_line_instruction(targets: Sequence[str], configuration: Configuration) -> str:
     """Return the instruction to exclude the targets on the command line, which replaces the configured patterns."""
     folder = os.getcwd()
     if not _contains_all(folder, targets):
@@ -127,7 +127,9 @@ def _rebased(exclude: ConfiguredValue, folder: str) -> list[str]:
     for pattern in exclude.texts:
         negation = "!" if pattern.startswith("!") else ""
         glob = pattern.removeprefix("!")
-        glob = glob.removeprefix("./").removeprefix("/") if "/" in glob.rstrip("/") else f"**/{glob}"
+        # As in .gitignore, a pattern without a leading or inner slash matches at any depth.
+        is_anchored = "/" in glob.rstrip("/")
+        glob = glob.removeprefix("./").removeprefix("/") if is_anchored else f"**/{glob}"
         patterns.append(negation + prefix.removeprefix("./") + glob)
     return patterns
 
@@ -144,4 +146,5 @@ def _pattern(target: str, folder: str) -> str:
 
 
 def _toml_string(text: str) -> str:
+    """Return the text as a TOML string, with escapes for characters that a report would alter, such as backticks."""
     return _ALTERED_BY_REPORTS.sub(lambda match: f"\\u{ord(match[0]):04x}", json.dumps(text, ensure_ascii=False))

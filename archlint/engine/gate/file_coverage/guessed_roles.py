@@ -30,7 +30,9 @@ def verdict_on_guess(
     if not inventory.is_production or not is_of_production(path, revision, request):
         return None
     is_named_stage = is_stage(entry.environment) or entry.environment in word_set("whole name of a stage")
-    if is_named_stage or (entry.environment and inventory.is_chosen):
+    if is_named_stage:  # a name such as `staging` leaves no doubt
+        return None
+    if entry.environment and inventory.is_chosen:  # the user has selected another environment
         return None
     name = revision.from_root(path)
     file = ChangedFile(path, revision)
@@ -52,12 +54,14 @@ def _advice(entry: Entry, inventory: Contents, request: Request) -> str:
 
 def _how_to_read(entry: Entry, inventory: Contents, request: Request) -> str:
     """Return a step that gets the entry checked, and keeps everything that is read today."""
-    kind = GUESSES[entry.rule]
-    if kind == "environment" and inventory.environments:
+    skipped_as = GUESSES[entry.rule]
+    if skipped_as == "environment" and inventory.environments:
         names = dict.fromkeys((*inventory.environments, *inventory.other_productions, entry.environment))
         return f"set `env = {json.dumps(list(names))}` in the configuration"
-    if kind in ("environment", "copy"):
+    if skipped_as in ("environment", "copy"):
         return f"check it separately with `--from auto {shell_words(entry.path)}`"
-    # A configured Compose project would replace the inferred ones.
-    kept = [other for other in inventory.of("deploys") if kind == "project" and other.form == entry.form]
-    return roles_advice([os.path.realpath(part.path) for part in (*kept, entry)], "deploys", request)
+    current_projects: list[Entry] = []
+    if skipped_as == "project":
+        # A configured Compose project would replace the inferred ones, so list those too.
+        current_projects = [other for other in inventory.of("deploys") if other.form == entry.form]
+    return roles_advice([os.path.realpath(part.path) for part in (*current_projects, entry)], "deploys", request)

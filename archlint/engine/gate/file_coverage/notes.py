@@ -136,7 +136,8 @@ def _identity(note: Note) -> Hashable:
     content = note.message if note.subjects is None else (note.kind, note.subjects)
     # A line can move to another file. Any other note is about the file itself.
     file = "" if note.is_on_whole_line else note.file
-    return content, file, bool(note.folded)
+    summarises_several_notes = bool(note.folded)
+    return content, file, summarises_several_notes
 
 
 def _identity_in_file(note: Note) -> Hashable:

@@ -27,21 +27,23 @@ def undecided_files(
     """
     undecided: dict[str, FileVerdict] = {}
     for comparison in comparisons:
-        for doubt in doubts_of(comparison):
-            if any(is_excluded_part(part, exclude) for part in doubt.parts):
+        for unchecked in doubts_of(comparison):
+            if any(is_excluded_part(part, exclude) for part in unchecked.parts):
                 continue
-            source_path = os.path.realpath(doubt.file)
-            suspects = [source_path] if source_path in verdicts else list(verdicts)
-            for path in suspects:
-                earlier = undecided.get(path, verdicts[path])
+            source_path = os.path.realpath(unchecked.file)
+            affected_paths = [source_path] if source_path in verdicts else list(verdicts)
+            for path in affected_paths:
+                current = undecided.get(path, verdicts[path])
                 if verdicts[path].status == "compared":
-                    undecided[path] = _with_steps_of(earlier, replace(doubt, file=earlier.file))
-                elif earlier.status == "not-judged":
-                    undecided[path] = _with_steps_of(doubt, earlier)
+                    undecided[path] = _merge_parts_and_ignores(
+                        other=current, verdict=replace(unchecked, file=current.file)
+                    )
+                elif current.status == "not-judged":
+                    undecided[path] = _merge_parts_and_ignores(other=unchecked, verdict=current)
     return undecided
 
 
-def _with_steps_of(other: FileVerdict, verdict: FileVerdict) -> FileVerdict:
+def _merge_parts_and_ignores(other: FileVerdict, verdict: FileVerdict) -> FileVerdict:
     """Add the unread parts and needed ignores of `other` to `verdict`, because a file only shows one verdict."""
     return replace(verdict, parts=(*other.parts, *verdict.parts), ignores=(*other.ignores, *verdict.ignores))
 
@@ -86,7 +88,9 @@ def _unevaluated_cuts(report: Report) -> Iterator[FileVerdict]:
     """
     codes = {rule.definition.code for rule in report.rules if rule.definition.severity == INFO}
     for finding in report.unsuppressed:
-        if Trait.WEAKENING in finding.traits and finding.code in codes and finding.severity == INFO and finding.address:
+        is_info = finding.code in codes and finding.severity == INFO
+        is_in_deployment_file = bool(finding.address)
+        if Trait.WEAKENING in finding.traits and is_info and is_in_deployment_file:
             file = finding.edits[0].file if finding.edits else finding.file
             reason = f"{finding.summary}, and archlint can't predict the impact"
             advice = f"review it manually (see `archlint explain {finding.code}`)"

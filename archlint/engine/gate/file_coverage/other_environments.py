@@ -43,6 +43,7 @@ class OtherEnvironments:
 
     def _is_newly_read(self, name: str) -> bool:
         """Return whether production reads a file at or below this path only in the head revision."""
+        # The folder that the path is relative to is unknown, so look for its segments anywhere in the new paths.
         inner = posixpath.normpath(name).replace("../", "").strip("/")
         return any(f"/{inner}/" in f"/{self._revision.from_root(path)}/" for path in self._newly_read)
 

@@ -20,13 +20,16 @@ def overridden_lease_notes(pairs: Iterable[SystemPair]) -> Iterator[Note]:
         if pair.old_draft is None or pair.new_draft is None:
             continue
         old_leases = {
-            tuple(map(pair.renamed, _identity(pair.old_draft, path))): lease
+            tuple(map(pair.renamed, _consumer_key(pair.old_draft, path))): lease
             for path, lease in _leases_in_files(pair.old_draft)
         }
         equal_copies = {copy.path for copy in pair.new_draft.layers.copies if copy.is_same}
         for path, lease in _leases_in_files(pair.new_draft):
-            old_lease = old_leases.get(_identity(pair.new_draft, path), lease)
-            if old_lease != lease and _declares_lease(pair.new_draft, path) and (*path, "lease") not in equal_copies:
+            old_lease = old_leases.get(_consumer_key(pair.new_draft, path), lease)
+            if old_lease == lease or not _declares_lease(pair.new_draft, path):
+                continue
+            manifest_agrees_with_files = (*path, "lease") in equal_copies
+            if not manifest_agrees_with_files:
                 yield _note(pair.new_draft, path, old_lease, lease)
 
 
@@ -37,7 +40,8 @@ def _leases_in_files(draft: JoinedManifest) -> Iterator[tuple[Path, str]]:
             yield path, value_at(draft.imported.finished.data, source).get("lease", "no known value")
 
 
-def _identity(draft: JoinedManifest, path: Path) -> tuple[str, ...]:
+def _consumer_key(draft: JoinedManifest, path: Path) -> tuple[str, ...]:
+    """Return the service, topic and group of the `consumes` entry at `path`."""
     consumer = value_at(draft.document.data, path)
     return str(path[1]), consumer["from"], consumer.get("group", "")
 

@@ -30,21 +30,22 @@ def account_for_partial_clone(report: Report, comparison: ComparedProduction, re
     assert report.since is not None
     if not any(map(_may_deploy, revision.not_fetched)):
         return report
-    live = {source.name for source in comparison.before.sources if is_live(source)}
-    is_broken = _is_broken(comparison.before.report, live)
+    live_manifests = {source.name for source in comparison.before.sources if is_live(source)}
+    is_base_broken = _is_broken(comparison.before.report, live_manifests)
     verdicts = {verdict.file: verdict for verdict in report.since.files}
     for path in revision.changed:
         name = shown_path(path)
         if is_manifest(os.path.basename(path)):
-            is_in_doubt = is_broken and name in live
+            is_in_doubt = is_base_broken and name in live_manifests
         else:
-            is_placed = name in verdicts and verdicts[name].status != "unused" and not is_broken
-            is_in_doubt = not is_placed and _may_deploy(revision.from_root(path))
+            # "unused" can't be trusted, because a missing file may use this one.
+            has_reliable_verdict = name in verdicts and verdicts[name].status != "unused" and not is_base_broken
+            is_in_doubt = not has_reliable_verdict and _may_deploy(revision.from_root(path))
         if is_in_doubt:
             verdicts[name] = FileVerdict(name, "not-judged", _REASON, _ADVICE, has_old_state=False)
     since = replace(report.since, files=tuple(verdicts[name] for name in sorted(verdicts)))
     report = replace(report, since=since).with_notes([Note(f"{_REASON}; {_ADVICE}")])
-    return _without_failures(report, live) if is_broken else report
+    return _without_failures(report, live_manifests) if is_base_broken else report
 
 
 def _may_deploy(path: str) -> bool:

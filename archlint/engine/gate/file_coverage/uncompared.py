@@ -82,7 +82,7 @@ def _without_base_system(compared: ComparedProduction) -> Iterator[FileVerdict]:
 
 def moved_submodule_verdict(path: str) -> FileVerdict:
     reason = "the submodule points to a different commit and isn't checked out"
-    return FileVerdict(shown_path(path), "not-judged", reason, "run `git submodule update --init`", False)
+    return FileVerdict(shown_path(path), "not-judged", reason, "run `git submodule update --init`", has_old_state=False)
 
 
 def _first_files(report: Report) -> Iterator[FileVerdict]:

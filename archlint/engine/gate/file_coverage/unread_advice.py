@@ -23,19 +23,20 @@ def unread_verdicts(
 ) -> Iterator[FileVerdict]:
     """Yield a verdict for each unread file. `unread` maps its path to the manifests that should cover it."""
     manifests = {owner for owners in unread.values() for owner in owners}
-    live = set(filter(is_live, manifests))
-    detached = set(filter(has_from_none, manifests))
-    to_exclude = [path for path, owners in unread.items() if not owners or live.intersection(owners)]
+    with_from = set(filter(is_live, manifests))
+    with_from_none = set(filter(has_from_none, manifests))
+    to_exclude = [path for path, owners in unread.items() if not owners or with_from.intersection(owners)]
     how_to_exclude = exclude_advice(to_exclude, _inputs(after), request) if to_exclude else {}
     for path, owners in unread.items():
         if path in how_to_exclude:
-            reason, how_to_read = _why_not_named(path, [owner for owner in owners if owner in live], request)
+            reason, how_to_read = _why_not_named(path, [owner for owner in owners if owner in with_from], request)
             advice = f"{how_to_read}. {how_to_exclude[path]}"
-        elif plain := [owner for owner in owners if owner not in detached]:
+        elif without_from := [owner for owner in owners if owner not in with_from_none]:
             reason = "the manifest has no `from`, so deployment files aren't read"
-            names = " and ".join(owner.name for owner in plain)
-            advice = f"{_how_to_read(path, plain[0])}. To check only the manifest, write `from: none` in {names}"
+            names = " and ".join(owner.name for owner in without_from)
+            advice = f"{_how_to_read(path, without_from[0])}. To check only the manifest, write `from: none` in {names}"
         else:
+            # All its manifests have `from: none`, which only leaves a file unread in the change that adds it.
             reason = "this change stops reading deployment files"
             advice = "review it manually. Later runs will skip it"
         yield FileVerdict(shown_path(path), "not-judged", reason, advice)

@@ -61,6 +61,7 @@ def unread_files(
         is_in_run = includes_folder(folders, folder)
         if is_manifest(os.path.basename(path)):
             is_above_run = any(includes_folder([folder], place) for place in folders)
+            # `--from` replaces all manifests with a stand-in, so an edited manifest goes unread too.
             if request.stand_in and (is_in_run or is_above_run) and _is_edited_manifest(path, revision):
                 yield path, []
         elif is_in_run and not includes_folder(searched, folder) and _changes_production(path, revision, request):
@@ -77,10 +78,14 @@ def changes_only_image_tags(file: ChangedFile) -> bool:
     for index, (old, new) in enumerate(zip(file.old, file.new, strict=True)):
         if old == new:
             continue
-        # A bare `tag` may also be the version of a chart or module.
+        # A bare `tag` may also be the version of a chart or module, so see whether `image` or `ref:` is nearer.
         context = "".join(file.new[max(index - _IMAGE_BLOCK_LINES, 0) : index + 1]).lower()
         is_image = context.rfind("image") > context.rfind("ref:") or "newTag" in new
-        if not is_image or all(tag.sub(r"\1", old) != tag.sub(r"\1", new) for tag in _IMAGE_TAGS):
+        if not is_image:
+            return False
+        # Group 1 of each pattern is the matched text without its version.
+        is_equal_without_version = any(tag.sub(r"\1", old) == tag.sub(r"\1", new) for tag in _IMAGE_TAGS)
+        if not is_equal_without_version:
             return False
     return True
 
@@ -103,9 +108,13 @@ def _owners(folder: str, manifests: Sequence[Source]) -> list[Source]:
     ]
     depth_above = max((shared_length[source] for source in above), default=0)
     most_shared = max(shared_length.values(), default=0)
-    owners = [source for source in manifest_folders if shared_length[source] == most_shared > depth_above]
-    owners.sort(key=lambda source: len(manifest_folders[source]))
-    return owners + [source for source in above if shared_length[source] == depth_above]
+    closest_above = [source for source in above if shared_length[source] == depth_above]
+    if most_shared == depth_above:
+        return closest_above
+
+    in_sibling_folders = [source for source in manifest_folders if shared_length[source] == most_shared]
+    in_sibling_folders.sort(key=lambda source: len(manifest_folders[source]))
+    return in_sibling_folders + closest_above
 
 
 def _is_edited_manifest(path: str, revision: Revision) -> bool:
@@ -150,5 +159,6 @@ def is_of_production(path: str, revision: Revision, request: Request) -> bool:
     from archlint.files.inventory import Contents
 
     roles = configured_choice(request.configurations.of_run()).roles if request.configurations else ()
+    # With empty inventories, `by_name` only has a verdict if the path or `roles` rule out production.
     unused = UnusedFiles(revision, Contents(), Contents(), roles, is_chosen=False)
     return not holds_secrets(path) and unused.by_name(path) is None

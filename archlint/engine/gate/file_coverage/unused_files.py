@@ -12,7 +12,14 @@ from archlint.files.discovery import shown_path
 from archlint.files.inventory import Contents, Entry
 from archlint.files.revision import Revision
 from archlint.files.shell import shell_words
-from archlint.importers.selection.environments import PRODUCTION, WantedEnvironment, production_of, read_path, words_of
+from archlint.importers.selection.environments import (
+    PRODUCTION,
+    EnvironmentLabel,
+    WantedEnvironment,
+    production_of,
+    read_path,
+    words_of,
+)
 from archlint.importers.selection.purposes import purpose_of
 from archlint.importers.selection.record import StatedRole
 from archlint.importers.selection.rules import CONFIGURED, OTHER_PRODUCTION
@@ -39,7 +46,7 @@ class UnusedFiles:
         self._old = old
         self._new = new
         self._roles = roles
-        self._is_chosen = is_chosen
+        self._is_chosen_by_user = is_chosen
 
     def verdict(self, path: str) -> FileVerdict | None:
         """Return the verdict on a changed file that no production reads, or None if it is no deployment file."""
@@ -62,9 +69,11 @@ class UnusedFiles:
         for entry in (*self._old.listed, *self._new.listed):
             folder, name = os.path.split(os.path.abspath(entry.path))
             path = os.path.join(real_folder(folder), name)
+            if entry.rule == "other-manifest" and path in self._new.searched:
+                continue  # one manifest skipped this folder, but the folder's own manifest searched it
             if entry.rule == OTHER_PRODUCTION:
-                entries.setdefault(path, entry)
-            elif entry.rule != "other-manifest" or path not in self._new.searched:
+                entries.setdefault(path, entry)  # that production's own entry takes precedence
+            else:
                 entries[path] = entry
         return entries
 
@@ -81,27 +90,32 @@ class UnusedFiles:
         if entry.role in ("unused", "generated", "vendored"):
             unused = FileVerdict(shown_path(path), "unused", entry.reason or f"it is skipped as {entry.role}")
             return self.by_name(path) or unused
+        return self._verdict_on_other_environment(path, entry)
+
+    def _verdict_on_other_environment(self, path: str, entry: Entry) -> FileVerdict:
+        """Return "other-environment", or "not checked" if the file may belong to a production that wasn't read."""
         is_production = entry.environment and WantedEnvironment(entry.environment).kind == PRODUCTION
         if entry.environment in self._new.other_productions or (is_production and self._is_decided_by_rule(entry)):
             reason = f"it belongs to '{entry.environment}', which wasn't read"
-            return FileVerdict(
-                shown_path(path), "not-judged", reason, f"run again with `--env {shell_words(entry.environment)}`"
-            )
-        if entry.rule == "repeated-root" and not self._is_left_by_choice(entry):
+            advice = f"run again with `--env {shell_words(entry.environment)}`"
+            return FileVerdict(shown_path(path), "not-judged", reason, advice)
+
+        duplicates_another_folder = entry.rule == "repeated-root"
+        if duplicates_another_folder and not self._is_left_by_choice(entry):
             advice = f"check it separately with `--from auto {shell_words(entry.path)}`"
             return self.by_name(path) or FileVerdict(shown_path(path), "not-judged", entry.reason, advice)
         return FileVerdict(shown_path(path), "other-environment", f"it is for {entry.environment or entry.role}")
 
     def _is_decided_by_rule(self, entry: Entry) -> bool:
         """Return whether archlint's rules set the entry aside, and not the configuration or the user."""
-        return entry.rule != CONFIGURED and not self._is_chosen
+        return entry.rule != CONFIGURED and not self._is_chosen_by_user
 
     def _is_left_by_choice(self, copy: Entry) -> bool:
         """Return whether a duplicate folder is skipped because the user's `--env` selects its original instead.
 
         An environment such as `prod-us` may match neither folder.
         """
-        chosen = self._new.environments if self._is_chosen else ()
+        chosen = self._new.environments if self._is_chosen_by_user else ()
         originals = (entry for entry in self._new.of("deploys") if entry.form == copy.form)
         return not production_of(copy.path, chosen) and any(production_of(entry.path, chosen) for entry in originals)
 
@@ -132,21 +146,27 @@ class UnusedFiles:
                 shown_path(path), "unused" if is_unused else "other-environment", f"its role is {purpose}"
             )
         label = read_path(relative_path).label
-        if label is None or label.name in self._new.environments:
+        if label is None or not self._is_other_environment(label, relative_path):
             return None
+        return FileVerdict(shown_path(path), "other-environment", f"it is for {label.name}")
+
+    def _is_other_environment(self, label: EnvironmentLabel, relative_path: str) -> bool:
+        """Return whether the environment that a path names, such as `staging`, is one that this run need not check."""
+        if label.name in self._new.environments:
+            return False
         is_known = label.name in self._new.other_environments
         if label.kind == PRODUCTION and self._new.is_production:
-            is_other = is_known and self._is_chosen
-        else:
-            is_other = is_known or (
-                label.is_usual and (label.is_certain or _name_ends_with_word(relative_path, label.name))
-            )
-        return FileVerdict(shown_path(path), "other-environment", f"it is for {label.name}") if is_other else None
+            # A second production must be checked too, unless the user has chosen which one counts.
+            return is_known and self._is_chosen_by_user
+        if is_known:
+            return True
+        return label.is_usual and (label.is_certain or _name_ends_with_word(relative_path, label.name))
 
     def _configured_role(self, path: str) -> str | None:
         """Return the role of the last pattern in `roles` that matches the file, or None."""
         for configured in reversed(self._roles):
-            if any(configured.rules.verdict(ancestor, ancestor != path) for ancestor in with_folders(path)):
+            ancestors = with_folders(path)
+            if any(configured.rules.verdict(ancestor, is_folder=ancestor != path) for ancestor in ancestors):
                 return configured.role
         return None
 

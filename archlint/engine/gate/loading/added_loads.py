@@ -32,7 +32,7 @@ _LOAD_KEY = re.compile(r"""load["']? *:""")
 """If no manifest matches this, the systems don't need to be linked."""
 _MAX_ROUNDS = 10
 """Each round propagates the added load through one more component with a declared load."""
-_NOISE = 1e-6
+_RELATIVE_TOLERANCE = 1e-6
 
 _LoadField = tuple[str, str, str]
 """A system, a component and a field of its `load`."""
@@ -77,6 +77,7 @@ class JoinedSystems:
         self._base_input = base_input
         self._request, sources = head_input
         others = self._request.others
+        # Only link the manifests that the change touches or removes, and those connected to them by references.
         self._files = others.joined | others.touched | {system.stub.name for system in others.removed}
         self._sources = [source for source in sources if source.name in self._files]
         self._unjoined = {source.name for source in sources} - self._files
@@ -113,8 +114,9 @@ class JoinedSystems:
         """Return the systems with the change's extra load added, or None if no declared load can be raised."""
         touched = self._request.others.touched
         # If only one manifest is edited, its own loads are only raised if they were measured.
-        served = (source for source in self._sources if touched != {source.name} or may_be_measured(source))
-        if not any(_LOAD_KEY.search(decode(source.content)[0]) for source in served):
+        candidates = (source for source in self._sources if touched != {source.name} or may_be_measured(source))
+        # A text search is enough to skip the linking when no manifest declares a load.
+        if not any(_LOAD_KEY.search(decode(source.content)[0]) for source in candidates):
             return None
         return self._with_added_loads(self.after)
 
@@ -138,17 +140,20 @@ class JoinedSystems:
 
     def _additions(self, written: LinkedManifests, arriving: Mapping[_LoadField, float]) -> Iterator[AddedLoad]:
         """Yield an addition for each declared load that receives more traffic than in the base revision."""
-        for key, component, rate in _declared_loads(written):
+        for key, component, declared in _declared_loads(written):
             system_name, component_name, load_field = key
-            old_rate, old_arriving = self._loads_before.get(key, (None, 0.0))
+            old_declared, old_arriving = self._loads_before.get(key, (None, 0.0))
             added = arriving.get(key, 0.0) - old_arriving
             if added > 0 and not self._is_sent_to_by_others(component):
-                # Up to the measured load, editing the system's own callers only documents existing traffic.
-                added = min(added, arriving[key] - rate) if was_measured(component, f"load.{load_field}") else 0.0
+                # The extra traffic comes from the component's own system, which only raises a measured load.
+                if not was_measured(component, f"load.{load_field}"):
+                    continue
+                # Up to the measured load, editing the callers only documents existing traffic.
+                added = min(added, arriving[key] - declared)
             # If the change also edits the declared load, that value already includes the new traffic.
-            if rate == old_rate and added > _NOISE * (rate or 1):
+            if declared == old_declared and added > _RELATIVE_TOLERANCE * (declared or 1):
                 route = format_route((*component.path, "load", load_field), component.system.document.data)
-                yield AddedLoad(system_name, component_name, route, rate, round(added, 6))
+                yield AddedLoad(system_name, component_name, route, declared, round(added, 6))
 
     def _is_sent_to_by_others(self, component: Component) -> bool:
         """Return whether requests reach the component from another system that the change touches."""

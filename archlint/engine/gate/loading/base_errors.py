@@ -48,22 +48,25 @@ def with_base_errors_corrected(
     old = {source.name: source for source in before.sources}
     new = {source.name: source for source in after.sources}
     catalogue = load_catalogue(request)
-    contents = {}
-    for name, lines in repaired.items():
-        content = corrected(old[name], new[name], lines, partial(is_valid_alone, new[name], catalogue, request.today))
-        if content in (None, old[name].content) and name in repaired_without_system(before, after):
+    corrected_contents = {}
+    for name, error_lines in repaired.items():
+        is_valid_by_itself = partial(is_valid_alone, new[name], catalogue, request.today)
+        content = corrected(old[name], new[name], error_lines, is_valid_by_itself)
+        found_no_correction = content in (None, old[name].content)
+        if found_no_correction and name in repaired_without_system(before, after):
             # An error in `from`, or a reference to nothing, only shows together with the deployment files.
-            is_valid = cache(partial(_is_valid_in_base, name, before, check_base))
-            content = corrected(old[name], new[name], lines, is_valid)
+            is_valid_with_files = cache(partial(_is_valid_in_base, name, before, check_base))
+            content = corrected(old[name], new[name], error_lines, is_valid_with_files)
         if content is not None and content != old[name].content:
-            contents[name] = content
-    if not contents:
+            corrected_contents[name] = content
+    if not corrected_contents:
         return None
     since = request.revision.revision
     notes = [
-        f"{name} had errors at {since}, so the comparison uses a corrected copy of that version" for name in contents
+        f"{name} had errors at {since}, so the comparison uses a corrected copy of that version"
+        for name in corrected_contents
     ]
-    return replace(request, revision=request.revision.with_contents(contents)), notes
+    return replace(request, revision=request.revision.with_contents(corrected_contents)), notes
 
 
 def _is_valid_in_base(name: str, before: CheckedRevision, check_base: BaseChecker, text: str) -> bool:

@@ -32,46 +32,51 @@ class ChangeConfigurations(Configurations):
     ) -> None:
         super().__init__(only, isolated, places, base)
         self._head_files = base.head.with_untracked
-        self._today = self.at(self._head_files)
+        self._head_configurations = self.at(self._head_files)
         self._base = base
         self._rules = rules
-        self._decided: dict[tuple[int, int], Configuration] = {}
+        self._chosen_by_ids: dict[tuple[int, int], Configuration] = {}
 
     def of_folder(self, folder: str) -> Configuration:
         """Return the configuration that checks the change in this folder. Raises UsageError if the head's is broken."""
-        now = self._today.of_folder(folder)
+        now = self._head_configurations.of_folder(folder)
         try:
             before = super().of_folder(folder)
         except UsageError:
             before = None
         key = id(now), id(before)
-        if key not in self._decided:
-            self._decided[key] = self._choose_configuration(now, before, is_of_run=folder == os.getcwd())
-        return self._decided[key]
+        if key not in self._chosen_by_ids:
+            self._chosen_by_ids[key] = self._choose_configuration(now, before, is_of_run=folder == os.getcwd())
+        return self._chosen_by_ids[key]
 
     def _choose_configuration(
-        self, now: Configuration, before: Configuration | None, *, is_of_run: bool
+        self, head: Configuration, base: Configuration | None, *, is_of_run: bool
     ) -> Configuration:
         """Return the base configuration if it loads, and otherwise the head's without its new suppressions."""
-        if before is not None and _contents(before, self._files) == _contents(now, self._head_files):
-            return before
-        self._verify_loads(now, now if is_of_run else self._today.of_run(), self._head_files)
-        is_other_choice = before is None or _production_choice(before) != _production_choice(now)
-        if is_other_choice:
-            _verify_choice(now, self._head_files)
-        if before is not None:
+        if base is not None and _contents(base, self._files) == _contents(head, self._head_files):
+            return base
+        # The head's configuration will check all later changes, so its errors are raised even if it isn't used now.
+        self._verify_loads(head, head if is_of_run else self._head_configurations.of_run(), self._head_files)
+        selects_other_production = base is None or _production_choice(base) != _production_choice(head)
+        if selects_other_production:
+            _verify_choice(head, self._head_files)
+        if base is not None:
             with suppress(UsageError):
-                self._verify_loads(before, before if is_of_run else self.of_run(), self._files)
-                if is_other_choice:
-                    _verify_choice(before, self._base.tree)
-                return before
+                self._verify_loads(base, base if is_of_run else self.of_run(), self._files)
+                if selects_other_production:
+                    _verify_choice(base, self._base.tree)
+                return base
+        return self._fall_back_to_head(head, is_of_run=is_of_run)
+
+    def _fall_back_to_head(self, head: Configuration, *, is_of_run: bool) -> Configuration:
+        """Return the head's configuration without its new suppressions and what the base can't load. Add a note."""
         from archlint.engine.configuration.repaired import without_added_suppressions, without_unknown_selectors
 
         self.left_out.append(
             f"the configuration at {self._files.label.removesuffix(':')} fails to load, so the new one is used "
             "without its new suppressions"
         )
-        files = tuple(self._without_broken_files(without_added_suppressions(file, self._files)) for file in now.files)
+        files = tuple(self._without_broken_files(without_added_suppressions(file, self._files)) for file in head.files)
         registry = self._registry(Configuration(files) if is_of_run else self.of_run(), self._files)
         return Configuration(tuple(without_unknown_selectors(file, registry) for file in files))
 
@@ -134,6 +139,7 @@ def _load_file(key: str, path: str, files: Files) -> None:
     else:
         from archlint.engine.suppression.baseline_file import read_baseline
 
+        # A baseline that the change adds is on the disk, but not in the base revision's `files`.
         read_baseline(path, load_registry(deferred=True), must_exist=not DISK.is_file(path), files=files)
 
 

@@ -50,21 +50,22 @@ def corrected(old: Source, new: Source, error_lines: Set[int], is_valid: Callabl
     new_lines = decode(new.content)[0].replace("\r\n", "\n").splitlines(True)
     if not is_valid("".join(new_lines)):
         return None
-    hunks = _pieces(old_lines, new_lines)
+    # Find the fewest hunks of the diff that repair the text, starting from those on the lines with errors.
+    hunks = _diff(old_lines, new_lines)
     at_errors = set(_at_lines(hunks, error_lines))
-    sufficient = at_errors if is_valid(_text(hunks, at_errors)) else _edited(hunks)
-    needed = _needed(hunks, sufficient, is_valid)
-    # A hunk may hold a repair and another edit, also on one line.
+    sufficient = at_errors if is_valid(_patched_text(hunks, at_errors)) else _edited_indexes(hunks)
+    needed = _minimal_edits(hunks, sufficient, is_valid)
+    # Repeat that word by word, because a hunk may hold both a repair and an unrelated edit.
     words: list[_DiffPiece] = []
     for index, hunk in enumerate(hunks):
         if index in needed:
-            words += _split(hunk)
+            words += _split_into_words(hunk)
         else:
             words.append(_DiffPiece(hunk.old, hunk.old))
-    return _text(words, _needed(words, _edited(words), is_valid)).encode()
+    return _patched_text(words, _minimal_edits(words, _edited_indexes(words), is_valid)).encode()
 
 
-def _pieces(old: Sequence[str], new: Sequence[str]) -> list[_DiffPiece]:
+def _diff(old: Sequence[str], new: Sequence[str]) -> list[_DiffPiece]:
     opcodes = SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
     return [
         _DiffPiece("".join(old[old_start:old_end]), "".join(new[new_start:new_end]))
@@ -72,17 +73,17 @@ def _pieces(old: Sequence[str], new: Sequence[str]) -> list[_DiffPiece]:
     ]
 
 
-def _split(hunk: _DiffPiece) -> Iterator[_DiffPiece]:
+def _split_into_words(hunk: _DiffPiece) -> Iterator[_DiffPiece]:
     """Split a hunk into word-level pieces, none of which spans more than one line."""
     old = _WORD.findall(hunk.old)
     new = _WORD.findall(hunk.new)
-    pieces = _pieces(old, new) if len(old) + len(new) <= _MAX_WORDS else [hunk]
+    pieces = _diff(old, new) if len(old) + len(new) <= _MAX_WORDS else [hunk]
     for piece in pieces:
         lines = zip_longest(piece.old.splitlines(True), piece.new.splitlines(True), fillvalue="")
         yield from (_DiffPiece(old_line, new_line) for old_line, new_line in lines)
 
 
-def _edited(pieces: Sequence[_DiffPiece]) -> set[int]:
+def _edited_indexes(pieces: Sequence[_DiffPiece]) -> set[int]:
     return {index for index, piece in enumerate(pieces) if piece.old != piece.new}
 
 
@@ -96,20 +97,20 @@ def _at_lines(hunks: Sequence[_DiffPiece], lines: Set[int]) -> Iterator[int]:
         first = end
 
 
-def _text(pieces: Sequence[_DiffPiece], applied: Set[int]) -> str:
+def _patched_text(pieces: Sequence[_DiffPiece], applied: Set[int]) -> str:
     """Join the pieces, taking the head's text for the indexes in `applied` and the base's for the rest."""
     return "".join(piece.new if index in applied else piece.old for index, piece in enumerate(pieces))
 
 
-def _needed(pieces: Sequence[_DiffPiece], applied: Set[int], is_valid: Callable[[str], bool]) -> set[int]:
+def _minimal_edits(pieces: Sequence[_DiffPiece], applied: Set[int], is_valid: Callable[[str], bool]) -> set[int]:
     """Return the indexes of the applied pieces that the text needs to be valid, found by bisection."""
     needed = set(applied)
     groups = [sorted(needed)]
     while groups:
         group = groups.pop()
-        if is_valid(_text(pieces, needed.difference(group))):
+        if is_valid(_patched_text(pieces, needed.difference(group))):
             needed.difference_update(group)
         elif middle := len(group) // 2:
             groups += [group[:middle], group[middle:]]
     # Dropping one piece can make another unnecessary, such as a new service once the call to it is reverted.
-    return needed if needed == applied else _needed(pieces, needed, is_valid)
+    return needed if needed == applied else _minimal_edits(pieces, needed, is_valid)

@@ -44,39 +44,41 @@ class ManifestChanges:
         after = _data_by_file(new) if has_live else {}
         pairs = [(former_file(name, before, after), name) for name in after]
         paired = {old for old, _ in pairs}
-        self._dropped = {name: data for name, data in before.items() if name not in paired and reads_files(data)}
-        self._pairs = [
-            (old, before.get(old, {}), new, after[new])
-            for old, new in pairs
-            if before.get(old) != after[new] and (reads_files(after[new]) or reads_files(before.get(old)))
-        ]
+        self._deleted_live_manifests = {
+            name: data for name, data in before.items() if name not in paired and reads_files(data)
+        }
+        self._edited_live_manifests: list[tuple[str, Data, str, Data]] = []
+        for old_name, new_name in pairs:
+            old_data = before.get(old_name)
+            new_data = after[new_name]
+            if old_data != new_data and (reads_files(new_data) or reads_files(old_data)):
+                self._edited_live_manifests.append((old_name, old_data or {}, new_name, new_data))
 
     def old_with_new_facts(
         self, tree: Tree, absent: Container[str] = (), new_links: Collection[DraftedLink] = ()
     ) -> list[Source] | None:
-        """Return the old manifests with the live manifests and `from` fields that the change adds, or None.
+        """Return the base manifests, updated to read the same deployment files as the head; None if unchanged.
 
         `absent` are components that the old files do not deploy, and `new_links` are links that they do not have.
         """
         changed: dict[str, Data] = {}
-        for old_name, old, name, new in self._pairs:
+        for old_name, old, name, new in self._edited_live_manifests:
             if not reads_files(new):
                 continue
-            # Only a first manifest is carried over. An existing one just gets the new `from`.
-            with_facts = dict(old) if old else _without_new_links(_without_components(new, absent), new_links)
-            with_facts[FROM] = (
-                _choose_from_field(new, old, old_name, tree)
-                if reads_files(old)
-                else _reachable_from_field(new, name, tree)
-            )
-            if with_facts != old:
-                changed[old_name or name] = with_facts
+            # An existing manifest only gets the new `from`. An added one is copied, without what the old files lack.
+            updated = dict(old) if old else _without_new_links(_without_components(new, absent), new_links)
+            if reads_files(old):
+                updated[FROM] = _choose_from_field(new, old, old_name, tree)
+            else:
+                updated[FROM] = _reachable_from_field(new, name, tree)
+            if updated != old:
+                changed[old_name or name] = updated
         return with_data(self._old, changed)
 
     def new_with_old_demands(self, tree: Tree) -> list[Source] | None:
         """Return the head manifests with their removed loads, SLOs and capacities restored, or None if unchanged."""
-        changed = {name: data for name, data in self._dropped.items() if not tree.has(name)}
-        for _, old, name, new in self._pairs:
+        changed = {name: data for name, data in self._deleted_live_manifests.items() if not tree.has(name)}
+        for _, old, name, new in self._edited_live_manifests:
             if reads_files(old):
                 restored = _merge_missing(_restore_silencing_keys(new, old), old, _DEMANDS)
                 restored[FROM] = _choose_from_field(old, new, name, tree)
@@ -110,29 +112,41 @@ def former_file(name: str, before: Mapping[str, Data], after: Mapping[str, Data]
 def _merge_missing(data: Any, other: Any, only: Container[str] | None, path: tuple[str, ...] = ()) -> Any:
     """Return `data` with its missing values copied from `other`. With `only`, copy just those keys and whole flows."""
     if isinstance(data, list) and isinstance(other, list) and all(map(item_name, (*data, *other))):
-        names = list(map(item_name, data))
-        others = {item_name(item): item for item in other}
-        extra_items = [] if only else [item for name, item in others.items() if name not in names]
-        return [*(_merge_missing(item, others.get(item_name(item)), only, path) for item in data), *extra_items]
+        return _merge_named_items(data, other, only, path)
     if not isinstance(data, dict) or not isinstance(other, dict):
         return data
     is_root_or_component = not path or (len(path) == 2 and path[0] in COMPONENT_SECTIONS)
     joined = dict(data)
     for key, value in other.items():
-        is_missing_flow = path == ("flows",) and key not in data
-        copies_everything = only is None or key in only or is_missing_flow
-        only_below = None if copies_everything else only
         if key in _NON_FACT_KEYS and is_root_or_component:
             continue
+        is_missing_flow = path == ("flows",) and key not in data
+        if is_missing_flow and key in renamed_flows(data, other).values():
+            continue  # `data` has it under another name
+
+        copies_everything = only is None or key in only or is_missing_flow
         if key in data:
+            only_below = None if copies_everything else only
             joined[key] = _merge_missing(data[key], value, only_below, (*path, key))
-        elif is_missing_flow and key in renamed_flows(data, other).values():
-            continue
-        elif only_below is None:
+        elif copies_everything:
             joined[key] = value
-        elif isinstance(value, dict) and (inner := _merge_missing({}, value, only_below, (*path, key))):
-            joined[key] = inner
+        elif isinstance(value, dict):
+            wanted_below = _merge_missing({}, value, only, (*path, key))
+            if wanted_below:
+                joined[key] = wanted_below
     return joined
+
+
+def _merge_named_items(
+    items: list[Any], other_items: list[Any], only: Container[str] | None, path: tuple[str, ...]
+) -> list[Any]:
+    """Fill in each item from the other item of the same name. Without `only`, also append the missing items."""
+    names = list(map(item_name, items))
+    other_by_name = {item_name(item): item for item in other_items}
+    merged = [_merge_missing(item, other_by_name.get(item_name(item)), only, path) for item in items]
+    if not only:
+        merged += [item for name, item in other_by_name.items() if name not in names]
+    return merged
 
 
 def renamed_flows(old: Data, new: Data) -> dict[str, str]:
@@ -209,8 +223,10 @@ def _reachable_from_field(data: Data, name: str, tree: Tree) -> Any:
     reachable: Data = {}
     for key, paths in data[FROM].items():
         listed = paths if isinstance(paths, list) else [paths]
+        # `env` holds the name of an environment, not a path.
         existing = [path for path in listed if key == "env" or tree.has(os.path.join(folder, with_slashes(str(path))))]
         if existing:
             reachable[key] = paths if existing == listed else existing
-    source_keys = reachable.keys() - {"env", "values", "var_files"}
-    return reachable if source_keys or reachable == data[FROM] else data[FROM]
+    # These three keys are only options for a source, such as `helm`.
+    has_source = bool(reachable.keys() - {"env", "values", "var_files"})
+    return reachable if has_source or reachable == data[FROM] else data[FROM]

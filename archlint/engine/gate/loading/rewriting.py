@@ -84,6 +84,7 @@ def rewritten(data: Data, rewrites: Iterable[Rewrite]) -> Data:
 
 
 def _write(tree: TreeCopy, rewrite: Rewrite, path: Path) -> None:
+    """Write the rewrite's value at `path`, and record where it comes from under the enclosing `origins`."""
     if path[-1] == NEW_ITEM:
         tree.append(path[:-1], rewrite.data)
     else:
@@ -141,8 +142,12 @@ def _index_of_added_item(tree: TreeCopy, items: Path, item: FieldLocation, added
 
 def _remove_and_prune(tree: TreeCopy, path: Path) -> None:
     """Remove a field, and the mappings and lists that become empty, up to its component."""
-    if value_at(tree.data, path) is not ABSENT:
-        tree.remove(path)
-        # Keep an empty component, whose fields have 3 steps, and an empty topic.
-        if len(path) > 3 and not value_at(tree.data, path[:-1]) and path[-3] != "topics":
-            _remove_and_prune(tree, path[:-1])
+    if value_at(tree.data, path) is ABSENT:
+        return
+    tree.remove(path)
+
+    # An empty component (`services.web`) or topic (`brokers.events.topics.placed`) still declares something.
+    parent = path[:-1]
+    is_component_or_topic = len(parent) <= 2 or parent[-2] == "topics"
+    if not is_component_or_topic and not value_at(tree.data, parent):
+        _remove_and_prune(tree, parent)

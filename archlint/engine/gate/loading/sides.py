@@ -62,10 +62,14 @@ class CheckedRevision:
         if self._analyses is not None:
             return self._analyses
         others = self.request.others
-        near = others.joined | others.touched | self.drafts.keys()
+        affected_manifests = others.joined | others.touched | self.drafts.keys()
         # The change may have moved a manifest of the base revision.
-        changed = set(map(shown_path, self.request.revision.changed if self.request.revision else ()))
-        sources = (source for source in self.sources if not near or source.name in near or source.name in changed)
+        changed_files = set(map(shown_path, self.request.revision.changed if self.request.revision else ()))
+        sources = self.sources
+        if affected_manifests:
+            sources = [
+                source for source in sources if source.name in affected_manifests or source.name in changed_files
+            ]
         files = [load_document(self.version_of(source).document) for source in sources]
         return link_files(files, self.request, load_catalogue(self.request)).analyses
 
@@ -89,6 +93,7 @@ class CheckedRevision:
         """Return the manifests that still exist, but lie outside the paths that were read for the head."""
         sites = self.report.scope.sites
         read = {source.name for source in after.sources}
+        # A manifest also counts as read if the head has its system from another file.
         read |= {site.manifest for system, site in sites.items() if system in after.report.scope.sites}
         return {
             source.name for source in self.sources if source.name not in read and after.request.tree.has(source.name)
@@ -101,14 +106,16 @@ class CheckedRevision:
         return versions
 
     def _read_version(self, source: Source) -> Version:
+        """Return a manifest's version, reusing the document of its draft or linked system if there is one."""
         draft = self.drafts.get(source.name)
-        linked = draft or self._linked.get(source.name)
-        document = linked.document if linked else read(source.content, source.name)
-        file = self._written_by_name.get(source.name)
-        if file is not None and file != source:
+        already_parsed = draft or self._linked.get(source.name)
+        document = already_parsed.document if already_parsed else read(source.content, source.name)
+        on_disk = self._written_by_name.get(source.name)
+        if on_disk is not None and on_disk != source:
             # The source is a rewritten copy, so keep its data but use the line numbers of the real file.
-            document = replace(read(file.content, file.name), data=document.data, layers=document.layers)
-        return Version(document, draft, file is not None and not self.report.drafted, self._link)
+            document = replace(read(on_disk.content, on_disk.name), data=document.data, layers=document.layers)
+        is_written = on_disk is not None and not self.report.drafted  # with `--from`, the manifest is in no file
+        return Version(document, draft, is_written, self._link)
 
     @cached_property
     def _written_by_name(self) -> dict[str, Source]:

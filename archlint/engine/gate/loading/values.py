@@ -43,16 +43,20 @@ class Field:
     """
 
     def __init__(self, version: Version, path: Path, data: Any, spec: Any, filled: Any) -> None:
+        """`data` is the value as written, `spec` has its units resolved, and `filled` adds what settings imply."""
         self.version = version
         self.path = path
         self.data = data
         self._spec = spec
-        self._filled = filled
+        self._spec_with_settings = filled
 
     @property
     def is_mapping(self) -> bool:
         """Return whether it has fields. `zones: {a: 2, b: 1}` is a single value, as `zones: [a, b]` is."""
-        return isinstance(self.data, dict) and (self.path[-1] != "zones" or self.path[0] == "topology")
+        if not isinstance(self.data, dict):
+            return False
+        # Only under `topology` is `zones` a real mapping.
+        return self.path[-1] != "zones" or self.path[0] == "topology"
 
     @property
     def is_list(self) -> bool:
@@ -92,7 +96,13 @@ class Field:
         return [self] if self.is_mapping else []
 
     def _child(self, step: str | int) -> Field:
-        return Field(self.version, (*self.path, step), self.data[step], _at(self._spec, step), _at(self._filled, step))
+        return Field(
+            self.version,
+            (*self.path, step),
+            self.data[step],
+            _spec_at(self._spec, step),
+            _spec_at(self._spec_with_settings, step),
+        )
 
     @cached_property
     def value(self) -> Hashable:
@@ -101,7 +111,7 @@ class Field:
 
     @property
     def text(self) -> str:
-        """Return the value as it is written, cut short and without credentials; THERE for a whole thing."""
+        """Return the value as written, shortened and redacted. A whole component or item gets a placeholder."""
         return THERE if self.is_whole else self.redacted(self.data)[:_MAX_TEXT_LENGTH]
 
     def redacted(self, data: object) -> str:
@@ -130,15 +140,17 @@ class Field:
         data = long_form(key, self.data)
         if data is self.data:
             return self
-        mapping = Field(self.version, self.path, data, None, None)
+        mapping = Field(self.version, self.path, data, spec=None, filled=None)
+        # Each key gets this field itself, so that `min` and `max` keep the path and value of the short form.
         mapping.inner = dict.fromkeys(data, self)
         return mapping
 
     def from_settings(self, key: str) -> Field | None:
         """Return the value that `settings` give to a key which this mapping leaves out, or None."""
-        if not isinstance(self._filled, Spec) or ATTRIBUTES.get(key, key) not in vars(self._filled):
+        with_settings = self._spec_with_settings
+        if not isinstance(with_settings, Spec) or ATTRIBUTES.get(key, key) not in vars(with_settings):
             return None
-        spec = _at(self._filled, key)
+        spec = _spec_at(with_settings, key)
         return Field(self.version, (*self.path, key), _as_data(spec), spec, spec)
 
     def default_of_language(self, key: str) -> object:
@@ -152,9 +164,10 @@ def field_at(version: Version, path: Path) -> Field:
     spec: Any = version.system.manifest if version.system else None
     for step in path:
         data = data[step]
-        spec = _at(spec, step)
+        spec = _spec_at(spec, step)
     element = element_at(version, path)
-    return Field(version, path, data, spec, element.spec if element else spec)
+    # Only a linked component or topic has the values that its `settings` imply.
+    return Field(version, path, data, spec, filled=element.spec if element else spec)
 
 
 def element_at(version: Version, path: Path) -> Element | None:
@@ -185,7 +198,7 @@ def as_text(data: object, field: str | int = "") -> str:
     return str(data).lower() if isinstance(data, bool) else str(data)
 
 
-def _at(spec: Any, step: str | int) -> Any:
+def _spec_at(spec: Any, step: str | int) -> Any:
     """Return the value of a spec under a key or an index, or None."""
     if isinstance(spec, dict):
         return spec.get(step)
@@ -199,6 +212,7 @@ def _resolved(key: str | int, value: Any) -> Hashable:
     if isinstance(value, float):
         return float(f"{value:.{_SIGNIFICANT_DIGITS}g}")
     if isinstance(value, dict):
+        # The only mapping that is a single value has counts by zone: `{a: 2, b: 1}`.
         return tuple(sorted(f"{name}: {count}" for name, count in value.items()))
     if isinstance(value, list):
         items = tuple(_resolved("", item) for item in value)

@@ -36,15 +36,18 @@ class DraftPair:
         """
         old = self._old.data
         new = self._new.data
-        names = pair_by_address(self._old_addresses, self._new_addresses, self.revisions)
-        names |= self._renamed_by_words(names)
-        taken = (name for name in names.values() if name in self._old_addresses and name not in names)
-        names |= {name: f"former-{name}" for name in taken}
-        flows = renamed_flows(old.get("flows", {}), new.get("flows", {}))
-        flows |= {drafted_flow(old_name): drafted_flow(name) for old_name, name in names.items() if old_name != name}
-        names |= pair_topics(old.get("brokers"), new.get("brokers"), names)
-        renames = {(COMPONENT, old_name): name for old_name, name in names.items() if old_name != name}
-        return renames | {("flows", old_name): name for old_name, name in flows.items()}
+        new_names = pair_by_address(self._old_addresses, self._new_addresses, self.revisions)
+        new_names |= self._renamed_by_words(new_names)
+        reused_names = (name for name in new_names.values() if name in self._old_addresses and name not in new_names)
+        new_names |= {name: f"former-{name}" for name in reused_names}
+        new_flow_names = renamed_flows(old.get("flows", {}), new.get("flows", {}))
+        # An imported flow is named after its entry, so it is renamed together with that component.
+        new_flow_names |= {
+            drafted_flow(old_name): drafted_flow(name) for old_name, name in new_names.items() if old_name != name
+        }
+        new_names |= pair_topics(old.get("brokers"), new.get("brokers"), new_names)
+        renames = {(COMPONENT, old_name): name for old_name, name in new_names.items() if old_name != name}
+        return renames | {("flows", old_name): name for old_name, name in new_flow_names.items()}
 
     def _renamed_by_words(self, paired: Mapping[str, str]) -> dict[str, str]:
         """Return the new names of the removed components that no address pairs, found by similar names."""

@@ -66,6 +66,8 @@ class Matching:
         self._moved: set[int] = set()
         self._predecessors: dict[str, list[ReportedFinding]] = {}
         head_risks = [(risk_of(finding), finding) for finding in after.report.with_subsumed]
+
+        # Start with exact matches. The later steps allow for renames, shared hosts, moved work and traffic switches.
         for identity in _IDENTITIES:
             self._match(head_risks, identity)
         if self.pairing.has_renames:
@@ -83,6 +85,7 @@ class Matching:
         candidates: dict[Hashable, list[ReportedFinding]] = {}
         for risk, before in self._unmatched.values():
             candidates.setdefault(identity(risk), []).append(before)
+        # The preferences go from strict to loose: unchanged findings pair first, and those that got worse last.
         for fits in _PREFERENCES:
             for risk, finding in head_risks:
                 if finding.fingerprint in self.old:
@@ -93,6 +96,7 @@ class Matching:
                     del self._unmatched[id(match)]
 
     def _without_changed_names(self, risk: Risk) -> Risk:
+        """Return the risk without its field and with renamed parts masked, so that it is equal across a rename."""
         return replace(risk, key=self.pairing.without_changed_names(risk.key), field=())
 
     def _match_hosts(self, head_findings: list[ReportedFinding]) -> None:
@@ -117,24 +121,29 @@ class Matching:
         from archlint.engine.gate.matching.takeovers import Takeovers
 
         takeovers = Takeovers(self.pairing)
+        # A finding's key may name the old or the new component, so keys are compared with those names masked.
         masks = dict.fromkeys(takeovers.names, "*")
 
         def identity(risk: Risk, place: Place) -> Hashable:
             return place, risk.rule, replace_names(self._without_changed_names(risk).key, masks)
 
-        by_identity: dict[Hashable, list[ReportedFinding]] = {}
+        head_findings: dict[Hashable, list[ReportedFinding]] = {}
         for risk, finding in head_risks:
-            by_identity.setdefault(identity(risk, (risk.system, risk.thing)), []).append(finding)
+            head_findings.setdefault(identity(risk, (risk.system, risk.thing)), []).append(finding)
+
+        def successors_of(risk: Risk, base_finding: ReportedFinding) -> list[ReportedFinding]:
+            successor = takeovers.successor_of(risk.system, risk.thing)
+            findings = head_findings.get(identity(risk, successor), []) if successor else []
+            if findings or not self.is_gone(base_finding):
+                return findings
+            # If the work is split, the finding only carries over when exactly one of the new parts has it.
+            places = takeovers.heirs_of(risk.system, risk.thing)
+            findings = [finding for place in places for finding in head_findings.get(identity(risk, place), ())]
+            return findings if len(findings) == 1 else []
+
         inherited: dict[str, tuple[ReportedFinding, list[ReportedFinding]]] = {}
         for risk, before in base_risks:
-            place = takeovers.successor_of(risk.system, risk.thing)
-            findings = by_identity.get(identity(risk, place), []) if place else []
-            if not findings and self.is_gone(before):
-                # If the work is split, the finding only carries over when exactly one of the new parts has it.
-                places = takeovers.heirs_of(risk.system, risk.thing)
-                findings = [finding for place in places for finding in by_identity.get(identity(risk, place), ())]
-                findings = findings if len(findings) == 1 else []
-            for finding in findings:
+            for finding in successors_of(risk, before):
                 _, predecessors = inherited.setdefault(finding.fingerprint, (finding, []))
                 predecessors.append(before)
         for finding, predecessors in inherited.values():
@@ -144,8 +153,9 @@ class Matching:
         """Match the findings on calls or publishes to one target that the change splits or merges."""
         unmatched = [risk for risk, finding in head_risks if finding.fingerprint not in self.old]
         unmatched += (risk for risk, _ in self._unmatched.values())
-        rules = {risk.rule for risk in unmatched}
-        if not any(risk.rule in rules and risk.is_of_twin for risk, _ in (*base_risks, *head_risks)):
+        unmatched_rules = {risk.rule for risk in unmatched}
+        # A split or merge needs a second send to one target, such as `calls[db#2]`, in either revision.
+        if not any(risk.rule in unmatched_rules and risk.is_on_repeated_item for risk, _ in (*base_risks, *head_risks)):
             return
         from archlint.engine.gate.matching.split_sends import redistributed
 
@@ -169,7 +179,10 @@ class Matching:
                 self._unmatched.pop(id(before), None)
 
     def _inherit(self, finding: ReportedFinding, predecessors: list[ReportedFinding]) -> None:
-        """Match a finding with the first predecessor that was at least as bad, or otherwise keep its direct match."""
+        """Match a head finding with one of the base findings whose risk it takes over, and mark those as moved.
+
+        Prefer the first that was at least as bad. Failing that, keep the existing match, or take the last predecessor.
+        """
         for before in predecessors:
             self._unmatched.pop(id(before), None)
             self._moved.add(id(before))

@@ -27,21 +27,24 @@ def pair_items(old: Sequence[Field], new: Sequence[Field], renamed: Callable[[st
 
     Items pair if they have a target or a name in common. Of several, those with the most equal values pair first.
     """
-    partners = _partners(old, new, renamed)
+    old_index_by_new = _partners(old, new, renamed)
+    # A step is an item's name in a route: `db`, or `db#2` for the second item of that name.
     old_steps = list(_steps([item_name(item.data) or "" for item in old]))
-    removed = [index for index in range(len(old)) if index not in partners.values()]
+    removed = [index for index in range(len(old)) if index not in old_index_by_new.values()]
     names = [item_name(item.data) or "" for item in new]
     # A removed item is numbered after those that stay, so that no two have the same step.
-    names += (renamed(name) if (name := item_name(old[index].data)) else "" for index in removed)
+    for index in removed:
+        old_name = item_name(old[index].data)
+        names.append(renamed(old_name) if old_name else "")
     steps = list(_steps(names))
     for index, item in enumerate(new):
-        partner = partners.get(index)
-        if partner is None:
-            yield PairedItem(None, item, "", steps[index])
+        old_index = old_index_by_new.get(index)
+        if old_index is None:
+            yield PairedItem(old=None, new=item, old_step="", step=steps[index])
         else:
-            yield PairedItem(old[partner], item, old_steps[partner], steps[index])
+            yield PairedItem(old[old_index], item, old_steps[old_index], steps[index])
     for index, step in zip(removed, steps[len(new) :], strict=True):
-        yield PairedItem(old[index], None, old_steps[index], step)
+        yield PairedItem(old[index], new=None, old_step=old_steps[index], step=step)
 
 
 def _partners(old: Sequence[Field], new: Sequence[Field], renamed: Callable[[str], str]) -> dict[int, int]:

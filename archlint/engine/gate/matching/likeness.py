@@ -29,17 +29,17 @@ _MIN_UNCHANGED_SHARE = 2 / 3
 
 
 class _RevisionParts:
-    """The parts of one revision. `unpaired` are those that the other has not; `names` gives the others their new name.
+    """The parts of one revision. `unpaired` are those that the other has not; `in_head` gives a part its head name.
 
     A description of a part uses the new names, so that it is equal in both revisions.
     """
 
     def __init__(
-        self, parts: Located, unpaired: Iterable[SystemPart], names: Callable[[SystemPart], SystemPart]
+        self, parts: Located, unpaired: Iterable[SystemPart], in_head: Callable[[SystemPart], SystemPart]
     ) -> None:
         self.parts = parts
         self.unpaired = dict.fromkeys(unpaired)
-        self.names = names
+        self.in_head = in_head
         self._field = cache(lambda part: field_at(*parts[part]))
         self._users: dict[SystemPart, list[tuple[str, SystemPart]]] = {}
         for part, (version, path) in parts.items():
@@ -53,17 +53,19 @@ class _RevisionParts:
         version, path = self.parts[part]
         if part.broker:
             return TOPICS
-        # Only a component's namespace differs from its section. Flows, teams and the like have no technology.
-        return version.resolved_kind(part.name) if part.namespace != path[0] else path[0]
+        section = path[0]
+        is_component = part.namespace != section  # flows, teams and the like have their section as their namespace
+        return version.resolved_kind(part.name) if is_component else section
 
     def facts(self, part: SystemPart) -> frozenset[_Fact]:
         """Return each field of a part with its value. A topic also has its broker."""
         fields = self._field(part).inner
-        facts = {key: self._described(key, field) for key, field in fields.items() if key != TOPICS}
+        facts = {key: self._comparable(key, field) for key, field in fields.items() if key != TOPICS}
         if part.broker:
             facts["broker"] = self._label(part.broker)
         elif "technology" in facts:
-            _, technology = self.parts[part][0].resolved_kind(part.name)
+            version, _ = self.parts[part]
+            _, technology = version.resolved_kind(part.name)  # so that aliases of a technology are equal
             facts["technology"] = technology or facts["technology"]
         return frozenset(facts.items())
 
@@ -74,25 +76,34 @@ class _RevisionParts:
     def call_facts(self, part: SystemPart) -> frozenset[_Fact]:
         """Return the fields of the links to a part, by caller, except for the target and `required`."""
         return frozenset(
-            ((self.names(caller), key), self._described(key, field))
+            ((self.in_head(caller), key), self._comparable(key, field))
             for caller, link in self.incoming.links_to(part)
             for key, field in link.inner.items()
             if key != "required" and key not in CALLING_KEYS
         )
 
     def users(self, part: SystemPart) -> frozenset[Hashable]:
-        """Return the parts that refer to this one, each with the key of its reference."""
-        return frozenset(Counter((key, self._label(user)) for key, user in self._users.get(part, ())).items())
+        """Return how often each other part refers to this one under each key, such as `to`, in a hashable form."""
+        reference_counts = Counter((key, self._label(user)) for key, user in self._users.get(part, ()))
+        return frozenset(reference_counts.items())
+
+    def dependencies(self, part: SystemPart) -> set[SystemPart]:
+        """Return the known parts that this one refers to, under their head names."""
+        return {self.in_head(target) for _, target in _references_of(self.parts, part) if target in self.parts}
 
     def section(self, part: SystemPart) -> Hashable:
-        # `parts` holds (version, path) pairs, and a path starts with its section.
-        return TOPICS if part.broker else self.parts[part][1][0]
+        """Return the manifest section that declares a part, such as `services`, or `topics` for a topic."""
+        if part.broker:
+            return TOPICS
+        _, path = self.parts[part]
+        return path[0]
 
     def callers(self, part: SystemPart) -> set[tuple[str, SystemPart]]:
         """Return the paired parts that call, publish to or consume this part or its topics, each with the link's key.
 
         Without any, return the paired parts that refer to it in another way, such as `dead_letter`.
         """
+        # `_users` also lists a broker's own topics, under the key TOPICS.
         topics = [topic for key, topic in self._users.get(part, ()) if key == TOPICS]
         callers = set()
         other_users = set()
@@ -100,7 +111,7 @@ class _RevisionParts:
             for key, user in self._users.get(target, ()):
                 if key == TOPICS or user in self.unpaired:
                     continue
-                head_user = self.names(user)
+                head_user = self.in_head(user)
                 if key == "any_of":  # a call with alternatives counts as a plain call
                     callers.add(("to", head_user))
                 elif key in CALLING_KEYS:
@@ -112,15 +123,16 @@ class _RevisionParts:
     def entry(self, part: SystemPart) -> Hashable:
         """Return the entry of a flow, and None for any other part."""
         entry = self._field(part).inner.get("entry")
-        return entry and self._described("entry", entry)
+        return entry and self._comparable("entry", entry)
 
-    def _described(self, key: str, field: Field) -> Hashable:
+    def _comparable(self, key: str, field: Field) -> Hashable:
         """Return a hashable form of a value that is equal in both revisions if only names or order differ."""
         if field.is_mapping:
-            return frozenset((name, self._described(name, inner)) for name, inner in field.inner.items())
+            return frozenset((name, self._comparable(name, inner)) for name, inner in field.inner.items())
         if field.is_list:
-            return frozenset(self._described(key, item) for item in field.items)
-        if key not in NAMESPACES:
+            return frozenset(self._comparable(key, item) for item in field.items)
+        holds_references = key in NAMESPACES
+        if not holds_references:
             return field.value
         names = field.value if isinstance(field.value, tuple) else (field.value,)
         return frozenset(self._label(target_of(str(name), NAMESPACES[key], field.version)) for name in names)
@@ -130,7 +142,7 @@ class _RevisionParts:
         if part in self.unpaired:
             return _UNPAIRED, self.kind(part)
         # A word such as `none` is no name, so it is the same in each system.
-        return self.names(part) if part in self.parts else part.name
+        return self.in_head(part) if part in self.parts else part.name
 
 
 class SimilarityMatcher:
@@ -157,7 +169,7 @@ class SimilarityMatcher:
         paired: dict[SystemPart, SystemPart] = {}
         # Restart from the strongest evidence each time, because a new pair helps to identify its neighbours.
         while self._old.unpaired and self._new.unpaired:
-            new_pairs = next(filter(None, self._attempts()), None)
+            new_pairs = next(filter(None, self._pairs_by_heuristic()), None)
             if not new_pairs:
                 break
             for old, new in new_pairs.items():
@@ -168,39 +180,54 @@ class SimilarityMatcher:
 
     def _resemble(self, old: SystemPart, new: SystemPart) -> bool:
         """Return whether two paired parts resemble each other in name or fields, rather than only sharing callers."""
-        if old.namespace != COMPONENT or pair_by_words({old.name: None}, {new.name: None}):
+        if old.namespace != COMPONENT:  # only components are paired by their callers alone
+            return True
+        any_kind = None
+        has_similar_name = bool(pair_by_words({old.name: any_kind}, {new.name: any_kind}))
+        if has_similar_name:
             return True
         before = self._old.facts(old)
         after = self._new.facts(new)
         return before == after or (bool(before & after) and self._are_similar(old, new))
 
-    def _attempts(self) -> Iterator[Mapping[SystemPart, SystemPart]]:
+    def _pairs_by_heuristic(self) -> Iterator[Mapping[SystemPart, SystemPart]]:
         """Yield the pairs that each heuristic finds, starting with the most reliable."""
         yield self._topics_of_paired_brokers()
-        yield self._unique(lambda side, part: None if part.broker else part.name)  # it moves to another manifest
-        yield self._lookalikes(lambda side, part: (side.facts(part), side.users(part)))
-        yield self._unique(lambda side, part: side.entry(part))
-        yield self._lookalikes(lambda side, part: side.users(part) or None)
-        yield self._by_words()
-        without_users = self._unique(lambda side, part: None if side.users(part) else "unused")
-        yield {old: new for old, new in without_users.items() if self._use_the_same(old, new)}
+        # The same name, moved to another manifest. A key of None pairs nothing.
+        yield self._pair_by_unique_key(lambda side, part: None if part.broker else part.name)
+        # The same fields and the same users.
+        yield self._pair_similar_by_key(lambda side, part: (side.facts(part), side.users(part)))
+        # Flows with the same entry.
+        yield self._pair_by_unique_key(lambda side, part: side.entry(part))
+        # The same users, and similar fields.
+        yield self._pair_similar_by_key(lambda side, part: side.users(part) or None)
+        yield self._pair_by_similar_name()
+        # The only part of its kind that nothing refers to, if its dependencies match.
+        without_users = self._pair_by_unique_key(lambda side, part: None if side.users(part) else "unused")
+        yield {old: new for old, new in without_users.items() if self._share_dependencies(old, new)}
         yield self._successors()
 
     def _topics_of_paired_brokers(self) -> dict[SystemPart, SystemPart]:
-        followed = {part: self._old.names(part) for part in self._old.unpaired if part.broker in self._pairs}
+        """Pair each topic of a renamed broker with the topic of the same name on the new broker."""
+        followed = {part: self._old.in_head(part) for part in self._old.unpaired if part.broker in self._pairs}
         return {old: new for old, new in followed.items() if new in self._new.unpaired}
 
-    def _unique(self, key: _Key) -> dict[SystemPart, SystemPart]:
+    def _pair_by_unique_key(self, key: _Key) -> dict[SystemPart, SystemPart]:
         """Pair the removed and added parts that are the only ones with their kind and `key`. None pairs nothing."""
         old = _by_key(self._old, key)
         new = _by_key(self._new, key)
-        return {parts[0]: new[name][0] for name, parts in old.items() if len(parts) == len(new.get(name, ())) == 1}
+        pairs = {}
+        for group, removed in old.items():
+            added = new.get(group, [])
+            if len(removed) == 1 and len(added) == 1:
+                pairs[removed[0]] = added[0]
+        return pairs
 
-    def _lookalikes(self, key: _Key) -> dict[SystemPart, SystemPart]:
+    def _pair_similar_by_key(self, key: _Key) -> dict[SystemPart, SystemPart]:
         """Return the similar pairs with a unique key."""
         return {
             old: new
-            for old, new in self._unique(key).items()
+            for old, new in self._pair_by_unique_key(key).items()
             if self._are_similar(old, new) and self._may_pair(old, new)
         }
 
@@ -215,7 +242,7 @@ class SimilarityMatcher:
         incoming = self._new.incoming
         if incoming.is_optional(new, self._new.unpaired):
             return True
-        required_by = set(map(self._old.names, self._old.incoming.requiring(old)))
+        required_by = set(map(self._old.in_head, self._old.incoming.requiring(old)))
         optional_for = {caller for caller, _ in incoming.links_to(new)} - incoming.requiring(new)
         return bool(required_by) and required_by <= optional_for
 
@@ -238,12 +265,10 @@ class SimilarityMatcher:
         after = self._new.facts(new)
         return 2 * len(before & after) >= min(len(before), len(after))
 
-    def _use_the_same(self, old: SystemPart, new: SystemPart) -> bool:
+    def _share_dependencies(self, old: SystemPart, new: SystemPart) -> bool:
         """Return whether two parts are similar, and the dependencies of one include all those of the other."""
-        before, after = (
-            {side.names(target) for _, target in _references_of(side.parts, part) if target in side.parts}
-            for side, part in ((self._old, old), (self._new, new))
-        )
+        before = self._old.dependencies(old)
+        after = self._new.dependencies(new)
         if not before or not after:
             return False
         return (before <= after or after <= before) and self._are_similar(old, new)
@@ -264,13 +289,13 @@ class SimilarityMatcher:
         namesakes = [(old, new) for old, new in candidates if old.route[-1] == new.route[-1]]
         return _unambiguous(namesakes) or _unambiguous(candidates)
 
-    def _by_words(self) -> dict[SystemPart, SystemPart]:
+    def _pair_by_similar_name(self) -> dict[SystemPart, SystemPart]:
         """Return the pairs within one system whose names share their words."""
         pairs: dict[SystemPart, SystemPart] = {}
         # `part[:2]` is a part's system and namespace.
         for system, namespace in dict.fromkeys(part[:2] for part in self._new.unpaired):
             removed = {
-                part.name: part for part in self._old.unpaired if self._old.names(part)[:2] == (system, namespace)
+                part.name: part for part in self._old.unpaired if self._old.in_head(part)[:2] == (system, namespace)
             }
             added = {part.name: part for part in self._new.unpaired if part[:2] == (system, namespace)}
             old_kinds = {name: self._old.kind(part) for name, part in removed.items()}
@@ -286,6 +311,7 @@ def _unambiguous(candidates: Sequence[tuple[SystemPart, SystemPart]]) -> dict[Sy
 
 
 def _by_key(side: _RevisionParts, key: _Key) -> dict[Hashable, list[SystemPart]]:
+    """Group the unpaired parts by their kind and `key`, leaving out those whose key is None."""
     groups: dict[Hashable, list[SystemPart]] = {}
     for part in side.unpaired:
         if (value := key(side, part)) is not None:

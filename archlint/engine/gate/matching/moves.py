@@ -34,13 +34,13 @@ class Moves:
         """The head link that each lost link is now."""
         self.takers: dict[SystemPart, list[SystemPart]] = {}
         """The components that get work of each base component."""
-        self._rejected: dict[tuple[ComparedLink, ComparedLink], None] = {}
+        self._rejected_as_optional: dict[tuple[ComparedLink, ComparedLink], None] = {}
         self._follow_entries()
         # Start with the strongest evidence, because each step only sees the links that are still unmatched.
         self._follow_links(self._has_other_holder)
         self._follow_links(self._is_behind_new_service)
         self._follow_links(self._has_other_target)
-        self._follow_links(self._has_other_ends)
+        self._follow_links(self._is_same_work_at_successor)
         self._follow_links(self._goes_to_provider)
         self._follow_new_stores()
         self._follow_dropped_stores()
@@ -48,21 +48,21 @@ class Moves:
     def optional_substitutes(self) -> Iterator[tuple[ComparedLink, ComparedLink]]:
         """Yield each required link without a successor, with an optional link that may handle the same data."""
         moved = set(self.moved_links.values())
-        for old, new in self._rejected:
+        for old, new in self._rejected_as_optional:
             if old in self.moved_links or new in moved:
                 continue
             are_to_stores = self._is_to_store(old) and self._is_to_store(new)
             if old.targets == new.targets or are_to_stores or (old.is_write and new.is_write):
                 yield old, new
 
-    def _admit(self, old: ComparedLink, candidates: Iterable[ComparedLink]) -> list[ComparedLink]:
+    def _allowed_successors(self, old: ComparedLink, candidates: Iterable[ComparedLink]) -> list[ComparedLink]:
         """Return the candidates that may succeed a link, and record those rejected for being optional."""
         admitted = []
         for new in candidates:
             if new.may_succeed(old) and not self._holder_becomes_optional(old, new):
                 admitted.append(new)
             else:
-                self._rejected[old, new] = None
+                self._rejected_as_optional[old, new] = None
         return admitted
 
     def _holder_becomes_optional(self, old: ComparedLink, new: ComparedLink) -> bool:
@@ -73,12 +73,14 @@ class Moves:
 
     @cached_property
     def _added_optional(self) -> set[SystemPart]:
+        """Return the added components that are only reached through a link with `required: false`."""
         added = set(filter(self.is_added, self._pairing.new_parts))
         callers = Callers(self._pairing.new_parts)
         return {part for part in added if callers.is_optional(part, added)}
 
     @cached_property
     def _removed_optional(self) -> set[SystemPart]:
+        """Return the removed components that were only reached through a link with `required: false`."""
         removed = {old for part, old in self.old_parts.items() if self.is_removed(part)}
         callers = Callers(self._pairing.old_parts)
         return {part for part in removed if callers.is_optional(part, removed)}
@@ -95,30 +97,45 @@ class Moves:
 
     def _follow_links(self, may_be_same: Callable[[ComparedLink, ComparedLink], bool]) -> None:
         """Pair the lost links with the gained links that may be the same, and note who takes over from whom."""
-        gained = self._unexplained()
+        gained = self._unmatched_gained_links()
         candidates = {
-            old: self._admit(old, (link for link in gained if link.key == old.key and may_be_same(old, link)))
+            old: self._allowed_successors(
+                old, (link for link in gained if link.key == old.key and may_be_same(old, link))
+            )
             for old in self.links.lost
             if old not in self.moved_links
         }
-        nearest = {}
+        best_matches = {}
         for old, links in candidates.items():
-            best = _nearest(old, links)
+            best = _most_similar(old, links)
             if len(best) == 1:
-                nearest[old] = best[0]
-        claimed = set(nearest.values())
+                best_matches[old] = best[0]
+        self._record_possible_takers(candidates, best_matches)
+        self._record_moved_links(best_matches)
+
+    def _record_possible_takers(
+        self, candidates: dict[ComparedLink, list[ComparedLink]], best_matches: dict[ComparedLink, ComparedLink]
+    ) -> None:
+        """Record that each lost link's candidates may take over its work, unless both have a different best match."""
+        claimed = set(best_matches.values())
         for old, links in candidates.items():
             for link in links:
-                # If the lost link has a clear match, skip the candidates that clearly match other lost links.
-                if link == nearest.get(old) or old not in nearest or link not in claimed:
+                both_match_others = old in best_matches and link != best_matches[old] and link in claimed
+                if not both_match_others:
                     self._add_takers(old, link)
-        for old, link in nearest.items():
-            # Several services or datastores can merge into one, but a provider only replaces its closest match.
-            is_provider = old.targets != link.targets and self._section(link.target) == "externals"
-            if not is_provider or old in _nearest(link, [rival for rival in nearest if nearest[rival] == link]):
-                self.moved_links[old] = link
 
-    def _unexplained(self) -> list[ComparedLink]:
+    def _record_moved_links(self, best_matches: dict[ComparedLink, ComparedLink]) -> None:
+        """Record that each lost link has moved to its best match among the gained links."""
+        for old, link in best_matches.items():
+            moves_to_provider = old.targets != link.targets and self._section(link.target) == "externals"
+            if moves_to_provider:
+                # Several services or datastores can merge into one, but a provider only replaces its closest match.
+                rivals = [rival for rival in best_matches if best_matches[rival] == link]
+                if old not in _most_similar(link, rivals):
+                    continue
+            self.moved_links[old] = link
+
+    def _unmatched_gained_links(self) -> list[ComparedLink]:
         """Return the gained links that aren't matched with a lost link yet."""
         moved = set(self.moved_links.values())
         return [link for link in self.links.gained if link not in moved]
@@ -142,28 +159,39 @@ class Moves:
         """Return whether `new` may be `old` redirected, because the same caller uses it for the same purpose."""
         return old.holder == new.holder and self._has_same_role(old, new)
 
-    def _has_other_ends(self, old: ComparedLink, new: ComparedLink) -> bool:
+    def _is_same_work_at_successor(self, old: ComparedLink, new: ComparedLink) -> bool:
         """Return whether `new` serves the purpose of `old`, from a component that took over work from its caller."""
         return new.holder in self.takers.get(old.holder, ()) and self._has_same_role(old, new)
 
     def _goes_to_provider(self, old: ComparedLink, new: ComparedLink) -> bool:
         """Return whether the same caller may now use a provider or another system in place of the old target."""
+        # A component of an unchanged manifest, and so of another system, has the section "".
         is_outside = self._section(new.target) in ("externals", "")
         return is_outside and old.holder == new.holder and old.has_access_of(new)
 
     def _has_same_role(self, old: ComparedLink, new: ComparedLink) -> bool:
         """Return whether both targets serve the same purpose, such as data or messages, with compatible access."""
-        roles = (_ROLES.get(self._section(link.target), "") for link in (old, new))
+        old_role = _ROLES.get(self._section(old.target), "")
+        new_role = _ROLES.get(self._section(new.target), "")
+        if old_role != new_role:
+            return False
         # One link that reads and writes may replace two, but a read does not do the work of a write.
-        return len(set(roles)) == 1 and (old.has_access_of(new) or new.field.data["access"] != "read")
+        return old.has_access_of(new) or new.field.data["access"] != "read"
 
     def _follow_new_stores(self) -> None:
-        """Follow the work of a split service to new targets, while the rest of the service keeps the old ones."""
-        for link in self._unexplained():
+        """Record the added targets that take over work when a service is split.
+
+        If `billing` is split off `shop` with a new database, that takes over from the one that `shop` still uses.
+        """
+        for link in self._unmatched_gained_links():
             if not self.is_added(link.target):
                 continue
             for old in self.links.old:
-                if old.key == link.key and self._has_other_ends(old, link) and self._admit(old, [link]):
+                if (
+                    old.key == link.key
+                    and self._is_same_work_at_successor(old, link)
+                    and self._allowed_successors(old, [link])
+                ):
                     self._add_takers(old, link)
 
     def _follow_dropped_stores(self) -> None:
@@ -177,19 +205,21 @@ class Moves:
             # A datastore with another technology only counts if it is the caller's only one.
             if not candidates and len(remaining) == 1:
                 candidates = remaining
-            for link in self._admit(old, candidates):
+            for link in self._allowed_successors(old, candidates):
                 self._add_takers(old, link)
 
     def _is_to_store(self, link: ComparedLink) -> bool:
         return self._section(link.target) == "datastores"
 
     def _add_takers(self, old: ComparedLink, new: ComparedLink) -> None:
+        """Record that the caller and the target of `new` take over work from those of `old`."""
         self._add_taker(old.holder, new.holder)
         for target in old.targets:
             if target not in new.targets:
                 self._add_taker(target, new.target)
 
     def _add_taker(self, old: SystemPart, new: SystemPart) -> None:
+        """Record that `new` takes over work from `old`. For two topics, record the same for their brokers."""
         if old != new and new not in self.takers.setdefault(old, []):
             self.takers[old].append(new)
         if old.broker and new.broker:
@@ -212,7 +242,7 @@ class Moves:
         return part in self.old_parts and part not in self._pairing.new_parts
 
 
-def _nearest(link: ComparedLink, others: Sequence[ComparedLink]) -> list[ComparedLink]:
+def _most_similar(link: ComparedLink, others: Sequence[ComparedLink]) -> list[ComparedLink]:
     """Return those of the other links that have the most values in common with this one."""
     scores = {other: equal_values(link.field, other.field) for other in others}
     most = max(scores.values(), default=0)

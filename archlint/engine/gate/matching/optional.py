@@ -37,6 +37,7 @@ class Callers:
 
     def is_optional(self, part: SystemPart, through: Container[SystemPart]) -> bool:
         """Return whether every path to a component has an optional link. Only callers in `through` are followed."""
+        # Walk up the required links. Reaching a part that has no callers, or isn't in `through`, shows a required path.
         seen = {part}
         pending = [part]
         for current in pending:
@@ -45,6 +46,7 @@ class Callers:
             callers = self.requiring(current) - seen
             seen |= callers
             pending += callers
+        # A cycle of required links that nothing else calls isn't optional.
         return any(is_optional(link) for current in seen for _, link in self.links_to(current))
 
 
@@ -58,6 +60,7 @@ def _links_in(holder: Field) -> Iterator[Field]:
 
 
 def _targets_of(link: Field) -> Iterator[SystemPart]:
+    """Yield the components that a link or flow uses. Using a topic also uses its broker."""
     for key, target in references_in(link.data, link.version):
         if key in CALLING_KEYS:
             yield target

@@ -46,7 +46,7 @@ class Pairing:
         self.old_field = cache(lambda part: field_at(*self.old_parts[part]))
         self.new_field = cache(lambda part: field_at(*self.new_parts[part]))
         self._renamed: dict[SystemPart, SystemPart] = {}
-        self._succeeded: set[SystemPart] = set()
+        self._replaced_by_successor: set[SystemPart] = set()
         self.traffic: dict[str, TrafficChange] = {}
         """How the change moves traffic in each system, by its new name."""
         self.standbys: dict[SystemPart, SystemPart] = {}
@@ -105,7 +105,8 @@ class Pairing:
             new_version, new_path = self.new_parts[new]
             before = references_in(value_at(version.merged, path), version)
             after = references_in(value_at(new_version.merged, new_path), new_version)
-            if Counter((key, self.new_part(target)) for key, target in before) - Counter(after):
+            lost_references = Counter((key, self.new_part(target)) for key, target in before) - Counter(after)
+            if lost_references:
                 return True
         return False
 
@@ -126,33 +127,44 @@ class Pairing:
         _, old_technology = before.version.resolved_kind(old.name)
         _, new_technology = after.version.resolved_kind(new.name)
         providers = {field.inner["provider"].value for field in (before, after) if "provider" in field.inner}
-        harms = {field.data.get("duplicates") for field in (before, after)}
-        return old in self._succeeded or old_technology != new_technology or len(providers) > 1 or len(harms) > 1
+        duplicates_values = {field.data.get("duplicates") for field in (before, after)}
+        has_other_provider = len(providers) > 1
+        handles_duplicates_differently = len(duplicates_values) > 1
+        if old in self._replaced_by_successor or old_technology != new_technology:
+            return True
+        return has_other_provider or handles_duplicates_differently
 
     def _pair_parts(self) -> None:
         """Find the renamed parts: first from the deployment files, and then by similarity."""
-        drafted = set()
+        drafted_systems = set()
         for old_name in self.old:
             system = self.new_name(old_name)
             if drafts := self.drafts(old_name, system):
-                drafted.add(system)
+                drafted_systems.add(system)
                 for (namespace, name), new_name in drafts.renames().items():
                     self._renamed[SystemPart(old_name, namespace, name)] = SystemPart(system, namespace, new_name)
-        taken = set(map(self.new_part, self.old_parts))
+        self._pair_by_similarity(drafted_systems)
+
+    def _pair_by_similarity(self, drafted_systems: set[str]) -> None:
+        """Pair the remaining removed parts with added ones that resemble them."""
+        paired = set(map(self.new_part, self.old_parts))
         removed = [part for part in self.old_parts if self.new_part(part) not in self.new_parts]
-        added = [part for part in self.new_parts if part not in taken]
-        # Where both sides have deployment files, these have said which of their parts are the same.
+        added = [part for part in self.new_parts if part not in paired]
+
+        # In `drafted_systems`, the deployment files have settled the renames of all parts that they declare.
         removed = [
-            part for part in removed if self.new_part(part).system not in drafted or _is_declared(part, self.old_parts)
+            part
+            for part in removed
+            if self.new_part(part).system not in drafted_systems or _is_declared(part, self.old_parts)
         ]
-        added = [part for part in added if part.system not in drafted or _is_declared(part, self.new_parts)]
+        added = [part for part in added if part.system not in drafted_systems or _is_declared(part, self.new_parts)]
         if removed and added:
             from archlint.engine.gate.matching.likeness import SimilarityMatcher
 
-            likeness = SimilarityMatcher(
+            matcher = SimilarityMatcher(
                 (self.old_parts, self.new_parts), (removed, added), self._renamed, self.new_part
             )
-            self._succeeded = likeness.pair()
+            self._replaced_by_successor = matcher.pair()
 
     def _follow_traffic(self, old_name: str) -> None:
         """Pair each service of a system with the successor that takes over its traffic."""
@@ -172,22 +184,26 @@ class Pairing:
             after = backends_of(self.new[system].merged, {})
             self.traffic[system] = TrafficChange(before, after, new_address)
         for switch in self.traffic[system].switches:
-            self._swap(switch, old_name, system)
+            self._pair_switched_services(switch, old_name, system)
 
-    def _swap(self, switch: Switch, old_name: str, system: str) -> None:
-        """Pair the services of a traffic switch by role: the old active one with the new, and likewise the standbys."""
-        old = SystemPart(old_name, COMPONENT, switch.old.component)
-        new = SystemPart(system, COMPONENT, switch.new.component)
-        standby = SystemPart(system, COMPONENT, (switch.new_standby or switch.old).component)
-        if old.name != new.name:
-            self._renamed[old] = new
-            self._succeeded.add(old)
-        if standby == new:  # both are versions of one component
+    def _pair_switched_services(self, switch: Switch, old_name: str, system: str) -> None:
+        """Pair the services of a traffic switch by role: the old active one with the new, and likewise the standbys.
+
+        When traffic moves from `blue` to `green`, the base's `blue` pairs with the head's `green`, and the reverse.
+        """
+        old_active = SystemPart(old_name, COMPONENT, switch.old.component)
+        new_active = SystemPart(system, COMPONENT, switch.new.component)
+        # The formerly active service is the standby now. If it was deleted, its old name is used.
+        new_standby = SystemPart(system, COMPONENT, (switch.new_standby or switch.old).component)
+        if old_active.name != new_active.name:
+            self._renamed[old_active] = new_active
+            self._replaced_by_successor.add(old_active)
+        if new_standby == new_active:  # both are versions of one component
             return
         if switch.new_standby:
-            self.standbys[standby] = old
-        if switch.old_standby and switch.old_standby.component != old.name:
-            self._renamed[SystemPart(old_name, COMPONENT, switch.old_standby.component)] = standby
+            self.standbys[new_standby] = old_active
+        if switch.old_standby and switch.old_standby.component != old_active.name:
+            self._renamed[SystemPart(old_name, COMPONENT, switch.old_standby.component)] = new_standby
 
     def new_part(self, old: SystemPart) -> SystemPart:
         """Return what a base part is in the head revision. A removed one keeps its name."""
@@ -206,11 +222,16 @@ class Pairing:
         if old.system in self.renamed_others:
             return f"{self.renamed_others[old.system]}/{old.name}"
         new = self.new_part(old)
-        if old.system == version.name and old not in self.old_parts and old.broker not in self.old_parts:
-            # The text names no known part, so only update its system prefix, if it has one.
-            return text if new.system == old.system or old.name == text else f"{new.system}/{new.name}"
-        names_own_system = old.system == version.name and old.name != text
-        return new.name if new.system == new_system and not names_own_system else f"{new.system}/{new.name}"
+        qualified_name = f"{new.system}/{new.name}"
+        is_in_own_system = old.system == version.name
+        has_system_prefix = old.name != text
+
+        if is_in_own_system and old not in self.old_parts and old.broker not in self.old_parts:
+            # The text names no known part, so only its system prefix can change.
+            return qualified_name if has_system_prefix and new.system != old.system else text
+        if is_in_own_system and has_system_prefix:
+            return qualified_name  # keep the author's redundant prefix
+        return new.name if new.system == new_system else qualified_name
 
     def translated(self, data: Any, key: str | int, version: Version, new_system: str) -> Any:
         """Return a base value with each reference in it as the system `new_system` must write it now."""
@@ -275,9 +296,11 @@ class Pairing:
 
         A key does not say whether it names a flow or a component, and may name the system too.
         """
-        systems = {f"{name}/" for name in (*self.old, *self.new, *self.renamed_others, *self.renamed_others.values())}
-        local = _SYSTEM_PREFIX.sub(lambda prefix: "" if prefix[0] in systems else prefix[0], key)
-        return replace_names(local, self._masks)
+        system_prefixes = {
+            f"{name}/" for name in (*self.old, *self.new, *self.renamed_others, *self.renamed_others.values())
+        }
+        without_system = _SYSTEM_PREFIX.sub(lambda match: "" if match[0] in system_prefixes else match[0], key)
+        return replace_names(without_system, self._masks)
 
     @cached_property
     def _masks(self) -> dict[str, str]:
@@ -331,5 +354,6 @@ def _is_same_file(old: Version, new: Version) -> bool:
 
 
 def _has_same_components(old: Version, new: Version) -> bool:
+    """Return whether more than half of the components have the same name and kind in both versions."""
     shared = old.kinds.items() & new.kinds.items()
     return 2 * len(shared) > max(len(old.kinds), len(new.kinds))

@@ -75,18 +75,23 @@ def part_at(system: str, route: Route) -> SystemPart | None:
     """Return the innermost part that a route is in, or None if it is in none."""
     if len(route) < 2 or (route[0] != COMPONENT and route[0] not in NAMED_SECTIONS):
         return None
-    is_in_topic = route[0] == COMPONENT and route[2:3] == (TOPICS,) and len(route) > 3
-    return SystemPart(system, route[0], f"{route[1]}/{route[3]}" if is_in_topic else route[1])
+    namespace, name, *below = route
+    if namespace == COMPONENT and len(below) >= 2 and below[0] == TOPICS:
+        topic = below[1]
+        return SystemPart(system, namespace, f"{name}/{topic}")
+    return SystemPart(system, namespace, name)
 
 
 def target_of(reference: str, namespace: str, version: Version) -> SystemPart:
     """Return the part that a reference names. `a/b` is a topic if `a` is a component, or else in system `a`."""
-    first, _, rest = reference.partition("/")
-    if rest and namespace == "flows" and first in version.kinds:
-        namespace = COMPONENT  # `in` also takes a topic
-    if rest and (namespace != COMPONENT or first not in version.kinds):
-        return SystemPart(first, namespace, rest)
-    return SystemPart(version.name, namespace, reference)
+    prefix, _, name = reference.partition("/")
+    if not name:
+        return SystemPart(version.name, namespace, reference)
+    # A field for flows, such as a call's `in`, also takes a topic.
+    is_topic = namespace in (COMPONENT, "flows") and prefix in version.kinds
+    if is_topic:
+        return SystemPart(version.name, COMPONENT, reference)
+    return SystemPart(prefix, namespace, name)
 
 
 def references_in(data: object, version: Version, key: str | int = "") -> Iterator[tuple[str, SystemPart]]:

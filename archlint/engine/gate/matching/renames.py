@@ -47,6 +47,7 @@ def pair_by_words(removed: Mapping[str, Hashable], added: Mapping[str, Hashable]
     for _, pairs in sorted(by_distance.items()):
         free = [pair for pair in pairs if seen.isdisjoint(pair)]
         uses = Counter(name for pair in free for name in pair)
+        # A name with two equally near partners is ambiguous. It stays unpaired, at greater distances too.
         names |= {old: new for old, new in free if uses[old] == uses[new] == 1}
         seen.update(uses)
     return names
@@ -72,7 +73,8 @@ def pair_topics(old_brokers: object, new_brokers: object, renames: Mapping[str, 
 
 def pair_alarms(revisions: Revisions) -> dict[str, str]:
     """Return the new name of each old alarm. If another alarm now has its name, it becomes `former-<name>`."""
-    by_address = {address: name for name, address in revisions.after.alarms.items()}
-    old = {name: revisions.new_address(address) for name, address in revisions.before.alarms.items()}
-    names = {name: by_address[address] for name, address in old.items() if address in by_address}
-    return {name: f"former-{name}" for name in names.values()} | names
+    head_names = {address: name for name, address in revisions.after.alarms.items()}
+    moved_addresses = {name: revisions.new_address(address) for name, address in revisions.before.alarms.items()}
+    new_names = {name: head_names[address] for name, address in moved_addresses.items() if address in head_names}
+    displaced = {name: f"former-{name}" for name in new_names.values()}
+    return displaced | new_names  # an alarm that still exists gets its real new name

@@ -42,7 +42,7 @@ class Risk:
     is_of_domain: bool = False
 
     @property
-    def is_of_twin(self) -> bool:
+    def is_on_repeated_item(self) -> bool:
         """Return whether it is about a further list item with the same name, such as the second call `db#2`."""
         return any("#" in step for step in self.thing)
 
@@ -53,12 +53,15 @@ def risk_of(finding: ReportedFinding, pair: SystemPair | None = None) -> Risk:
     route = route_steps(finding.path)
     if pair is not None:
         route = pair.moved(route)
+
+    # Only the findings of checks on deployment files have an address: that of their object or resource.
     if (address := finding.address) is not None:
-        moved = pair.revisions.new_address(address) if pair and pair.revisions else address
+        head_address = pair.revisions.new_address(address) if pair and pair.revisions else address
+        address_route = (head_address.identity,)
         if finding.component:
-            return Risk(system, finding.selector, route, finding.key, (moved.identity,))
-        key = finding.key.removeprefix(address.scope).strip()
-        return Risk(system, finding.selector, (moved.identity,), key, (moved.identity,))
+            return Risk(system, finding.selector, thing=route, key=finding.key, field=address_route)
+        unscoped_key = finding.key.removeprefix(address.scope).strip()
+        return Risk(system, finding.selector, thing=address_route, key=unscoped_key, field=address_route)
     key = pair.renamed(finding.key) if pair else finding.key
     is_of_domain = Trait.FAILURE_DOMAIN in finding.traits
     return Risk(system, finding.selector, _subject_route(finding, route), key, route, is_of_domain)
@@ -66,21 +69,25 @@ def risk_of(finding: ReportedFinding, pair: SystemPair | None = None) -> Risk:
 
 def _subject_route(finding: ReportedFinding, route: Route) -> Route:
     """Return the route cut to the finding's subject: its component, topic or flow, or a list item such as a call."""
-    if finding.unproven or not finding.harm or route[0] not in (COMPONENT, "flows"):
+    is_about_the_field_itself = finding.unproven or not finding.harm  # a missing value, or a remark on the manifest
+    if is_about_the_field_itself or route[0] not in (COMPONENT, "flows"):
         return route
     # The key already names the zone, region or host, whichever component the finding is placed at.
     if Trait.FAILURE_DOMAIN in finding.traits and finding.key:
         return ()
     if item := item_route(finding.path):
         return route[: len(route_steps(item))]
-    return route[:4] if route[2:3] == ("topics",) else route[:2]
+    is_in_topic = route[2:3] == ("topics",)  # (COMPONENT, broker, "topics", topic, ...)
+    return route[:4] if is_in_topic else route[:2]
 
 
 def without_name_of_domain(risk: Risk) -> Risk:
     """Return the risk of a zone, region or host keyed by its component and the kind of domain, without its name."""
     if not risk.is_of_domain:
         return risk
-    return Risk(risk.system, risk.rule, risk.field[:2], risk.key.partition(" ")[0], (), is_of_domain=True)
+    component_route = risk.field[:2]
+    domain_kind, _, _ = risk.key.partition(" ")  # "zone" for "zone eu-1a"
+    return Risk(risk.system, risk.rule, component_route, key=domain_kind, field=(), is_of_domain=True)
 
 
 def is_worse_for_gate(finding: ReportedFinding, before: ReportedFinding) -> bool:
@@ -108,7 +115,8 @@ def has_less_exposure(finding: ReportedFinding, other: ReportedFinding) -> bool:
 
 def is_same_limit(finding: ReportedFinding, other: ReportedFinding) -> bool:
     """Return whether two findings of different checks on one component are about the same limit."""
-    if finding.code == other.code or not {finding.limit_kind, other.limit_kind} <= _LIMIT_STAGES.keys():
+    are_both_about_limits = finding.limit_kind in _LIMIT_STAGES and other.limit_kind in _LIMIT_STAGES
+    if finding.code == other.code or not are_both_about_limits:
         return False
     return _limit_of(finding) == _limit_of(other) or finding.key == other.key
 
@@ -122,6 +130,7 @@ def _limit_of(finding: ReportedFinding) -> Route:
 
 def has_more_room(finding: ReportedFinding, before: ReportedFinding) -> bool:
     """Return whether a finding is further from its limit than the old finding on the same limit."""
+    # The stages ascend: growth will reach the limit, it is near, it is exceeded.
     steps_back = _LIMIT_STAGES[before.limit_kind] - _LIMIT_STAGES[finding.limit_kind]
     return steps_back > 0 or (steps_back == 0 and has_less_exposure(finding, before))
 
@@ -166,8 +175,9 @@ def is_same_outage(finding: ReportedFinding, before: ReportedFinding, pair: Syst
     """Return whether both findings report the outage of the same provider, possibly at different callers."""
     if not _is_single_instance(finding) or finding.selector != before.selector or not finding.lost:
         return False
-    is_at_caller = not set(route_steps(finding.path)[2:]).isdisjoint(EDGE_KEYS)
-    return is_at_caller and finding.lost == tuple(map(pair.renamed, before.lost))
+    steps_below_component = set(route_steps(finding.path)[2:])
+    is_reported_at_link = not steps_below_component.isdisjoint(EDGE_KEYS)
+    return is_reported_at_link and finding.lost == tuple(map(pair.renamed, before.lost))
 
 
 def is_same_risk_of_host(finding: ReportedFinding, before: ReportedFinding, pair: SystemPair) -> bool:
@@ -181,12 +191,17 @@ def is_same_risk_of_host(finding: ReportedFinding, before: ReportedFinding, pair
         return False
     if Trait.WHOLE_HOST in finding.traits:
         return True
-    guests = {name for name in hosts if hosts[name] == host}
-    old_guests = {pair.renamed(name) for name in old_hosts if old_hosts[name] == host}
-    if f"host {host}" not in (finding.key, before.key) or not guests <= old_guests:
+
+    # One finding is on a single instance, and the other on the host that several components share.
+    is_about_this_host = f"host {host}" in (finding.key, before.key)
+    on_host = {name for name in hosts if hosts[name] == host}
+    formerly_on_host = {pair.renamed(name) for name in old_hosts if old_hosts[name] == host}
+    host_gains_components = bool(on_host - formerly_on_host)
+    if not is_about_this_host or host_gains_components:
         return False
     if _is_shared_host(finding):
         return True
+    # A single instance is only the old risk if the change didn't scale the component to get there.
     return _instances(pair.old, finding.component) == _instances(pair.new, finding.component)
 
 

@@ -49,6 +49,7 @@ def _by_risk_and_target(side: CheckedRevision, risks: _Risks) -> dict[Hashable, 
     for risk, finding in risks:
         system, route = finding.subject
         if send := sends_in(system).get(route):
-            ends = tuple(step.partition("#")[0] for step in risk.thing)
-            groups[risk.system, risk.rule, risk.key, ends, pace_of(send)][send] = finding
+            unnumbered_route = tuple(step.partition("#")[0] for step in risk.thing)
+            group_key = (risk.system, risk.rule, risk.key, unnumbered_route, pace_of(send))
+            groups[group_key][send] = finding
     return groups

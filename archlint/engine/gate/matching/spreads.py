@@ -67,8 +67,10 @@ class Spreads:
         return bool(outage and old_outage and outage.domain_kinds & old_outage.domain_kinds)
 
     def _spread_of(self, finding: ReportedFinding, after: BlastRadius) -> tuple[Affected, ...]:
+        """Return the flows and writes that an existing finding, or one that it subsumes, newly affects."""
         affected: list[Affected] = []
-        for risk in (finding, *self._replaced.get((finding.code, finding.system, finding.path), ())):
+        subsumed = self._subsumed_by.get((finding.code, finding.system, finding.path), ())
+        for risk in (finding, *subsumed):
             if not can_spread(risk) or not self._matches_of(risk):
                 continue
             base_findings = [*self._matches_of(risk), *self._ended_outages_in(risk)]
@@ -92,13 +94,14 @@ class Spreads:
 
     @cached_property
     def _ended_outages(self) -> dict[SystemPart, list[ReportedFinding]]:
+        """Return the base's single points of failure that the head no longer reports, by their component."""
         by_component = defaultdict(list)
         for old in filter(is_single_point, filter(can_spread, self._gone)):
             by_component[self._pairing.new_part(SystemPart(old.system, COMPONENT, old.component))].append(old)
         return by_component
 
     @cached_property
-    def _replaced(self) -> dict[tuple[str, str, str], list[ReportedFinding]]:
+    def _subsumed_by(self) -> dict[tuple[str, str, str], list[ReportedFinding]]:
         """Return the subsumed findings by the code, system and path of each finding that replaces them."""
         replaced = defaultdict(list)
         for finding in self._pairing.after.report.subsumed:

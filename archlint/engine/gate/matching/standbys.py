@@ -22,14 +22,18 @@ def own_predecessors(
         return []
     system = pairing.old_name(finding.system)
     same_rule = [old for old in base_findings if (old.system, old.selector) == (system, finding.selector)]
-    if finding.address in traffic.after:
+    is_on_deployed_workload = finding.address in traffic.after
+    if is_on_deployed_workload:
         return [old for old in same_rule if (old.address, old.message) == (finding.address, finding.message)]
-    former = pairing.standbys.get(SystemPart(finding.system, COMPONENT, finding.component))
+
+    # Otherwise, look at the same field of the base component that this standby was, or that it is a copy of.
+    base_component = pairing.standbys.get(SystemPart(finding.system, COMPONENT, finding.component))
     if original := traffic.awaiting_switch.get(finding.component):  # starting a copy adds no risk of its own
-        former = SystemPart(system, COMPONENT, original.component)
-    if former is None:
+        base_component = SystemPart(system, COMPONENT, original.component)
+    if base_component is None:
         return []
-    route = (*former.route, *route_steps(finding.path)[2:])
+    field_steps = route_steps(finding.path)[2:]
+    route = (*base_component.route, *field_steps)
     return [old for old in same_rule if route_steps(old.path) == route]
 
 
@@ -40,5 +44,9 @@ def is_on_standby(old: ReportedFinding, pairing: Pairing) -> bool:
         return False
     if old.address in traffic.retired:
         return True
-    standbys = ((switch.old_standby, switch.old) for switch in traffic.switches)
-    return any(standby and old.component == standby.component != active.component for standby, active in standbys)
+    for switch in traffic.switches:
+        was_standby = switch.old_standby is not None and old.component == switch.old_standby.component
+        was_active = old.component == switch.old.component  # both may be versions of one component
+        if was_standby and not was_active:
+            return True
+    return False

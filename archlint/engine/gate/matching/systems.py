@@ -62,9 +62,11 @@ class SystemPair:
 
     def moved(self, route: Route) -> Route:
         """Return an old route with the new names of its components, topics and alarms."""
-        if route[:2] == ALARMS and route[2:]:
-            return *ALARMS, self._alarm_renames.get(route[2], route[2]), *route[3:]
-        return self.pairing.moved(self.old_name, route)[1]
+        if route[:2] == ALARMS and len(route) > 2:
+            alarm, *field_steps = route[2:]
+            return *ALARMS, self._alarm_renames.get(alarm, alarm), *field_steps
+        _, new_route = self.pairing.moved(self.old_name, route)
+        return new_route
 
     def callers_of_lost_hosts(self) -> list[str]:
         """Return the names of the components that call a host which the change removes."""
@@ -105,6 +107,7 @@ class SystemPair:
         if not component or self.old is None:
             return False
         name = component.partition("/")[0]
+        # Renames are only tracked for changed systems. There, `former` has each part that the base had under any name.
         if self._is_changed:
             return SystemPart(self.name, COMPONENT, name) not in self.pairing.former
         return name not in self.old.kinds

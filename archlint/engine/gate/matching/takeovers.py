@@ -118,6 +118,7 @@ class Takeovers:
         return before, after
 
     def _component_takeover(self, old: SystemPart, taker: SystemPart) -> Takeover | None:
+        """Return the record that `taker` gets work from `old`, or None if their safeguards shouldn't be compared."""
         fields = self._comparable_fields(old, taker)
         if fields is None:
             return None

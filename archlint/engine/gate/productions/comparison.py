@@ -19,6 +19,7 @@ from archlint.engine.gate.file_coverage.missing_history import (
 )
 from archlint.engine.gate.file_coverage.notes import vanished_manifests
 from archlint.engine.gate.file_coverage.partial_clones import account_for_partial_clone
+from archlint.engine.gate.loading.sides import CheckedRevision
 from archlint.engine.gate.productions.equal import EqualProductions
 from archlint.engine.gate.productions.merging import FurtherComparison, merge_productions, with_environments
 from archlint.engine.gate.productions.pairing import is_touched, pair_productions
@@ -34,6 +35,7 @@ from archlint.files.revision import Revision
 from archlint.manifest.text.reader import read
 from archlint.notes import Note
 from archlint.phrases import listed_names
+from archlint.production.identity import Address
 from archlint.records import replace
 
 Compare = Callable[[Sequence[Source], Sequence[ProductionPair]], ComparedProduction]
@@ -56,17 +58,17 @@ def check_deployments(
     assert revision is not None
     # 1. Compare the first environment again if the two revisions chose different ones by default.
     pairs = pair_productions(default, revision)
-    displaced = [pair for pair in pairs if pair.is_first]
-    first = compare(sources, displaced) if displaced else default
+    first_pairs = [pair for pair in pairs if pair.is_first]
+    first = compare(sources, first_pairs) if first_pairs else default
     verdicts = ChangedFileVerdicts(revision, default, [first], request).verdicts() if pairs else {}
     # 2. Compare the other environments that the change touches, and the systems that it deletes.
-    further = [pair for pair in pairs if not pair.is_first and is_touched(pair, revision, verdicts)]
+    further_pairs = [pair for pair in pairs if not pair.is_first and is_touched(pair, revision, verdicts)]
     compare_one = partial(_compare_one, compare, sources)
-    if request.spares_productions:
+    if request.spares_productions:  # skip those that are unaffected, or equal to one that is already compared
         equal = EqualProductions(compare_one, revision, settings_of, baselined)
-        others = _compare_further(further, equal.compare, UnaffectedProductions(first, revision, verdicts))
+        others = _compare_further(further_pairs, equal.compare, UnaffectedProductions(first, revision, verdicts))
     else:
-        others = _compare_further(further, compare_one, None)
+        others = _compare_further(further_pairs, compare_one, unaffected=None)
     if request.stand_in is None:
         others += _deleted_systems(vanished_manifests(revision, sources, request, first.report), revision, compare)
     # 3. Merge the comparisons that have no manifest errors. A removed environment only reports what is lost.
@@ -74,16 +76,17 @@ def check_deployments(
     others = [(pair, other) for pair, other in others if pair not in failed]
     comparisons = [first, *(other for _, other in others)]
     others = [(pair, other if pair.after else _only_losses(other, comparisons, revision)) for pair, other in others]
-    report = (
-        merge_productions(first, _first_production_name(default, displaced), others)
-        if pairs or others
-        else first.report
-    )
-    report = with_environments(report, [pair.after for pair in further if pair.after and pair not in failed])
+    report = first.report
+    if pairs or others:
+        report = merge_productions(first, _first_production_name(default, first_pairs), others)
+
+    # 4. Record which environments were read, and give each changed file a verdict.
+    report = with_environments(report, [pair.after for pair in further_pairs if pair.after and pair not in failed])
     touched = tuple(pair for pair, _ in others if pair.name)
-    since = report.since and replace(report.since, displaced=tuple(displaced), other_productions=touched)
+    since = report.since and replace(report.since, displaced=tuple(first_pairs), other_productions=touched)
     report = replace(report, since=since).with_notes(map(Note, _notes_on_load(others, sources)))
-    return account_for_partial_clone(_add_file_verdicts(report, default, comparisons, request), default, revision)
+    report = _add_file_verdicts(report, default, comparisons, request)
+    return account_for_partial_clone(report, default, revision)
 
 
 def _compare_one(compare: Compare, sources: Sequence[Source], pair: ProductionPair) -> ComparedProduction:
@@ -113,7 +116,7 @@ def _deleted_systems(vanished: Iterable[Source], revision: Revision, compare: Co
     """Yield a comparison with an empty production for each live manifest that the change deletes."""
     for manifest in vanished:
         if is_live(manifest) and not revision.now.has(manifest.name):
-            pair = ProductionPair((manifest.name,), "", None)
+            pair = ProductionPair((manifest.name,), before="", after=None)  # "" is the default production
             yield pair, compare([manifest], [pair])
 
 
@@ -123,13 +126,16 @@ def _has_verdict(comparison: ComparedProduction) -> bool:
 
 
 def _first_production_name(default: ComparedProduction, displaced: Sequence[ProductionPair]) -> str:
-    """Return the name of the first production, or "" if it is the only one or the run has several systems."""
-    productions = default.report.inventory.productions if default.report.inventory else ()
-    if len(productions) != 1:
+    """Return the name of the first production, or "" if it is the only one or the run has several systems.
+
+    `displaced` has the pair that was compared in place of the default, if the revisions chose different productions.
+    """
+    by_system = default.report.inventory.productions if default.report.inventory else ()
+    if len(by_system) != 1:
         return ""
     if displaced:
         return displaced[0].name
-    return productions[0].first if productions[0].others else ""
+    return by_system[0].first if by_system[0].others else ""
 
 
 def _only_losses(
@@ -137,23 +143,26 @@ def _only_losses(
 ) -> ComparedProduction:
     """Return a removed environment's comparison with only the findings on objects that are really deleted.
 
-    An object counts if the change edits or deletes its file, and none of the `comparisons` gains it.
+    An object counts if the change edits or deletes its file, and no existing environment in `comparisons` gains it.
     """
-    arrived: set[tuple[str, str]] = set()
+    moved_elsewhere: set[tuple[str, str]] = set()
     for comparison in comparisons:
-        before, after = (
-            {address for draft in side.drafts.values() for address in draft.addresses.values()}
-            for side in (comparison.before, comparison.after)
-        )
-        arrived |= {(address.type, address.name) for address in after - before} if before else set()
+        before = _deployed_addresses(comparison.before)
+        after = _deployed_addresses(comparison.after)
+        if before:
+            moved_elsewhere |= {(address.type, address.name) for address in after - before}
     changed = set(revision.changed)
     losses = tuple(
         finding
         for finding in removed.report.findings
         if finding.is_removed and revision.tree.real(finding.file) in changed
-        if finding.address and (finding.address.type, finding.address.name) not in arrived
+        if finding.address and (finding.address.type, finding.address.name) not in moved_elsewhere
     )
     return replace(removed, report=replace(removed.report, findings=losses))
+
+
+def _deployed_addresses(side: CheckedRevision) -> set[Address]:
+    return {address for draft in side.drafts.values() for address in draft.addresses.values()}
 
 
 def _notes_on_load(others: Sequence[FurtherComparison], sources: Sequence[Source]) -> Iterator[str]:

@@ -49,18 +49,20 @@ class EqualProductions:
         self._revision = revision
         self._settings_of = settings_of
         self._originals: list[_ComparedProduction] = []
-        self._has_failed = False
+        self._has_seen_mismatch = False
 
     def compare(self, pair: ProductionPair) -> ComparedProduction:
+        """Compare a production, or reuse the result of an earlier one whose objects only differ in its name."""
         is_baselined = any(is_same_production(name, pair.name) for name in self._baselined)
-        if pair.before != pair.after or self._has_failed or is_baselined:
+        is_added_removed_or_renamed = pair.before != pair.after
+        if is_added_removed_or_renamed or self._has_seen_mismatch or is_baselined:
             return self._compare(pair)
         original = next((original for original in self._originals if original.may_be_like(pair)), None)
         if original is not None and original.has_objects_of(pair):
             debug("production %s is not drafted: it has the objects of %s", pair.name, original.pair.name)
             return original.comparison_for(pair)
         # After one mismatch, stop trying: the templates depend on the name, so further surveys would be wasted.
-        self._has_failed = original is not None
+        self._has_seen_mismatch = original is not None
         comparison = self._compare(pair)
         self._originals.append(_ComparedProduction(pair, comparison, self._revision, self._settings_of))
         return comparison
@@ -83,12 +85,13 @@ class _ComparedProduction:
         """Return whether `copy` meets every condition for reusing this comparison, short of rendering its objects."""
         if copy.manifests != self.pair.manifests or not self._has_files_of(copy):
             return False
+        # If a manifest or a result mentions either name, the two may differ. `repr` makes all their text searchable.
         manifests = [repr(manifest.content) for side in self._sides for manifest in side.written]
         results = repr((results_of_further(self._comparison.report), list(doubts_of(self._comparison))))
-        is_named = any(name in text for name in (self.pair.name, copy.name) for text in (*manifests, results))
         names = (self.pair.name, copy.name)
+        is_named = any(name in text for name in names for text in (*manifests, results))
         is_waived = any(is_same_production(waived, name) for waived in self._waived for name in names)
-        return not is_named and not is_waived and self._follows_from_objects
+        return not is_named and not is_waived and self._depends_only_on_objects
 
     @cached_property
     def _waived(self) -> set[str]:
@@ -105,32 +108,35 @@ class _ComparedProduction:
         """Return this comparison relabelled with the file paths of `copy`, so that those get verdicts too."""
         report = self._comparison.report
         sources = {self._renamed(name, copy): text for name, text in report.sources.items()}
-        before, after = (
-            CheckedRevision(
-                replace(side.report, inventory=self._inventory_for(copy, side)), side.sources, side.drafts, side.request
-            )
-            for side in self._sides
-        )
+
+        def relabelled(side: CheckedRevision) -> CheckedRevision:
+            side_report = replace(side.report, inventory=self._inventory_for(copy, side))
+            return CheckedRevision(side_report, side.sources, side.drafts, side.request)
+
+        before, after = map(relabelled, self._sides)
         return replace(self._comparison, report=replace(report, sources=sources), before=before, after=after)
 
     @cached_property
-    def _follows_from_objects(self) -> bool:
+    def _depends_only_on_objects(self) -> bool:
         """Return whether the results depend only on the rendered objects, and not on the environment's name."""
-        # A merge has a third revision. A plugin or a rule of the team may look at any name.
-        is_built_in = all(rule.distribution == BUILT_IN for rule in self._comparison.report.rules)
-        if self._revision.other_parents() or not is_built_in or any(len(side.drafts) != 1 for side in self._sides):
+        is_merge = bool(self._revision.other_parents())  # its third revision isn't rendered
+        has_custom_rules = any(rule.distribution != BUILT_IN for rule in self._comparison.report.rules)
+        if is_merge or has_custom_rules:  # a custom rule may look at any name
             return False
-        return all(
-            reads_only_objects(imported)
-            and not may_act_on_name(imported.production, self.pair.name)
-            and not any(self._revision.lacks(file.path) for file in imported.drawn_from if file.path)
-            for side in self._sides
-            for imported in _imports_of(side)
-        )
+        if any(len(side.drafts) != 1 for side in self._sides):
+            return False
+        for side in self._sides:
+            for imported in _imports_of(side):
+                if not reads_only_objects(imported) or may_act_on_name(imported.production, self.pair.name):
+                    return False
+                reads_ignored_file = any(self._revision.lacks(file.path) for file in imported.drawn_from if file.path)
+                if reads_ignored_file:
+                    return False
+        return True
 
     @cached_property
     def _surveys(self) -> list[tuple[Survey, tuple[str, ...]]]:
-        """Return a survey of each revision, with what it finds for this production."""
+        """Return for each revision a renderer of objects, and this production's objects with its name removed."""
         sides = zip(self._sides, self._trees, strict=True)
         surveys = (Survey(imported, tree) for side, tree in sides for imported in _imports_of(side))
         return [(survey, survey.without_name(self.pair.name, self.pair.names)) for survey in surveys]
@@ -161,7 +167,7 @@ class _ComparedProduction:
             has_same_settings = is_equal and self._settings_of(path) is self._settings_of(copied)
         except (OSError, UnicodeError, UsageError):
             return False
-        # A deleted value is reported with its own file and line.
+        # A deleted value is reported with its file and line, so such a result can't be reused for the copy.
         return has_same_settings and not deletes_values(path, revision)
 
     def _inventory_for(self, copy: ProductionPair, side: CheckedRevision) -> Contents:

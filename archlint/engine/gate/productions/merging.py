@@ -72,10 +72,12 @@ def _findings_of_first(
         pair, other = owners[0]
         if _is_accepted_in(other.report, finding):
             continue
-        # Only the first has the load, so its findings on real components stay. It may also take the values of
-        # another production for a release of their own: that component does not exist.
-        is_drafted = any(finding.component in draft.addresses for draft in other.after.drafts.values())
-        if finding.address is None and (is_drafted or finding.severity > INFO):
+        if finding.address is not None:
+            continue  # a check of deployment files, which the other production runs itself
+        # Only the first production is checked with load, so its findings are kept. But it may mistake another one's
+        # values file for a separate release, so drop info findings on components that the other doesn't have.
+        component_exists = any(finding.component in draft.addresses for draft in other.after.drafts.values())
+        if component_exists or finding.severity > INFO:
             yield pair.name, finding
 
 
@@ -128,19 +130,20 @@ def _merge_equal_findings(named_findings: Sequence[tuple[str, ReportedFinding]])
         # In each production it may hide other findings, or share the ignore of another place.
         needed = tuple(dict.fromkeys((*first.needed_ignores, *finding.needed_ignores)))
         equal[key] = replace(first, needed_ignores=needed), [*names, name]
-    owners: dict[object, str] = {}
+    first_production_by_cause: dict[object, str] = {}
     for finding, names in equal.values():
         if finding.suppressed is not None:
             yield finding
             continue
-        # Routes repeat across environments, so prefix a cause that another one already has to keep them apart.
-        owner = names[0]
-        causes = tuple(
-            cause if owners.setdefault(cause, owner) == owner else (owner, *cause) for cause in finding.causes
-        )
+        # Findings with one cause are shown together. Routes repeat across productions, so a prefix keeps them apart.
+        production = names[0]
+        causes = []
+        for cause in finding.causes:
+            first_production = first_production_by_cause.setdefault(cause, production)
+            causes.append(cause if first_production == production else (production, *cause))
         production_names = list(dict.fromkeys(filter(None, names)))
         where = f" (in {listed_names(production_names)})" if production_names else ""
-        yield replace(finding, causes=causes, message=finding.message + where)
+        yield replace(finding, causes=tuple(causes), message=finding.message + where)
 
 
 def _equality_key(finding: ReportedFinding) -> tuple[object, ...]:
@@ -152,9 +155,14 @@ def _is_used_elsewhere(finding: ReportedFinding, reports: Sequence[Report]) -> b
     """Return whether the finding reports an unused ignore or waiver that another production does use."""
     if Trait.UNUSED_ACCEPTANCE not in finding.traits:
         return False
-    reading = (report for report in reports if finding.file in report.sources)
-    # An environment uses it if it reads the file but has no such finding at the same place.
-    return not all(any(other.order[:4] == finding.order[:4] for other in report.findings) for report in reading)
+    position_and_code = finding.order[:4]
+    for report in reports:
+        if finding.file not in report.sources:
+            continue
+        is_unused_there = any(other.order[:4] == position_and_code for other in report.findings)
+        if not is_unused_there:
+            return True
+    return False
 
 
 def _with_results_of(report: Report, pair: ProductionPair, other: Report) -> Report:
@@ -185,6 +193,7 @@ def _new_errors(other: Report, first: Report) -> list[Note]:
 
 
 def _merge_since(since: Since, other: Since) -> Since:
+    """Combine two productions' summaries of a change. Manifest edits are shared, so only the first's are kept."""
     return replace(
         since,
         worse=since.worse | other.worse,

@@ -34,7 +34,12 @@ def pair_productions(default: ComparedProduction, revision: Revision) -> list[Pr
     removed_manifests = in_base.keys() - {productions.manifest for productions in after.productions}
     pairs: list[ProductionPair] = []
     for new in after.productions:
-        old = in_base.get(new.manifest) or (in_base[min(removed_manifests)] if len(removed_manifests) == 1 else new)
+        if new.manifest in in_base:
+            old = in_base[new.manifest]
+        elif len(removed_manifests) == 1:  # take it for a renamed manifest
+            old = in_base[min(removed_manifests)]
+        else:
+            old = new
         if old.others or new.others:
             plain_pairs = list(_pairs_of_manifest(old, new, _paths_in(before), _paths_in(after), revision))
             pairs += (*plain_pairs, *_pairs_of_variants(old, new, plain_pairs))
@@ -44,53 +49,61 @@ def pair_productions(default: ComparedProduction, revision: Revision) -> list[Pr
 def _pairs_of_manifest(
     old: Productions, new: Productions, old_paths: Sequence[str], new_paths: Sequence[str], revision: Revision
 ) -> Iterator[ProductionPair]:
-    """Yield the pairs of one manifest's old and new productions: kept, renamed, removed or added."""
+    """Yield the pairs of one manifest's old and new productions: kept, renamed, removed or added.
+
+    The default comparison has paired the first production of each revision. That pair is left out if it is right.
+    """
     names = _names_of_both(old, new)
     # A folder is listed only while it repeats another one, so a name that is not listed may be there all the same.
-    old_names = {*old.names, *(production_of(path, names) for path in old_paths)}
-    new_names = {*new.names, *(production_of(path, names) for path in new_paths)}
-    added = [name for name in new.names if name and name not in old_names]
+    existing_in_base = {*old.names, *(production_of(path, names) for path in old_paths)}
+    existing_in_head = {*new.names, *(production_of(path, names) for path in new_paths)}
+    added = [name for name in new.names if name and name not in existing_in_base]
     manifests = (old.manifest, new.manifest)
     first = old.first
     for name in old.names:
         is_first = name == first
-        successor = name if name in new_names else _successor(name, added, names, revision)
+        successor = name if name in existing_in_head else _successor(name, added, names, revision)
         if successor is None and is_first and new.first not in old.others:
-            successor = new.first
+            successor = new.first  # a new name in first place is taken for a rename
         added = [other for other in added if other != successor]
         if is_first and successor is None:
             first = new.first  # the next one takes its place
-            yield ProductionPair(manifests, name, None, names)
+            yield ProductionPair(manifests, before=name, after=None, names=names)
         elif name == old.first and successor not in new.others:
-            added = [other for other in added if other != new.first]  # the usual comparison holds
+            added = [other for other in added if other != new.first]  # the default comparison covers this pair
         else:
             yield ProductionPair(manifests, name, successor, names, is_first)
     for name in new.names:
         if name in added:
-            yield ProductionPair(manifests, None, name, names)
-        elif name in new.others and name in old_names and name not in old.names:
-            yield ProductionPair(manifests, name, name, names)
+            yield ProductionPair(manifests, before=None, after=name, names=names)
+        elif name in new.others and name in existing_in_base and name not in old.names:
+            yield ProductionPair(manifests, before=name, after=name, names=names)  # it existed, but wasn't listed
 
 
 def _pairs_of_variants(old: Productions, new: Productions, pairs: Sequence[ProductionPair]) -> Iterator[ProductionPair]:
-    """Yield the pairs of one manifest's variants. They follow the `pairs` of their folders and environments."""
+    """Yield the base and head name of each variant: a folder with an environment, such as `shop/prod-us`.
+
+    A variant is renamed, removed or added with its folder and environment, whose own pairs are in `pairs`.
+    """
     names = _names_of_both(old, new)
     manifests = (old.manifest, new.manifest)
-    successors = {old.first: new.first} if new.variants else {}
-    successors |= {pair.before: pair.after for pair in pairs if pair.before and pair.after}
+    new_names = {old.first: new.first} if new.variants else {}
+    new_names |= {pair.before: pair.after for pair in pairs if pair.before and pair.after}
     removed = {pair.before for pair in pairs if pair.after is None}
     added = {pair.after for pair in pairs if pair.before is None}
     unpaired = list(new.variants)
     # A folder is listed only while it repeats another one, so a variant that is not listed may be there all the same.
     for variant in old.variants:
-        successor = Variant(*(successors.get(name, name) for name in (variant.folder, variant.environment)))
-        is_unlisted = successor.folder not in new.names and variant.folder not in removed
-        is_kept = successor in new.variants or is_unlisted
+        folder = new_names.get(variant.folder, variant.folder)
+        environment = new_names.get(variant.environment, variant.environment)
+        successor = Variant(folder, environment)
+        exists_unlisted = successor.folder not in new.names and variant.folder not in removed
+        is_kept = successor in new.variants or exists_unlisted
         yield ProductionPair(manifests, variant.name, successor.name if is_kept else None, names)
         unpaired = [other for other in unpaired if other != successor]
     for variant in unpaired:
-        was_unlisted = variant.folder not in {*old.names, *added}
-        yield ProductionPair(manifests, variant.name if was_unlisted else None, variant.name, names)
+        existed_unlisted = variant.folder not in {*old.names, *added}
+        yield ProductionPair(manifests, variant.name if existed_unlisted else None, variant.name, names)
 
 
 def _names_of_both(old: Productions, new: Productions) -> tuple[str, ...]:
@@ -130,22 +143,22 @@ def is_touched(pair: ProductionPair, revision: Revision, verdicts: Mapping[str, 
     for path in revision.changed:
         name = revision.from_root(path)
         # A path may name two productions, a folder and an environment. It is then for both.
-        owner = production_of(name, (choice.production, *choice.other_productions))
-        if owner == choice.production and not name.endswith(word_list("ending of a document")):
+        named_in_path = production_of(name, (choice.production, *choice.other_productions))
+        if named_in_path == choice.production and not name.endswith(word_list("ending of a document")):
             return True
-        # `values-prod.yaml` may be the layer below `values-prod-us.yaml`.
-        is_shared = owner is None or (owner in basename(name) and owner in str(pair.after))
+        # Another production's file is shared if its name is part of this one's: `prod-us` may use `values-prod.yaml`.
+        is_shared = named_in_path is None or (named_in_path in basename(name) and named_in_path in str(pair.after))
         if is_shared and _may_deploy(path, revision, verdicts.get(path)):
             return True
     return False
 
 
-def _may_deploy(path: str, revision: Revision, verdict: FileVerdict | None) -> bool:
+def _may_deploy(path: str, revision: Revision, verdict_of_first: FileVerdict | None) -> bool:
     """Return whether a changed file may be read by a further production, even if the first does not know it."""
     name = revision.from_root(path)
-    if verdict is not None:
-        # What the first production leaves to "another environment" without naming it may be for a second one.
-        return verdict.status != "other-environment" or not _names_stage(name)
+    if verdict_of_first is not None:
+        # "other-environment" may mean a second production, unless the path names a stage such as `dev` or `tests`.
+        return verdict_of_first.status != "other-environment" or not _names_stage(name)
     # JSON files are mostly for other tools.
     is_data = name.endswith(word_list("ending of a deployment file")) and not name.endswith(".json")
     # A template can read each file of its chart.

@@ -34,7 +34,7 @@ class UnaffectedProductions:
     def __init__(self, first: ComparedProduction, revision: Revision, verdicts: Mapping[str, FileVerdict]) -> None:
         self._first = first
         self._revision = revision
-        self._compared = {path for path, verdict in verdicts.items() if verdict.status == "compared"}
+        self._read_by_first = {path for path, verdict in verdicts.items() if verdict.status == "compared"}
         self._surveys = cache(self._surveys_of)
 
     def includes(self, pair: ProductionPair) -> bool:
@@ -47,66 +47,80 @@ class UnaffectedProductions:
         if surveys is None:
             return False
         base_survey, head_survey = surveys
-        before = base_survey.of(pair.name, pair.names, self._idle_files)
-        if self._is_about_edits(before, self._first.before):
+        before = base_survey.of(pair.name, pair.names, self._files_without_effect)
+        if self._may_have_hidden_effect(before, self._first.before):
             return False
-        after = head_survey.of(pair.name, pair.names, self._idle_files)
+        after = head_survey.of(pair.name, pair.names, self._files_without_effect)
         # An edit can reach a release in other ways: as a value of a helmfile, or by which chart a values file fits.
         is_same = after.deployed == before.deployed and after.contents.inputs == before.contents.inputs
-        return is_same and not self._is_about_edits(after, self._first.after)
+        return is_same and not self._may_have_hidden_effect(after, self._first.after)
 
     @cached_property
     def _edited_files(self) -> set[str]:
-        """Return the changed files that may change an object."""
+        """Return the changed files, except documents and those in which only comments change."""
         paths = {path for path in self._revision.changed if not path.endswith(word_list("ending of a document"))}
-        # A file that the first production does not read needs another one for its verdict, even for a comment.
-        return paths - {path for path in paths & self._compared if changes_only_comments(path, self._revision)}
+        # A file that the first production doesn't read stays even then, because another one must give it a verdict.
+        with_only_comment_edits = {
+            path for path in paths & self._read_by_first if changes_only_comments(path, self._revision)
+        }
+        return paths - with_only_comment_edits
 
     @cached_property
-    def _idle_files(self) -> set[str]:
+    def _files_without_effect(self) -> set[str]:
         """Return the edited files that the first production reads without any effect, such as an overridden default.
 
-        Only their releases are rendered. Where the first differs, the others mostly do too, and are drafted at once.
+        The set is empty if the change alters anything that the first production deploys: the others then mostly differ
+        too. Files that may suppress findings are left out.
         """
         if _deployed_by(self._first.before) != _deployed_by(self._first.after):
             return set()
-        return {path for path in self._edited_files & self._compared if not may_accept_findings(path, self._revision)}
+        return {
+            path for path in self._edited_files & self._read_by_first if not may_accept_findings(path, self._revision)
+        }
 
-    def _is_about_edits(self, surveyed: Surveyed, first: CheckedRevision) -> bool:
-        """Return whether an edited file may affect this environment in a way that its survey doesn't show.
+    def _may_have_hidden_effect(self, surveyed: Surveyed, first: CheckedRevision) -> bool:
+        """Return whether an edited file may affect this environment in a way that its rendered objects don't show.
 
         That includes getting a different verdict than in the first environment.
         """
         contents = surveyed.contents
-        rendered = set() if surveyed.has_other_formats else self._idle_files
-        if not (self._edited_files - rendered).isdisjoint(contents.inputs):
+        covered_by_rendering = set() if surveyed.has_other_formats else self._files_without_effect
+        edited_inputs = self._edited_files.intersection(contents.inputs)
+        if edited_inputs - covered_by_rendering:
             return True
-        unread = {unread.path for unread in contents.unread_inputs}
-        read = self._edited_files.intersection(contents.inputs)
-        if not unread.isdisjoint((*self._edited_files, *(place for path in read for place in with_folders(path)))):
+
+        unread_paths = {unread.path for unread in contents.unread_inputs}
+        edited_folders = {place for path in edited_inputs for place in with_folders(path)}
+        if unread_paths & (self._edited_files | edited_folders):
             return True
+
         # The verdict on a file that no production reads follows from the roles of the file and of its folders.
-        places = {shown_path(place) for path in self._edited_files - self._compared for place in with_folders(path)}
-        return not _roles_at(places, contents) <= _roles_at(places, first.inventory)
+        unused_files = self._edited_files - self._read_by_first
+        places = {shown_path(place) for path in unused_files for place in with_folders(path)}
+        differing_roles = _roles_at(places, contents) - _roles_at(places, first.inventory)
+        return bool(differing_roles)
 
     def _surveys_of(self, old_manifest: str, new_manifest: str) -> tuple[Survey, Survey] | None:
-        """Return a survey of each revision for one system, or None if surveys cannot decide."""
+        """Return a renderer of one system's charts for each revision, or None if rendering can't rule out an effect."""
         old = self._first.before.drafts.get(old_manifest)
         new = self._first.after.drafts.get(new_manifest)
         if old is None or new is None or not reads_charts_as_releases(new.imported):
             return None
         if not all(_is_edit_of_chart(path, self._revision) for path in self._edited_files):
             return None
-        if any(map(self._is_for_all_productions, self._edited_files & self._compared - self._idle_files)):
+        effective_edits = self._edited_files & (self._read_by_first - self._files_without_effect)
+        if any(map(self._is_for_all_productions, effective_edits)):
             return None
         return Survey(old.imported, self._revision.tree), Survey(new.imported, self._revision.now)
 
     def _is_for_all_productions(self, path: str) -> bool:
         """Return whether a chart's file applies to every environment, so that rendering them can't rule any out."""
         inventory = self._first.after.inventory
-        unchosen = {entry.path for entry in inventory.of("deploys") if entry.rule == UNNAMED}
-        is_shared = read_path(self._revision.from_root(path)).label is None
-        return is_shared and not unchosen.isdisjoint(map(shown_path, with_folders(path)))
+        charts_without_environment = {entry.path for entry in inventory.of("deploys") if entry.rule == UNNAMED}
+        names_an_environment = read_path(self._revision.from_root(path)).label is not None
+        if names_an_environment:
+            return False
+        return not charts_without_environment.isdisjoint(map(shown_path, with_folders(path)))
 
 
 def _deployed_by(side: CheckedRevision) -> list[object]:

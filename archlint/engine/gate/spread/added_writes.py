@@ -26,10 +26,10 @@ def added_writes(
 
     Writes that only move from one target to another don't count.
     """
-    # Known harm is also compared alone, because removing a milder write doesn't make up for it.
-    selections = (RepeatedWrites.harmful_of, RepeatedWrites.serious_of)
-    added = (write for select in selections for write in _added_among(select, before, old_subjects, after, subject))
-    return _one_per_target(added)
+    harmful = _added_among(RepeatedWrites.harmful_of, before, old_subjects, after, subject)
+    # Serious writes are also compared alone, because removing a milder write doesn't make up for adding one.
+    serious = _added_among(RepeatedWrites.serious_of, before, old_subjects, after, subject)
+    return _one_per_target([*harmful, *serious])
 
 
 def _added_among(
@@ -39,7 +39,10 @@ def _added_among(
     after: RepeatedWrites,
     subject: Element,
 ) -> list[Call]:
-    """Return one of the writes that `select` picks for each target that gains some, if gains exceed losses in total."""
+    """Return one harmful write for each target that gets more of them. `select` says which writes are harmful.
+
+    Return none if other targets lose at least as many, because the writes have then only moved.
+    """
     harmful = select(after, subject)
     old_harmful = list(dict.fromkeys(call for old in old_subjects for call in select(before, old)))
     if _are_unchanged(old_harmful, harmful):
@@ -52,12 +55,13 @@ def _added_among(
     lost = 0.0
     for write in _one_per_target([*harmful, *old_harmful]):
         new = _to_target_of(write, counts)
-        # A write that only now declares its harm was duplicated before.
+        # Compare with all old writes, because one that only now declares its harm was duplicated before too.
         old = _to_target_of(write, old_counts)
         if gain := _gain(old, new):
             added.append(write)
             gained += gain
-        old_total, total = comparable_totals({call: old[call] for call in old if call in old_harmful}, new)
+        old_harmful_counts = {call: count for call, count in old.items() if call in old_harmful}
+        old_total, total = comparable_totals(old_harmful_counts, new)
         lost += max(0.0, old_total - total)
     return added if exceeds(gained, lost) else []
 
@@ -65,7 +69,9 @@ def _added_among(
 def _gain(old: _Counts, new: _Counts) -> float:
     """Return how much the writes to one target grow, or 0 if the same writes are only made for more requests."""
     old_total, total = comparable_totals(old, new)
-    has_one_more = len(new) > len(old) or exceeds(total, math.ceil(old_total - TOLERANCE))
+    # Totals are averages per request: going from 0.3 to 0.8 is still one write, but going to 1.2 adds a second.
+    old_whole_writes = math.ceil(old_total - TOLERANCE)
+    has_one_more = len(new) > len(old) or exceeds(total, old_whole_writes)
     return total - old_total if has_one_more and exceeds(total, old_total) else 0.0
 
 
@@ -77,6 +83,7 @@ def _are_unchanged(old_writes: Sequence[Call], writes: Sequence[Call]) -> bool:
 
 
 def _counts(writes: RepeatedWrites, subjects: Iterable[Element]) -> _Counts:
+    """Return how often one retry or redelivery makes each write, taking the highest count among the subjects."""
     highest: dict[Call, float] = defaultdict(float)
     for subject in subjects:
         counts = writes.counts_of(subject)
@@ -98,6 +105,7 @@ def _to_target_of(write: Call, counts: _Counts) -> _Counts:
 
 
 def _has_same_target(write: Call, other: Call) -> bool:
+    """Return whether two writes have targets of the same names and technologies. An unknown technology fits any."""
     if [target.name for target in write.targets] != [target.name for target in other.targets]:
         return False
     technologies = zip(map(slug_of, write.targets), map(slug_of, other.targets), strict=True)

@@ -81,7 +81,8 @@ class BlastRadius:
     def impacts_of(self, finding: ReportedFinding, head_finding: ReportedFinding) -> list[FlowImpact]:
         """Return how the finding affects flows. Findings of one risk list the same kinds, in the same order.
 
-        `head_finding` is the finding in the head revision. It decides for both which access a limit counts.
+        `finding` may be from either revision. Its match `head_finding` decides whether a limit applies to reads or
+        writes, so that both revisions count the same flows. Sets of flows are bit masks.
         """
         subject = self.subject_of(finding)
         if subject is None or not self.flows:
@@ -94,10 +95,10 @@ class BlastRadius:
             return self._impacts_of_writes(subject)
         needing = self._reach.needing(subject)
         counted = self._counted_by_limit(head_finding, subject)
-        impacts = [FlowImpact(counted, counted, blocks=exceeds_a_limit(finding))]
+        impacts = [FlowImpact(harmed=counted, reached=counted, blocks=exceeds_a_limit(finding))]
         # Reads and writes usually share machines, so a flow that the limit doesn't count may still be slowed down.
         if isinstance(subject, Component) and not behaves(subject, "limits-reads-and-writes-apart"):
-            impacts.append(FlowImpact(needing & ~counted, needing, blocks=False))
+            impacts.append(FlowImpact(harmed=needing & ~counted, reached=needing, blocks=False))
         return impacts
 
     def _counted_by_limit(self, finding: ReportedFinding, subject: Element) -> int:
@@ -109,38 +110,53 @@ class BlastRadius:
         return self._reach.needing(subject)
 
     def _impacts_of_outage(self, outage: ReportedOutage) -> list[FlowImpact]:
-        """Return the flows that the outage takes down, then those whose queued work it holds up."""
+        """Return the flows that the outage takes down, then those whose queued work it holds up.
+
+        Sets of flows are bit masks.
+        """
         waiting = self._reach.waiting_for(outage.lost)
         stopped = waiting
         if outage.points:
-            # Hits are exact: they also cover read replicas, expiring fallbacks and alternatives that fail together.
-            hit = self.units.origins.of(*outage.hit_flows)
-            stopped = (hit & self._with_own_hits) | (waiting & ~self._with_own_hits)
+            # The outage analysis also covers read replicas, expiring fallbacks and alternatives that fail together,
+            # so its result replaces the estimate for each flow that it has analysed individually.
+            analysed = self._individually_analysed_flows
+            down_in_analysis = self.units.origins.of(*outage.hit_flows)
+            stopped = (down_in_analysis & analysed) | (waiting & ~analysed)
         needing = 0
         for component in outage.lost:
             needing |= self._reach.needing(component)
+        delayed = needing & ~waiting
         return [
-            FlowImpact(stopped, stopped, blocks=True, matters_to=outage.is_significant_for),
-            FlowImpact(needing & ~waiting, needing | stopped, blocks=True, matters_to=outage.breaks_later_work_of),
+            FlowImpact(harmed=stopped, reached=stopped, blocks=True, matters_to=outage.is_significant_for),
+            FlowImpact(harmed=delayed, reached=needing | stopped, blocks=True, matters_to=outage.breaks_later_work_of),
         ]
 
     def _impacts_of_data_loss(self, subject: Element) -> list[FlowImpact]:
-        """Return the flows that write the data at risk. A former reader, or one without `access`, doesn't block."""
+        """Return the flows that write the data at risk, then those that may write it, as bit masks.
+
+        A writer only blocks a change if it didn't use the store before: a reader was already exposed to the loss.
+        """
         if not isinstance(subject, Datastore | Cache):
             return self._impacts_of_writes(subject)
-        # A flow that already read the data was exposed to its loss, but a new reader puts no more data at risk.
         using = self._reach.using(subject)
         writing = self._write_reach.accessing(subject, "write")
-        may_write = writing | self._write_reach.accessing(subject, None)
-        return [FlowImpact(writing, using, blocks=True), FlowImpact(may_write, may_write, blocks=False)]
+        with_unset_access = self._write_reach.accessing(subject, access=None)
+        may_write = writing | with_unset_access
+        return [
+            FlowImpact(harmed=writing, reached=using, blocks=True),
+            FlowImpact(harmed=may_write, reached=may_write, blocks=False),
+        ]
 
     def _impacts_of_writes(self, subject: Element) -> list[FlowImpact]:
-        """Return the flows whose writes or messages are lost or duplicated, then those that get there by a read."""
-        working = self._working_with(subject)
+        """Return the flows whose writes or messages are lost or duplicated, then those that get there by a read.
+
+        Only the first kind blocks a change. Sets of flows are bit masks.
+        """
+        sending_work = self._working_with(subject)
         writing = self._write_reach.using(subject)
         return [
-            FlowImpact(working & writing, writing, blocks=True),
-            FlowImpact(working & ~writing, self._reach.using(subject), blocks=False),
+            FlowImpact(harmed=sending_work & writing, reached=writing, blocks=True),
+            FlowImpact(harmed=sending_work & ~writing, reached=self._reach.using(subject), blocks=False),
         ]
 
     def _working_with(self, subject: Element) -> int:
@@ -148,7 +164,7 @@ class BlastRadius:
         return self._reach.making(subject) if isinstance(subject, Send) else self._reach.sending_work_to(subject)
 
     @cached_property
-    def _with_own_hits(self) -> int:
+    def _individually_analysed_flows(self) -> int:
         """Return a bit mask of the flows that `SinglePoint.hits` lists individually."""
         from archlint.engine.gate.spread.outages import flows_with_own_hits
 

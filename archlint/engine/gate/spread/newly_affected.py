@@ -45,23 +45,26 @@ class NewlyAffected:
     def _flows(self, finding: ReportedFinding, base_findings: Sequence[ReportedFinding]) -> Iterator[Affected]:
         """Yield the flows that the finding harms now but didn't reach before. Sets of flows are bit masks."""
         old_impacts = [impacts for old in base_findings if (impacts := self._before.impacts_of(old, finding))]
-        for kind, impact in enumerate(self._after.impacts_of(finding, finding)):
-            spared = self._existing_flows
+        # Both revisions list their kinds of impact in the same order, so they are compared by position.
+        for position, impact in enumerate(self._after.impacts_of(finding, head_finding=finding)):
+            unreached_in_base = self._existing_flows
             for impacts in old_impacts:
                 # A base finding with other traits may have fewer kinds of impact.
-                old_impact = impacts[min(kind, len(impacts) - 1)]
-                spared &= ~self._renumbered(old_impact.reached)
+                old_impact = impacts[min(position, len(impacts) - 1)]
+                unreached_in_base &= ~self._renumbered(old_impact.reached)
+            yield from self._harmed(unreached_in_base, impact, finding, blocks=impact.blocks)
             # A new flow loses nothing that it had, so even a critical one is only listed.
-            for flows, blocks in ((spared, impact.blocks), (self._new_critical_flows, False)):
-                yield from self._harmed(flows, impact, finding, blocks=blocks)
+            yield from self._harmed(self._new_critical_flows, impact, finding, blocks=False)
 
     def _harmed(self, flows: int, impact: FlowImpact, finding: ReportedFinding, *, blocks: bool) -> Iterator[Affected]:
+        """Yield each flow in the bit mask `flows` that the impact harms significantly, except best-effort ones."""
         for flow in self._after.units.flows_in(impact.harmed & flows):
             if not is_best_effort(flow) and impact.matters_to(flow):
                 name = flow.name if flow.system.name == finding.system else flow.label
                 yield Affected(name, is_write=False, blocks=blocks)
 
     def _writes(self, finding: ReportedFinding, base_findings: Sequence[ReportedFinding]) -> list[Affected]:
+        """Return the targets to which the finding's retry or redelivery now duplicates more harmful writes."""
         subject = self._after.subject_of(finding)
         if subject is None or {Trait.IRREVERSIBLE, Trait.DUPLICATE_WRITE}.isdisjoint(finding.traits):
             return []
@@ -94,7 +97,8 @@ class NewlyAffected:
     def _flows_by_shift(self) -> dict[int, int]:
         """Map each distance that a flow's bit moves from base to head to a bit mask of those base flows.
 
-        Most changes give only one or two distances.
+        Each flow has one bit, so inserting a flow shifts all later ones by 1. Grouping them by shift lets `_renumbered`
+        convert a whole mask in a few operations.
         """
         new_bits = {(flow.system.name, flow.name): self._after.units.origins.of(flow) for flow in self._after.flows}
         groups: dict[int, int] = defaultdict(int)

@@ -22,7 +22,10 @@ if TYPE_CHECKING:
 
 
 def flows_with_own_hits(analyses: Analyses) -> Iterator[Flow]:
-    """Yield the flows that `SinglePoint.hits` names. In a large workspace, one hit represents many flows."""
+    """Yield the flows that the availability analysis examines one by one.
+
+    In a large workspace it groups the others, and one entry of `SinglePoint.hits` represents a whole group.
+    """
     extents = analyses.single_failures.losses.extents
     for flow in analyses.promises.flows:
         extent = extents.of(flow)
@@ -62,6 +65,7 @@ class ReportedOutage:
         if isinstance(self._component, External) and not self.points:
             # Most systems rely on some single provider, so only a very strict SLO rules that out.
             return budget is not None and not exceeds(BEYOND_ONE_PROVIDER, budget.availability)
+        # A hit is an estimate of downtime. A flow without its own uses those of the flows with the same error budget.
         hits = self._hits_by_flow_or_budget.get(flow) or self._hits_by_flow_or_budget.get(budget)
         if hits is None:
             return True  # without a downtime estimate, nothing shows that the outage fits the budget
@@ -71,12 +75,13 @@ class ReportedOutage:
         """Return whether work that the flow has queued is lost, or misses the flow's completion target."""
         objective = SloScope.objective(flow)
         if isinstance(self._component, Topic):
+            # Losing a topic loses its messages, which matters to any flow with an SLO. Other outages only delay work.
             return objective is not None
         deadline = stated(objective, "completion")
-        return isinstance(deadline, float) and self._recovery > deadline
+        return isinstance(deadline, float) and self._longest_recovery_seconds > deadline
 
     @cached_property
-    def _recovery(self) -> float:
+    def _longest_recovery_seconds(self) -> float:
         failures = [point.failure for point in self.points if point.failure]
         failures = failures or [self._analyses.single_failures.failure_of(self._component)]
         return max(failure.recovery for failure in failures)
@@ -94,18 +99,26 @@ class ReportedOutage:
 
 def _is_significant(point: SinglePoint) -> bool:
     # Depending on one region, provider or image is normal, unless a fallback was meant to survive its loss.
-    return is_major(point) or (point.cause != "replicas" and not point.is_minor)
+    if is_major(point):
+        return True
+    loses_fallback_too = point.cause != "replicas"
+    return loses_fallback_too and not point.is_minor
 
 
 def _instance_points(component: Component, analyses: Analyses) -> list[SinglePoint]:
     """Return the outages that losing one instance causes, immediately or once a fallback runs out."""
-    lapses = filter(None, (analyses.lapses.of_instance(component), analyses.lapses.of_full_answers(component)))
-    points = (*analyses.single_failures.points_at(component), *(lapse.point for lapse in lapses))
+    expiring_fallbacks = filter(
+        None, (analyses.lapses.of_instance(component), analyses.lapses.of_full_answers(component))
+    )
+    points = (*analyses.single_failures.points_at(component), *(fallback.point for fallback in expiring_fallbacks))
     return [point for point in points if not isinstance(point.element, Domain)]
 
 
 def _domain_points(finding: ReportedFinding, component: Component, analyses: Analyses) -> list[SinglePoint]:
     """Return the outages that losing the finding's zone, region or host causes, at once or after a fallback ends."""
-    lapses = (*analyses.lapses.of_domains(component), *analyses.lapses.of_full_answers_in_domains(component))
-    points = (*analyses.single_failures.points_at(component), *(lapse.point for lapse in lapses))
+    expiring_fallbacks = (
+        *analyses.lapses.of_domains(component),
+        *analyses.lapses.of_full_answers_in_domains(component),
+    )
+    points = (*analyses.single_failures.points_at(component), *(fallback.point for fallback in expiring_fallbacks))
     return [point for point in points if isinstance(point.element, Domain) and point.element.label in finding.lost]

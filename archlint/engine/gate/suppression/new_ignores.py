@@ -40,7 +40,7 @@ class _NewAcceptance:
 
     checks: tuple[str, ...]
     text: str
-    how: Suppressed
+    suppression: Suppressed
     file: str
     lines: tuple[tuple[str, int], ...] = ()
     productions: tuple[str, ...] = ()
@@ -52,7 +52,7 @@ class ChangeAcceptances:
     def __init__(self, comparison: Comparison, request: Request) -> None:
         self._comparison = comparison
         self._request = request
-        self._codes = comparison.codes_of_changes
+        self._codes_of_change_checks = comparison.codes_of_changes
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         """Return how a new ignore or waiver with a reason suppresses the finding. None without --allow-new-ignores."""
@@ -60,7 +60,7 @@ class ChangeAcceptances:
             return None
         for acceptance in self._acceptances_of(finding):
             if _has_reason(acceptance, finding):
-                return _redact_reason(acceptance.how, finding)
+                return _redact_reason(acceptance.suppression, finding)
         return None
 
     def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
@@ -72,28 +72,31 @@ class ChangeAcceptances:
         """Return the ignore that would accept a new finding, or None if no ignore can."""
         if not self._request.allow_new_ignores or not self._can_be_ignored(finding):
             return None
-        if finding.code in self._codes or self._has_no_own_line(finding):
+        # An ignore that names its subject may go in any changed file, so it needs no line.
+        if finding.code in self._codes_of_change_checks or self._has_no_own_line(finding):
             line = 0 if finding.is_removed else finding.place.line
-            return NeededIgnore((finding.selector,), finding.file, line, subject_name(finding))
+            return NeededIgnore((finding.selector,), finding.file, line, subject=subject_name(finding))
         if takes_no_comment(finding):
             return NeededIgnore((finding.selector,), subject=_name_in_its_file(finding))
         return NeededIgnore((finding.selector,), *self._line_for_ignore(finding))
 
     def _can_be_ignored(self, finding: ReportedFinding) -> bool:
         if finding.code in MANIFEST_ERRORS:
+            # The only manifest error that can be ignored is one that the change causes in another team's system.
             return bool(finding.elsewhere)
-        return Trait.NOT_IGNORABLE not in finding.traits and finding.code not in self._codes_of_acceptances
+        return Trait.NOT_IGNORABLE not in finding.traits and finding.code not in self._codes_of_checks_on_suppressions
 
     @cached_property
-    def _codes_of_acceptances(self) -> frozenset[str]:
+    def _codes_of_checks_on_suppressions(self) -> frozenset[str]:
         return self._comparison.after.report.codes_visiting(*ACCEPTANCE_SUBJECTS)
 
     def _line_for_ignore(self, finding: ReportedFinding) -> tuple[str, int]:
         """Return the file and line above which an ignore accepts the finding, and as few others as possible."""
-        if finding.elsewhere and finding.ignorable_at:  # there it also holds in later runs
+        # A finding that affects another team was moved to its edit. An ignore at its original line holds in later runs.
+        if finding.elsewhere and finding.ignorable_at:
             return finding.ignorable_at[0]
         finding_line = finding.file, finding.place.line
-        # An ignore in a module would hold for its old callers too.
+        # In Terraform, prefer a line that the change edits: an ignore inside a module would cover its old callers too.
         for file, line in (finding_line, *finding.ignorable_at):
             is_hcl = file.endswith((".tf", ".tofu", ".hcl"))
             if is_hcl and line in self._comparison.file(file).replaced:
@@ -102,22 +105,29 @@ class ChangeAcceptances:
 
     def _has_no_own_line(self, finding: ReportedFinding) -> bool:
         """Return whether the finding has moved from another system to a deleted line, or is a broken reference."""
-        if not finding.elsewhere or finding.ignorable_at:
+        is_from_other_system = finding.elsewhere and not finding.ignorable_at
+        if not is_from_other_system:
             return False
-        return not finding.harm or finding.place.line not in self._comparison.file(finding.file).replaced
+        is_broken_reference = not finding.harm  # a manifest error has no harm score
+        if is_broken_reference:
+            return True
+        written_lines = self._comparison.file(finding.file).replaced
+        return finding.place.line not in written_lines
 
     def _acceptances_of(self, finding: ReportedFinding) -> Iterator[_NewAcceptance]:
         """Yield the new ignores and waivers of the finding's check that are on its line or name its subject."""
-        may_be_named = finding.code in self._codes or finding.elsewhere or takes_no_comment(finding)
+        # These findings may have no line for a comment. All others are left to ordinary ignores and waivers.
+        may_be_named = finding.code in self._codes_of_change_checks or finding.elsewhere or takes_no_comment(finding)
         if not may_be_named:
             return
         for acceptance in self._acceptances:
             is_on_line = not finding.is_removed and (finding.file, finding.place.line) in acceptance.lines
             if finding.names.isdisjoint(acceptance.checks):
                 continue
-            if has_worsened(finding.exposure, acceptance.how.at):
+            accepted_exposure = acceptance.suppression.at
+            if has_worsened(finding.exposure, accepted_exposure):
                 continue
-            if acceptance.how.by == "inline" and Trait.NOT_IGNORABLE in finding.traits:
+            if acceptance.suppression.by == "inline" and Trait.NOT_IGNORABLE in finding.traits:
                 continue
             if is_on_line or (_subject_pattern(finding).search(acceptance.text) and self._reaches(acceptance, finding)):
                 yield acceptance
@@ -133,7 +143,7 @@ class ChangeAcceptances:
             return True
         if _owner_of(acceptance.file, site, sites.values()) is not site:
             return False
-        is_waiver = acceptance.how.by == "waiver"
+        is_waiver = acceptance.suppression.by == "waiver"
         reach = (
             SuppressionScope(productions=acceptance.productions) if is_waiver else reach_of_file(acceptance.file, site)
         )
@@ -216,10 +226,13 @@ def _subject_pattern(finding: ReportedFinding) -> re.Pattern[str]:
 
     `db.orders` matches neither `db.orders2` nor `module.a.db.orders`.
     """
-    names = (subject_name(finding), *([finding.path] if finding.path else ()))
+    names = [subject_name(finding), finding.path]
     if takes_no_comment(finding):
-        names += (_name_in_its_file(finding),)
-    return re.compile(rf"(?<![\w./-])({'|'.join(map(re.escape, filter(None, names)))})(?![\w\[/-]|\.\w)")
+        names.append(_name_in_its_file(finding))
+    any_name = "|".join(map(re.escape, filter(None, names)))
+    start_of_name = r"(?<![\w./-])"
+    end_of_name = r"(?![\w\[/-]|\.\w)"  # a full stop may follow
+    return re.compile(f"{start_of_name}({any_name}){end_of_name}")
 
 
 def _has_reason(acceptance: _NewAcceptance, finding: ReportedFinding) -> bool:
@@ -230,6 +243,5 @@ def _has_reason(acceptance: _NewAcceptance, finding: ReportedFinding) -> bool:
 def _redact_reason(suppression: Suppressed, finding: ReportedFinding) -> Suppressed:
     """Return the suppression without credentials in its reason."""
     # Redact the parts around the subject's name separately: the reason after `db_password:` is no password.
-    return replace(
-        suppression, reason="".join(map(without_credentials, _subject_pattern(finding).split(suppression.reason or "")))
-    )
+    pieces = _subject_pattern(finding).split(suppression.reason or "")  # includes the names themselves
+    return replace(suppression, reason="".join(map(without_credentials, pieces)))

@@ -20,11 +20,13 @@ def join_findings_of_one_edit(comparison: Comparison) -> None:
     findings = comparison.after.report.findings
     lost = [finding for finding in findings if _is_lost_safeguard(finding) and comparison.is_new(finding)]
     counts = Counter(map(_safeguard, lost))
-    joined = {
-        finding.fingerprint: replace(finding, causes=(*finding.causes, cause))
-        for finding in lost
-        if counts[_safeguard(finding)] > 1 and (cause := _edit_as_cause(finding, comparison))
-    }
+    joined = {}
+    for finding in lost:
+        is_lost_in_several_places = counts[_safeguard(finding)] > 1
+        if is_lost_in_several_places and (cause := _edit_as_cause(finding, comparison)):
+            joined[finding.fingerprint] = replace(finding, causes=(*finding.causes, cause))
+
+    # A new ignore on one of these findings also suppresses the others with its cause.
     causes = AcceptedCauses(finding for finding in joined.values() if finding.suppressed and finding.suppressed.is_new)
     extended = {fingerprint: causes.extend_to(finding) for fingerprint, finding in joined.items()}
     comparison.set_findings(extended.get(finding.fingerprint, finding) for finding in findings)
@@ -39,6 +41,7 @@ def _is_lost_safeguard(finding: ReportedFinding) -> bool:
 
 
 def _safeguard(finding: ReportedFinding) -> tuple[str, str, str]:
+    """Return a key that is equal for findings about the same safeguard on different components of a system."""
     return finding.system, finding.selector, finding.key
 
 
@@ -47,9 +50,12 @@ def _edit_as_cause(finding: ReportedFinding, comparison: Comparison) -> Cause | 
     edits = comparison.with_edits(replace(finding, suppressed=None)).edits
     lines = {(edit.file, edit.line) for edit in edits if edit.file in comparison.changed}
     lines = {(file, line) for file, line in lines if comparison.file(file).values}
-    if not lines:  # a switch in the values leaves no trace in what a template prints
-        read = comparison.after.report.scope.sites[finding.system].files
-        lines = {(file, line) for file in comparison.changed if file in read for line in comparison.file(file).values}
+    if not lines:
+        # A chart value that switches a block off can't be traced, so consider every edited value of the system.
+        system_files = comparison.after.report.scope.sites[finding.system].files
+        lines = {
+            (file, line) for file in comparison.changed if file in system_files for line in comparison.file(file).values
+        }
     if len(lines) != 1:
         return None
     ((file, line),) = lines

@@ -18,16 +18,17 @@ from archlint.plugin import WARNING
 from archlint.records import replace
 
 IgnoreFinder = Callable[[ReportedFinding], NeededIgnore | None]
-_TO_WRITE = Suppressed("inline", PLACEHOLDER, is_new=True)
+_SUGGESTED_IGNORE = Suppressed("inline", PLACEHOLDER, is_new=True)
 
 
 class _AcceptAll:
     """A Suppressor that accepts each warning and error, as if its ignore were written."""
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
-        return _TO_WRITE if finding.severity >= WARNING and finding.suppressed is None else None
+        return _SUGGESTED_IGNORE if finding.severity >= WARNING and finding.suppressed is None else None
 
     def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
+        """Yield no evidence: unlike a baseline, this suppressor has no earlier record of a finding."""
         return iter(())
 
 
@@ -36,15 +37,16 @@ def with_needed_ignores(report: Report, suppressors: Sequence[Suppressor], ignor
 
     `suppressors` have already been applied to the report.
     """
+    # Pretend that every warning and error is ignored. That uncovers the findings that these hide.
     accepted = suppressed(report, [*suppressors, _AcceptAll()])
-    stopping = [finding for finding in accepted.findings if finding.suppressed is _TO_WRITE]
+    blocking = [finding for finding in accepted.findings if finding.suppressed is _SUGGESTED_IGNORE]
     shown = {finding.fingerprint for finding in report.findings}
-    ignores = _fewest_ignores(stopping, shown, ignore_for)
+    ignores = _fewest_ignores(blocking, shown, ignore_for)
 
     def with_ignores(finding: ReportedFinding) -> ReportedFinding:
         if finding.suppressed is not None or finding.severity < WARNING:
             return finding
-        risks = _with_hidden(finding, stopping)
+        risks = _with_hidden(finding, blocking)
         needed = tuple(filter(None, (ignores.get(risk.fingerprint) for risk in risks)))
         return replace(finding, needed_ignores=needed, waiver_advice=_waiver_advice(risks))
 
@@ -52,23 +54,25 @@ def with_needed_ignores(report: Report, suppressors: Sequence[Suppressor], ignor
 
 
 def _fewest_ignores(
-    stopping: Sequence[ReportedFinding], shown: Container[str], ignore_for: IgnoreFinder
+    blocking: Sequence[ReportedFinding], shown: Container[str], ignore_for: IgnoreFinder
 ) -> dict[str, NeededIgnore]:
     """Return the ignore for each blocking finding, by fingerprint. Findings with one cause share one ignore."""
     ignores: dict[str, NeededIgnore] = {}
-    causes = AcceptedCauses()
-    for finding in sorted(stopping, key=lambda finding: (finding.is_consequence, by_urgency(finding))):
-        if finding.waiver_advice:
+    ignored_causes = AcceptedCauses()
+    # Root causes come first, so that their ignores can cover their consequences.
+    for finding in sorted(blocking, key=lambda finding: (finding.is_consequence, by_urgency(finding))):
+        if finding.waiver_advice:  # it needs a waiver instead
             continue
-        if covering := next(causes.covering(finding), None):
+        if covering := next(ignored_causes.covering(finding), None):
             ignores[finding.fingerprint] = ignores[covering.fingerprint]
         elif ignore := ignore_for(finding):
-            if not ignore.subject and (reason := reason_for_all(finding, stopping)):
+            if not ignore.subject and (reason := reason_for_all(finding, blocking)):
                 ignore = replace(ignore, reason=reason)
             if finding.fingerprint not in shown:
+                # The user hasn't seen this finding yet, so the ignore says what it is for.
                 ignore = replace(ignore, hidden=(f"{finding.selector}: {finding.message}",))
             ignores[finding.fingerprint] = ignore
-            causes.add(replace(finding, suppressed=replace(_TO_WRITE, reason=ignore.reason)))
+            ignored_causes.add(replace(finding, suppressed=replace(_SUGGESTED_IGNORE, reason=ignore.reason)))
     return ignores
 
 
@@ -76,7 +80,7 @@ def _with_hidden(finding: ReportedFinding, stopping: Sequence[ReportedFinding]) 
     """Return the finding, then those that it hides, and those that these hide."""
     risks = [finding]
     hidden = [other for other in stopping if other.hidden_by]
-    for risk in risks:
+    for risk in risks:  # a breadth-first search: the list grows during the loop
         place = risk.code, risk.system, risk.path
         risks += [other for other in hidden if place in other.hidden_by]
         hidden = [other for other in hidden if place not in other.hidden_by]

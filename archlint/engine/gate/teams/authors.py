@@ -39,14 +39,14 @@ class Authors:
         self._comparison = comparison
         self._joined = joined
         self._others = request.others
-        self._copies = {source.name for source in comparison.after.sources if source.is_other}
+        self._other_teams_files = {source.name for source in comparison.after.sources if source.is_other}
         self._joint_edits = cache(lambda system: comparison.find_edits(system, joined.link_with))
 
     def undo_acceptances_of_others(self) -> None:
         """Unsuppress the risks that the change adds to another system, even if that system had or accepted them."""
         report = self._comparison.after.report
         for finding in report.findings:
-            if self._newly_stops_an_author(finding) or self._outgrows_a_waiver(finding):
+            if self._newly_takes_down_edited_system(finding) or self._outgrows_a_waiver(finding):
                 self._comparison.count_as_new(finding)
         findings = (
             replace(finding, suppressed=None) if self._is_accepted_by_others(finding) else finding
@@ -55,30 +55,32 @@ class Authors:
         self._comparison.set_findings(findings)
 
     def _is_accepted_by_others(self, finding: ReportedFinding) -> bool:
+        """Return whether a suppression in an unchanged system hides a risk that this change adds or worsens."""
         if finding.suppressed is None:
             return False
-        if self._newly_stops_an_author(finding) or self._outgrows_a_waiver(finding):
+        if self._newly_takes_down_edited_system(finding) or self._outgrows_a_waiver(finding):
             return True
-        return not self._comparison.matching.existed_before(finding) and self._is_bystander(finding.system)
+        return not self._comparison.matching.existed_before(finding) and self._is_unchanged(finding.system)
 
     def _outgrows_a_waiver(self, finding: ReportedFinding) -> bool:
         """Return whether a risk in another system now exceeds the `at` of an author's waiver, by any amount."""
         before = self._comparison.matching.old.get(finding.fingerprint)
-        if before is None or not has_less_exposure(before, finding) or not self._is_bystander(finding.system):
+        if before is None or not has_less_exposure(before, finding) or not self._is_unchanged(finding.system):
             return False
         today = self._comparison.request.today
         return any(
             any(waivers_of(before, ways, today)) and not any(waivers_of(finding, ways, today))
-            for ways in self._ways_of_authors(finding)
+            for ways in self._connecting_elements(finding)
         )
 
-    def _ways_of_authors(self, finding: ReportedFinding) -> list[list[Element]]:
-        """Return for each edited system the elements by which it causes the finding."""
+    def _connecting_elements(self, finding: ReportedFinding) -> list[list[Element]]:
+        """Return for each edited system its flows, links and components that are connected to the finding's subject."""
         workspace = self._joined.after.workspace
+        # A finding without harm is only about a manifest, so nothing leads to it.
         subject = subject_of(finding, workspace) if finding.harm else None
-        return [ways_between(workspace.systems[author], subject) for author in self._authors]
+        return [ways_between(workspace.systems[author], subject) for author in self._edited_systems]
 
-    def _newly_stops_an_author(self, finding: ReportedFinding) -> bool:
+    def _newly_takes_down_edited_system(self, finding: ReportedFinding) -> bool:
         """Return whether an existing outage finding in another system now also affects a system that the change edits.
 
         To their team it is no worse. But the change has added the dependency.
@@ -86,17 +88,18 @@ class Authors:
         before = self._comparison.matching.old.get(finding.fingerprint)
         if before is None or not finding.lost or finding.severity < WARNING or not self._others.joined:
             return False
+        # An outage finding's related places show what it takes down, so a new file there is a newly affected system.
         gained = {place.file for place in finding.related} - {place.file for place in before.related}
         # A manifest that has only moved has no base file of its name.
         edited = gained & self._others.touched & self._comparison.before.report.sources.keys()
-        return bool(edited) and self._is_bystander(finding.system)
+        return bool(edited) and self._is_unchanged(finding.system)
 
     def report(self) -> Report:
         """Return the head report with each new finding at its author's line, and without the others' old findings."""
         report = self._comparison.after.report
         placed = filter(None, map(self._place_for_author, report.findings))
         # A finding that is still in another team's export doesn't follow from this change.
-        findings = [finding for finding in placed if finding.file not in self._copies]
+        findings = [finding for finding in placed if finding.file not in self._other_teams_files]
         notes = dict.fromkeys((*report.note_records, *filter(None, map(self._note_on_old_error, report.findings))))
         subsumed = tuple(self._place_hidden(report))
         return replace(with_findings(report, findings), note_records=tuple(notes), subsumed=subsumed)
@@ -105,48 +108,58 @@ class Authors:
         """Yield the subsumed findings. Those that an ignore can uncover are placed as the shown ones are."""
         for finding in report.subsumed:
             placed = self._place_for_author(finding) if finding.hidden_by else finding
-            if placed is not None:
-                yield replace(placed, hidden_by=()) if placed.file in self._copies else placed
+            if placed is None:
+                continue
+            if placed.file in self._other_teams_files:  # still in another team's export, so no ignore should uncover it
+                placed = replace(placed, hidden_by=())
+            yield placed
 
     @cached_property
     def _files(self) -> dict[str, str]:
         """Return the manifest of each system after the change."""
         return {name: version.document.name for name, version in self._comparison.after.versions.items()}
 
-    def _is_bystander(self, system: str) -> bool:
+    def _is_unchanged(self, system: str) -> bool:
         """Return whether the change leaves the system as it is."""
         file = self._files.get(system)
-        return file in self._copies or (file not in self._others.touched and not self._comparison.edits(system).fields)
+        return file in self._other_teams_files or (
+            file not in self._others.touched and not self._comparison.edits(system).fields
+        )
 
     @cached_property
-    def _authors(self) -> list[str]:
-        return [name for name in self._joined.after.workspace.systems if not self._is_bystander(name)]
+    def _edited_systems(self) -> list[str]:
+        return [name for name in self._joined.after.workspace.systems if not self._is_unchanged(name)]
 
     @cached_property
-    def _own_files(self) -> set[str]:
-        return {self._files[name] for name in self._authors}
+    def _edited_manifests(self) -> set[str]:
+        return {self._files[name] for name in self._edited_systems}
 
     def _place_for_author(self, finding: ReportedFinding) -> ReportedFinding | None:
-        """Return the finding as the change's author sees it, or None if it is none of the author's doing."""
+        """Return the finding moved to the edit that causes it, if needed, or None if it only concerns another team."""
         if finding.code in MANIFEST_ERRORS:
             return None if self._is_excused(finding) else self._at_removal(finding)
         if finding.suppressed or not self._follows_from_change(finding):
             return finding
         if not self._is_joined(finding.system):
             return self._with_added_load(finding)
-        if finding.address is None and finding.code in self._comparison.codes_of_changes:  # it is at its edit
+        if finding.address is None and finding.code in self._comparison.codes_of_changes:  # already at its edit
             return finding
-        if not self._is_bystander(finding.system):
+        if not self._is_unchanged(finding.system):
             return self._in_edited_system(self._with_added_load(finding))
-        if finding.address is not None:  # its check reads only the files of its own system
+        return self._place_from_unchanged_system(finding)
+
+    def _place_from_unchanged_system(self, finding: ReportedFinding) -> ReportedFinding | None:
+        """Return an unchanged system's new finding at the edit behind it, or None if no caller can cause it."""
+        is_from_file_check = finding.address is not None
+        if is_from_file_check:  # such a check only reads the files of its own system
             return finding
         if is_their_own_matter(finding) and not self._puts_own_data_at_risk(finding):
             return None
-        return self._in_bystander(self._with_added_load(finding))
+        return self._move_to_cause(self._with_added_load(finding))
 
     def _follows_from_change(self, finding: ReportedFinding) -> bool:
         """Return whether the finding is new, or is documented in another system and so needs the author's line."""
-        is_documented = self._comparison.is_documented(finding) and self._is_bystander(finding.system)
+        is_documented = self._comparison.is_documented(finding) and self._is_unchanged(finding.system)
         return is_documented or self._comparison.is_new(finding)
 
     def _puts_own_data_at_risk(self, finding: ReportedFinding) -> bool:
@@ -154,12 +167,12 @@ class Authors:
         store = subject_of(finding, self._joined.after.workspace)
         if not isinstance(store, Component) or not self._comparison.matching.has_blocking_new_harm(finding):
             return False
-        return any(call.writes and call.system.name in self._authors for call in store.incoming_calls)
+        return any(call.writes and call.system.name in self._edited_systems for call in store.incoming_calls)
 
     def _is_joined(self, system: str) -> bool:
         """Return whether the system is valid, and references join it with one that the change edits."""
         is_near = self._files.get(system) in self._others.joined
-        return is_near and system in self._joined.after.workspace.systems and bool(self._authors)
+        return is_near and system in self._joined.after.workspace.systems and bool(self._edited_systems)
 
     def _with_added_load(self, finding: ReportedFinding) -> ReportedFinding:
         loads = (load for load in self._joined.added_loads if load.system == finding.system)
@@ -168,15 +181,19 @@ class Authors:
 
     def _in_edited_system(self, finding: ReportedFinding) -> ReportedFinding:
         """Return a finding on an edited system with the edits behind it, moving it if they are in another system."""
-        if finding.harm and finding.address is None:
+        is_design_risk = finding.harm and finding.address is None  # not from a check of manifests or deployment files
+        if is_design_risk:
             if edits := self._proven_edits(finding, [finding.system]):
                 finding = replace(finding, edits=edits)
-            elif edits := self._proven_edits(finding, [name for name in self._authors if name != finding.system]):
-                return self._at_edits(finding, edits)
+            elif edits := self._proven_edits(
+                finding, [name for name in self._edited_systems if name != finding.system]
+            ):
+                return self._move_to_edits(finding, edits)
         workspace = self._joined.after.workspace
-        finding = with_other_teams(finding, workspace, self._own_files)
-        lines = [(edit.file, edit.line) for edit in finding.edits]
-        if lines and (finding.file, finding.place.line) not in lines and remark_on_other_teams(finding, workspace):
+        finding = with_other_teams(finding, workspace, self._edited_manifests)
+        edited_lines = [(edit.file, edit.line) for edit in finding.edits]
+        is_away_from_its_edits = edited_lines and (finding.file, finding.place.line) not in edited_lines
+        if is_away_from_its_edits and remark_on_other_teams(finding, workspace):
             return self._at_own_edit(finding)
         return finding
 
@@ -187,22 +204,25 @@ class Authors:
             finding,
             file=edit.file,
             place=_place_of(edit, self._comparison.file(edit.file).new),
-            excerpt=None if edit.file in self._own_files else "",
+            # None shows the whole line, which is only safe in a manifest.
+            excerpt=None if edit.file in self._edited_manifests else "",
             elsewhere=f"{finding.system}/{finding.component}",
             related=(RelatedPlace(finding.file, finding.place, "a full check reports it here"), *finding.related),
             ignorable_at=((finding.file, finding.place.line),),
         )
 
-    def _in_bystander(self, finding: ReportedFinding) -> ReportedFinding:
+    def _move_to_cause(self, finding: ReportedFinding) -> ReportedFinding:
         """Move a finding in an unchanged system to the edits that cause it, or else to the author's nearest link."""
-        if edits := self._proven_edits(finding, self._authors) or self._nearest_edits(finding):
-            return self._at_edits(finding, edits)
+        if edits := self._proven_edits(finding, self._edited_systems) or self._nearest_edits(finding):
+            return self._move_to_edits(finding, edits)
         # A new system has no edits, and neither has a run with `--set`.
         workspace = self._joined.after.workspace
         subject = subject_of(finding, workspace)
-        link = (subject and link_towards(subject, self._authors)) or workspace.systems[self._authors[0]]
+        link = (subject and link_towards(subject, self._edited_systems)) or workspace.systems[self._edited_systems[0]]
         file = link.system.document.name
-        return self._apply_own_acceptances(moved(finding, file, place_of_field(link, ""), workspace, self._own_files))
+        return self._apply_own_acceptances(
+            moved(finding, file, place_of_field(link, ""), workspace, self._edited_manifests)
+        )
 
     def _proven_edits(self, finding: ReportedFinding, systems: Sequence[str]) -> tuple[Edit, ...]:
         """Return the edits of these systems without which the finding is gone or milder."""
@@ -212,37 +232,42 @@ class Authors:
         """Return the edits upstream or downstream of the finding's subject, or failing that, the first edits."""
         subject = subject_of(finding, self._joined.after.workspace)
         for is_near in (True, False):
-            for system in self._authors:
+            for system in self._edited_systems:
                 # The empty route matches every edit.
                 routes = routes_around(subject, system) if subject and is_near else [()]
                 if edits := self._comparison.edits(system).at_routes(routes, finding):
                     return edits
         return ()
 
-    def _at_edits(self, finding: ReportedFinding, edits: Sequence[Edit], own_fix: str = "") -> ReportedFinding:
+    def _move_to_edits(self, finding: ReportedFinding, edits: Sequence[Edit], own_fix: str = "") -> ReportedFinding:
         """Move the finding to its first edit. Its fix starts with `own_fix`, or else with reverting the edit."""
         edit = edits[0]
         place = _place_of(edit, self._comparison.file(edit.file).new)
         workspace = self._joined.after.workspace
-        finding = moved(finding, edit.file, place, workspace, self._own_files, own_fix or advise_rollback(edit))
+        finding = moved(finding, edit.file, place, workspace, self._edited_manifests, own_fix or advise_rollback(edit))
         return self._apply_own_acceptances(replace(finding, edits=tuple(edits)))
 
     def _apply_own_acceptances(self, finding: ReportedFinding) -> ReportedFinding:
-        """Return the finding suppressed if a waiver holds, or if it is new and its line had an ignore for it.
+        """Return the finding suppressed by a waiver or an existing ignore of an edited system, if one applies.
 
-        An ignore has no size, so it covers no risk that has become worse. `ChangeAcceptances` decides on new ignores.
+        An ignore sets no limit, so it can't cover a risk that has grown. Such a finding gets advice on a waiver
+        instead.
         """
         comparison = self._comparison
-        ways = self._ways_of_authors(finding)
-        for own_ways in ways:
-            if suppression := find_accepting_waiver(finding, own_ways, comparison):
+        elements_by_system = self._connecting_elements(finding)
+        for elements in elements_by_system:
+            if suppression := find_accepting_waiver(finding, elements, comparison):
                 return replace(finding, suppressed=suppression)
-        way = next((way for own_ways in ways for way in own_ways), None)
+        element = next((element for elements in elements_by_system for element in elements), None)
         before = comparison.matching.old.get(finding.fingerprint)
         has_grown = before is not None and before.severity >= WARNING and is_worse_for_gate(finding, before)
-        if way is not None and (has_grown or self._outgrows_a_waiver(finding)):
-            return replace(finding, waiver_advice=(advise_waiver(finding, way, comparison.request.today),))
-        file = comparison.file(finding.file)
+        if element is not None and (has_grown or self._outgrows_a_waiver(finding)):
+            return replace(finding, waiver_advice=(advise_waiver(finding, element, comparison.request.today),))
+        return self._apply_existing_ignore(finding)
+
+    def _apply_existing_ignore(self, finding: ReportedFinding) -> ReportedFinding:
+        """Return the finding suppressed if its line has an ignore for it that predates the change."""
+        file = self._comparison.file(finding.file)
         for ignore in written_ignores(file.new):
             is_here = ignore.acts_on == finding.place.line and ignore.is_for(finding)
             if is_here and any(ignore.text in line for line in file.old):
@@ -253,11 +278,15 @@ class Authors:
         """Return whether a manifest error is old, and either another team's or a reference that their change broke."""
         if not self._comparison.matching.existed_before(error):
             return False
-        return self._is_bystander(error.system) or reference_of(error, self._comparison.after) is not None
+        return self._is_unchanged(error.system) or reference_of(error, self._comparison.after) is not None
 
     def _note_on_old_error(self, finding: ReportedFinding) -> Note | None:
         """Return the note that replaces an excused error of a manifest in the repository, or None."""
-        if finding.code not in MANIFEST_ERRORS or finding.file in self._copies or not self._is_excused(finding):
+        if (
+            finding.code not in MANIFEST_ERRORS
+            or finding.file in self._other_teams_files
+            or not self._is_excused(finding)
+        ):
             return None
         return Note(f"{finding.message} (this error predates the change)", finding.file, finding.place.line)
 
@@ -270,7 +299,7 @@ class Authors:
         if not edits:
             return error
         finding, own_fix = broken_by_change(error, reference)
-        return replace(self._at_edits(finding, edits, own_fix), elsewhere=reference.text)
+        return replace(self._move_to_edits(finding, edits, own_fix), elsewhere=reference.text)
 
 
 def _place_of(edit: Edit, lines: Sequence[str]) -> Place:

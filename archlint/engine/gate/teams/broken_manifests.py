@@ -34,24 +34,22 @@ def without_broken_manifests(
     ]
     if not broken or len(broken) == len(own_manifests):
         return None
-    files = {manifest.file for manifest in broken}
-    unread = (
-        replace(
-            _why_unread(manifest),
-            linked_to=others.touched if manifest.file in others.joined else frozenset(),
-            uses=manifest.references,
-        )
-        for manifest in broken
-    )
-    others = replace(others, unread=(*others.unread, *unread), replaced=others.replaced | files)
-    return replace(request, others=others), [source for source in sources if source.name not in files]
+    broken_files = {manifest.file for manifest in broken}
+    unread_systems = []
+    for manifest in broken:
+        # Record its links to the edited manifests, to decide later whether the change may harm it.
+        linked_to = others.touched if manifest.file in others.joined else frozenset()
+        unread_systems.append(replace(_why_unread(manifest), linked_to=linked_to, uses=manifest.references))
+    others = replace(others, unread=(*others.unread, *unread_systems), replaced=others.replaced | broken_files)
+    return replace(request, others=others), [source for source in sources if source.name not in broken_files]
 
 
 def _is_unread(manifest: DescribedSystem, *sides: CheckedRevision) -> bool:
     """Return whether every side has the manifest, but none gets a complete system from it."""
     for side in sides:
         draft = side.drafts.get(manifest.file)
-        if manifest.name in side.report.scope.codes_of and not (draft and draft.gap):
+        was_checked = manifest.name in side.report.scope.codes_of
+        if was_checked and not (draft and draft.gap):  # a gap says why its deployment files give no system
             return False
     return all(any(source.name == manifest.file for source in side.sources) for side in sides)
 

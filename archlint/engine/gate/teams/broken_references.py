@@ -56,11 +56,12 @@ def removal_edits(
     if pair.old is None or name not in pair.old.kinds:
         return ()  # it never was there
     removals = edits.at_routes([route], error)
-    added = [other for other, field in edits.fields.items() if field.old is None and other[:-1] == route[:-1]]
+    added_siblings = [other for other, field in edits.fields.items() if field.old is None and other[:-1] == route[:-1]]
     if removals:
-        removal = Edit(removals[0].file, removals[0].line, reference.target, THERE)
-        return removal, *(edit for edit in edits.at_routes(added, error) if not edit.before)
-    # To its own system, what a draft has renamed is the same thing, and so no field differs.
+        removal = Edit(removals[0].file, removals[0].line, name=reference.target, before=THERE)
+        possible_new_names = [edit for edit in edits.at_routes(added_siblings, error) if not edit.before]
+        return removal, *possible_new_names
+    # A rename in the deployment files leaves no edited field, because both names are paired as one component.
     is_renamed = pair.moved(route) != route or (pair.new is not None and name not in pair.new.kinds)
     return (_renaming(reference, pair),) if is_renamed else ()
 
@@ -78,13 +79,16 @@ def _renaming(reference: Reference, pair: SystemPair) -> Edit:
 
 def _removal_of_system(removed: RemovedSystem, change: CheckedChange) -> Edit:
     """Return the edit that renames a system, or that deletes its manifest."""
-    names = {source.name for source in change.before.sources}
+    base_files = {source.name for source in change.before.sources}
     for version in change.after.versions.values():
         document = version.document
-        is_new_file = document.name not in names and document.name != removed.stub.name
-        if document.name == removed.old.name or (is_new_file and removed.old.name not in change.after.report.sources):
-            return Edit(document.name, document.spans.nearest(("system", "name"))[1].line, "system.name", removed.name)
-    return Edit(removed.old.name, 1, "the file", THERE)
+        is_new_file = document.name not in base_files and document.name != removed.stub.name
+        is_same_file = document.name == removed.old.name
+        is_moved_file = is_new_file and removed.old.name not in change.after.report.sources
+        if is_same_file or is_moved_file:
+            _, place = document.spans.nearest(("system", "name"))
+            return Edit(document.name, place.line, name="system.name", before=removed.name)
+    return Edit(removed.old.name, line=1, name="the file", before=THERE)
 
 
 def broken_by_change(error: ReportedFinding, reference: Reference) -> tuple[ReportedFinding, str]:

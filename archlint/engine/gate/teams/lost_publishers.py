@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.between_systems import full_name, owner_of
 from archlint.engine.findings.fingerprint import COMPONENT, Route
 from archlint.engine.gate.deciding.lost_ends import component_now, findings_at_link
+from archlint.engine.gate.matching.systems import SystemPair
 from archlint.phrases import listed
 from archlint.production.edited_fields import UNPUBLISHED
 from archlint.system.elements import Consume, System, Topic
@@ -24,27 +25,44 @@ def lost_publishers(comparison: Comparison, joined: JoinedSystems) -> Iterator[R
     """Yield a finding for each topic that another team consumes and that loses its last publisher."""
     edits = comparison.sides.edits
     # A system that cannot be read now is not among them: it has not stopped publishing.
-    authors = [pair for pair in edits.pairs if any(_may_end_a_publish(edit.change.route) for edit in edits.of(pair))]
-    for pair in authors:
-        before = joined.before.workspace.systems.get(pair.old_name)
-        publishes = {publish.topic: publish for publish in before.publishes} if before else {}
-        systems = joined.after.workspace.systems
-        after = systems.get(pair.name)
-        old_topics = {topic: component_now(topic, pair, systems) for topic in publishes if topic}
-        added = [topic for topic in _published_topics(after) if topic not in old_topics.values()]
-        for old_topic, topic in old_topics.items():
-            if not isinstance(topic, Topic) or topic.publishers or topic.system.name in pair.pairing.renamed_others:
-                continue
-            external = (consume for consume in topic.consumers if consume.system.name != pair.name)
-            if consumes := [consume for consume in external if not _has_moved(consume, added)]:
-                names = listed(list(dict.fromkeys(map(_with_owner, consumes))), most=_MAX_NAMED)
-                yield from findings_at_link(
-                    comparison, pair, publishes[old_topic], UNPUBLISHED, full_name(topic), names
-                )
+    edited_systems = [
+        pair for pair in edits.pairs if any(_may_end_a_publish(edit.change.route) for edit in edits.of(pair))
+    ]
+    for pair in edited_systems:
+        yield from _findings_on_abandoned_topics(pair, comparison, joined)
+
+
+def _findings_on_abandoned_topics(
+    pair: SystemPair, comparison: Comparison, joined: JoinedSystems
+) -> Iterator[ReportedFinding]:
+    """Yield a finding for each topic that this system leaves without a publisher while another one consumes it."""
+    before = joined.before.workspace.systems.get(pair.old_name)
+    old_publishes = {publish.topic: publish for publish in before.publishes} if before else {}
+    systems = joined.after.workspace.systems
+    head_topic_by_old = {topic: component_now(topic, pair, systems) for topic in old_publishes if topic}
+    published_now = _published_topics(systems.get(pair.name))
+    newly_published = [topic for topic in published_now if topic not in head_topic_by_old.values()]
+
+    for old_topic, topic in head_topic_by_old.items():
+        if not isinstance(topic, Topic) or topic.publishers:
+            continue
+        if topic.system.name in pair.pairing.renamed_others:
+            continue  # the change only switches to that system's new name
+        external = (consume for consume in topic.consumers if consume.system.name != pair.name)
+        stranded = [consume for consume in external if not _has_moved(consume, newly_published)]
+        if stranded:
+            names = listed(list(dict.fromkeys(map(_with_owner, stranded))), most=_MAX_NAMED)
+            yield from findings_at_link(
+                comparison, pair, old_publishes[old_topic], UNPUBLISHED, full_name(topic), names
+            )
 
 
 def _may_end_a_publish(route: Route) -> bool:
-    return route[0] == COMPONENT and (len(route) == 2 or route[2] in ("publishes", "calls", "operations"))
+    """Return whether an edit at this route may remove a publish: it is on a whole component, or on what it sends."""
+    if route[0] != COMPONENT:
+        return False
+    is_whole_component = len(route) == 2
+    return is_whole_component or route[2] in ("publishes", "calls", "operations")
 
 
 def _published_topics(system: System | None) -> list[Topic]:

@@ -26,14 +26,18 @@ def find_accepting_waiver(
 ) -> Suppressed | None:
     """Return the suppression from a waiver on one of `ways`, the author's elements behind the finding, or None.
 
-    An existing waiver without `at` covers no risk that has become worse.
+    A new waiver needs `--allow-new-ignores`. An existing one only covers a risk that has become worse if it sets `at`,
+    the highest exposure that it accepts.
     """
     request = comparison.request
+    # Only new or worse findings get here, so one that the base had too is worse.
     is_worse = finding.fingerprint in comparison.matching.old
     for waiver in waivers_of(finding, ways, request.today):
         old = comparison.matching.pair(waiver.system.name).old
-        waiver_data = (waiver.system.document.data or {})["waivers"][waiver.path[-1]]
-        if old is None or waiver_data not in old.data.get("waivers", ()):
+        waiver_index = waiver.path[-1]
+        waiver_data = (waiver.system.document.data or {})["waivers"][waiver_index]
+        is_new_waiver = old is None or waiver_data not in old.data.get("waivers", ())
+        if is_new_waiver:
             if request.allow_new_ignores:
                 return waiver_as_suppression(waiver, is_new=True)
         elif waiver.spec.at is not None or not is_worse:

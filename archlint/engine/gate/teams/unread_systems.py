@@ -22,15 +22,15 @@ _SENDING_FIELDS = ("load", "operations", "rate_limit", "reconnect", "requests_pe
 """The fields of a service, next to its links, that decide what it sends."""
 _INSTANCE_FIELDS = ("replicas", "capacity")
 """They count too where each instance has its own connections, timer or consumers."""
-_SIZES = frozenset({"replicas", "nodes", "partitions", "capacity", "connections", "rate_limit", "retention"})
+_CAPACITY_FIELDS = frozenset({"replicas", "nodes", "partitions", "capacity", "connections", "rate_limit", "retention"})
 """The fields whose users may suffer if they are lowered."""
 
 
 def may_harm(edits: ClassifiedEdits, unread: UnreadSystem) -> bool:
     """Return whether the change alters traffic to the unread system, or removes or weakens something that it uses."""
     for pair in edits.pairs:
-        changes = [edit for edit in edits.of(pair) if _is_of_fact(edit)]
-        if unread.is_path:  # any system may be in there
+        changes = [edit for edit in edits.of(pair) if _matters_at_run_time(edit)]
+        if unread.is_path:  # a whole file or folder is unread, so it may hold any system
             is_harmful = bool(changes) or bool(_lost_parts(pair))
         else:
             is_harmful = _alters_a_link(pair, changes, unread) or _takes_away(pair, changes, unread)
@@ -39,12 +39,13 @@ def may_harm(edits: ClassifiedEdits, unread: UnreadSystem) -> bool:
     return False
 
 
-def _is_of_fact(edit: ClassifiedEdit) -> bool:
+def _matters_at_run_time(edit: ClassifiedEdit) -> bool:
     """Return whether the edit changes a value that matters at run time, unlike a label, an origin or a waiver."""
     return edit.change.has_other_value and _LABELS.isdisjoint(edit.owner.keys) and edit.change.route[0] != "waivers"
 
 
 def _alters_a_link(pair: SystemPair, changes: list[ClassifiedEdit], unread: UnreadSystem) -> bool:
+    """Return whether an edit touches a field that determines traffic to the unread system, in either revision."""
     routes = list(_routes_towards(pair.new.system, unread)) if pair.new else []
     routes += map(pair.moved, _routes_towards(pair.old.system, unread) if pair.old else ())
     return any(overlap(edit.change.route, route) for edit in changes for route in routes)
@@ -89,6 +90,7 @@ def _routes_of_sender(sender: Component) -> Iterator[Route]:
         yield from map(_route, sender.consumes)
         yield from ((*_route(sender), field) for field in _SENDING_FIELDS)
     else:
+        # A job or client has no such list of fields, so any edit to it counts.
         yield _route(sender)
 
 
@@ -105,7 +107,7 @@ def _takes_away(pair: SystemPair, changes: list[ClassifiedEdit], unread: UnreadS
     if not _lost_parts(pair).isdisjoint(used):
         return True
     needed = {pair.renamed(part.name) for name in used for part in needed_by(components[name])}
-    return any(_is_cut_of(edit, needed) for edit in changes)
+    return any(_weakens_any(edit, needed) for edit in changes)
 
 
 def _lost_parts(pair: SystemPair) -> set[str]:
@@ -114,16 +116,17 @@ def _lost_parts(pair: SystemPair) -> set[str]:
     return {part.name for part in parts if part not in pair.pairing.new_parts}
 
 
-def _is_cut_of(edit: ClassifiedEdit, components: Container[str]) -> bool:
+def _weakens_any(edit: ClassifiedEdit, components: Container[str]) -> bool:
     """Return whether the edit lowers the capacity of one of these components, or has any classified effect on it."""
     part = part_at(edit.pair.name, edit.change.route)
     if part is None or part.name not in components:
         return False
-    is_of_size = not _SIZES.isdisjoint(edit.owner.keys[:1])
-    return edit.effect is not None or (is_of_size and any(map(_is_lowered, edit.change.leaves())))
+    is_capacity_field = not _CAPACITY_FIELDS.isdisjoint(edit.owner.keys[:1])
+    return edit.effect is not None or (is_capacity_field and any(map(_is_lowered, edit.change.leaves())))
 
 
 def _is_lowered(change: ChangedField) -> bool:
+    """Return whether a number is reduced, removed, or replaced by something that isn't a number."""
     old = change.old.value if change.old else None
     new = change.new.value if change.new else None
     return isinstance(old, int | float) and (not isinstance(new, int | float) or new < old)

@@ -70,7 +70,7 @@ def _ports_used(address: addresses.Address, name: str, settings: _Settings) -> f
     if address.port is not None:
         return frozenset([address.port])
     if any(f"{address.host}:" in value.text for value in settings[name]):
-        return frozenset()  # a variable hides it
+        return frozenset()  # the port is an unresolved variable, as in `db:${PORT}`
     if port := _port_next_to(name, settings):
         return _ports_in([port])
     if address.scheme in _WEB_PORTS:
@@ -113,8 +113,10 @@ def _ports_of_program(program: Program | None) -> Ports:
     technology = of_image(program.image)
     usual = _usual_ports(technology.slug) if technology else frozenset()
     listening = _ports_in(port_values)
-    numbers = (listening or usual) | (frozenset(program.ports) - usual)
-    # Skip settings that hold other services' ports, as a shared env file does.
+    # A configured port replaces the technology's default, even if the container still declares that one.
+    extra_declared = frozenset(program.ports) - usual
+    numbers = (listening or usual) | extra_declared
+    # Any other number in a setting may be a port too, unless it is for another service, as in a shared env file.
     texts = (value.text for name, values in settings.items() if not _names_other_port(name) for value in values)
     return Ports(numbers, possible=frozenset(int(number) for text in texts for number in _NUMBER.findall(text)))
 
@@ -134,8 +136,9 @@ def _names_other_port(name: str) -> bool:
 
 def _service_at(host: str, namespace: str, draft: DraftedSystem) -> Object | None:
     """Return the Kubernetes Service that a host name means when it is used in this namespace, or None."""
+    # A Service's host is `name`, `name.namespace` or `name.namespace.svc...`.
     name, *rest = host.split(".")
-    if rest[1:] and rest[1] != "svc":
+    if len(rest) > 1 and rest[1] != "svc":
         return None
     has_namespace = bool(rest) and UNKNOWN_TEXT not in rest[0]
     return draft.production.objects.find("Service", rest[0] if has_namespace else namespace, name)
@@ -163,10 +166,13 @@ def _links_of_resource(user: Resource, resources: Mapping[tuple[str, str], Resou
         settings.setdefault(name, []).append(text)
     for name, values in settings.items():
         reference = _ADDRESS_OF_RESOURCE.search(values[0].text)
-        target = resources.get((user.address.scope, reference[1])) if reference else None
-        if reference is None or target is None:
+        if reference is None:
             continue
-        port = Value(reference[2], values[0].origin) if reference[2] else _port_next_to(name, settings)
+        resource_id, inline_port = reference.groups()  # as in `${aws_db_instance.orders.address}:5432`
+        target = resources.get((user.address.scope, resource_id))
+        if target is None:
+            continue
+        port = Value(inline_port, values[0].origin) if inline_port else _port_next_to(name, settings)
         if port is not None:
             offered = _ports_of_store(target)
             host = str(target.address)

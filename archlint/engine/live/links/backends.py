@@ -22,7 +22,11 @@ _USERS = Address("", "", "flow")
 
 
 def backends_of(data: _Data, addresses: Mapping[str, Address], guessed_flows: Container[str] = ()) -> list[Backend]:
-    """Return the services of a manifest whose `defaults` are filled in."""
+    """Return the services of a manifest whose `defaults` are filled in.
+
+    A service's `callers` keep sending to it after it stops. Its `pools` only use it while it runs: these are its
+    topics, and the callers that have an alternative.
+    """
 
     def address_of(name: str) -> Address:
         return addresses.get(name) or by_name(name)
@@ -32,7 +36,9 @@ def backends_of(data: _Data, addresses: Mapping[str, Address], guessed_flows: Co
     for name, flow in _entries(data, "flows"):
         entry = str(flow.get("entry"))
         if name not in guessed_flows:
-            callers[entry].add(_USERS if name == drafted_flow(entry) else replace(_USERS, name=name))
+            # Flows that are named after their entry share one address, because their names change with it.
+            flow_address = _USERS if name == drafted_flow(entry) else replace(_USERS, name=name)
+            callers[entry].add(flow_address)
     for name, fields in (entry for section in COMPONENT_SECTIONS for entry in _entries(data, section)):
         pools[name].update(by_name(str(link.get("from"))) for link in _links(fields, "consumes"))
         for link in _links(fields, "calls", "depends_on"):
@@ -70,6 +76,7 @@ def _entries(data: _Data, key: str) -> list[tuple[str, _Data]]:
 
 
 def _links(component: _Data, *keys: str) -> Iterator[_Data]:
+    """Yield the items of the named lists, such as `calls`, of a component and of each of its operations."""
     for holder in (component, *dict(_entries(component, "operations")).values()):
         for links in map(holder.get, keys):
             if isinstance(links, list):

@@ -26,6 +26,7 @@ _TARGET_GROUP = "aws_lb_target_group"
 def deployed_backends(draft: JoinedManifest) -> list[Backend]:
     """Return the services of a draft with their programs. Each version of a service is a backend of its own."""
     addresses = draft.imported.addresses
+    # Reversed, so that a component's first program wins.
     programs = {addresses.get(program.component): program for program in reversed(draft.production.programs)}
     backends = backends_of(merge_defaults(draft.document.data or {}), draft.addresses, guessed_flows(draft))
     backends = [_with_program(backend, programs.get(backend.address)) for backend in backends]
@@ -84,6 +85,7 @@ def _behind_services(backends: Mapping[Address, Backend], production: Production
 
     routes_to = _routes_by_service(production)
     for workload in production.workloads:
+        # A further version, such as a canary, has no component of its own and starts from the main version's backend.
         main_version = workload.follows if isinstance(workload, DraftedWorkload) else None
         backend = backends.get((main_version or workload).address)
         if backend is None:
@@ -95,12 +97,17 @@ def _behind_services(backends: Mapping[Address, Backend], production: Production
         backend = replace(backend, address=workload.address, selectors=services, routes=rules, replicas=replicas)
         backend = replace(backend, configuration=(*backend.configuration, *_unread_configuration(workload, production)))
         if main_version is not None:
-            from archlint.importers.sources.kubernetes.pinned_routes import routes_pinned_to
-
-            is_stopped = is_scaled_to_zero(workload) and not _is_woken_by_keda(workload.item, production)
-            routes = routes_pinned_to(workload, production) if is_stopped else ()
-            backend = replace(backend, is_stopped=is_stopped, callers=frozenset(routes), pools=frozenset())
+            backend = _as_further_version(backend, workload, production)
         yield backend
+
+
+def _as_further_version(backend: Backend, workload: Workload, production: Production) -> Backend:
+    """Return the backend for a version such as a canary. Once it stops, only routes pinned to it still call it."""
+    from archlint.importers.sources.kubernetes.pinned_routes import routes_pinned_to
+
+    is_stopped = is_scaled_to_zero(workload) and not _is_woken_by_keda(workload.item, production)
+    routes = routes_pinned_to(workload, production) if is_stopped else ()
+    return replace(backend, is_stopped=is_stopped, callers=frozenset(routes), pools=frozenset())
 
 
 def _routes_by_service(production: Production) -> defaultdict[tuple[str, str], list[Address]]:
@@ -129,8 +136,8 @@ def _behind_target_groups(backends: Mapping[Address, Backend], production: Produ
         if backend := backends.get(resource.address):
             selectors = frozenset(groups[target] for target in resource.body.targets() if target in groups)
             members.append(replace(backend, selectors=selectors))
-    served = {group for member in members if not member.is_stopped for group in member.selectors}
+    groups_with_running_member = {group for member in members if not member.is_stopped for group in member.selectors}
     for member in members:
         # A load balancer only sends requests to the running members of a target group.
-        is_covered = member.is_stopped and member.selectors and member.selectors <= served
-        yield replace(member, callers=frozenset()) if is_covered else member
+        gets_no_requests = member.is_stopped and member.selectors and member.selectors <= groups_with_running_member
+        yield replace(member, callers=frozenset()) if gets_no_requests else member

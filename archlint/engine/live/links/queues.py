@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 _QUEUE_NAME = re.compile(r"[A-Za-z][\w.:/-]{0,200}")
 _NO_NAMES = ("true", "false")
-_SHORT_FLAGS = ("-Q", "-q")
+_SHORT_QUEUE_FLAGS = ("-Q", "-q")
 """The flags that name queues in Celery and Sidekiq."""
 
 
@@ -74,29 +74,33 @@ def _consumers_of(topic: Topic, draft: DraftedSystem) -> Iterator[Component]:
 
 
 def _is_managed_queue(topic: Topic, draft: DraftedSystem) -> bool:
-    """Return whether the topic's broker is only this queue or topic, as a cloud resource is."""
+    """Return whether the topic is a cloud resource such as an SQS queue: a one-topic broker with no container."""
     return len(topic.broker.topics) == 1 and draft.address_of(topic.broker) not in draft.programs
 
 
 def _job_links(system: System, draft: DraftedSystem) -> Iterator[QueueLink]:
-    """Yield a link for each application that may enqueue jobs. A draft shows who runs jobs, not who enqueues them."""
+    """Yield a link for each application that may enqueue jobs. A draft shows who runs jobs, not who enqueues them.
+
+    An application is an image or a build folder. Its running services that aren't workers are assumed to enqueue jobs.
+    """
     queues = [topic for topic in system.topics.values() if _holds_jobs(topic)]
-    brokers: dict[Component, Broker] = {
+    broker_by_worker: dict[Component, Broker] = {
         consume.consumer: topic.broker for topic in queues for consume in topic.consumers
     }
     programs = {draft.component_at(address): program for address, program in draft.programs.items()}
     applications = {component: application_of(program) for component, program in programs.items()}
-    enqueuing: dict[str, list[Component]] = {}
+    services_by_application: dict[str, list[Component]] = {}
     for service in programs:
-        if isinstance(service, Service) and service not in brokers and not is_stopped(service):
-            enqueuing.setdefault(applications[service], []).append(service)
-    for application, services in enqueuing.items():
+        if isinstance(service, Service) and service not in broker_by_worker and not is_stopped(service):
+            services_by_application.setdefault(applications[service], []).append(service)
+    for application, services in services_by_application.items():
         workers = []
-        for worker in _running(brokers):
-            code = applications.get(worker)
-            # A worker with an image of its own works for all who use the store of its jobs.
-            is_shared = code not in enqueuing and any(_uses_store_of(service, brokers[worker]) for service in services)
-            if is_shared or code == application:
+        for worker in _running(broker_by_worker):
+            worker_application = applications.get(worker)
+            has_own_image = worker_application not in services_by_application
+            # Such a worker serves every application that uses the store of its jobs.
+            is_shared = has_own_image and any(_uses_store_of(service, broker_by_worker[worker]) for service in services)
+            if is_shared or worker_application == application:
                 workers.append(worker)
         services.sort(key=lambda service: not service.incoming)  # report at a service that takes requests
         names = tuple(service.name for service in services)
@@ -152,9 +156,11 @@ def queue_names(draft: DraftedSystem) -> Iterator[QueueNames]:
 def _names_queues(setting: str) -> bool:
     """Return whether a setting holds queue names: true for `ORDERS_TOPIC` and `--queue-name`, not `QUEUE_DRIVER`."""
     words = words_of_name(setting)
-    if setting in _SHORT_FLAGS:
+    if setting in _SHORT_QUEUE_FLAGS:
         return True
-    if word_set("queue in a setting").isdisjoint(words) or (is_secret(setting) and "routing" not in words):
+    if word_set("queue in a setting").isdisjoint(words):
+        return False
+    if is_secret(setting) and "routing" not in words:  # `ROUTING_KEY` only looks like a secret
         return False
     return word_set("no name of a queue").isdisjoint(words)
 

@@ -37,8 +37,9 @@ def _flags(program: Program) -> Iterator[tuple[str, Value]]:
 def _settings_in_mounted_files(program: Program) -> Iterator[tuple[str, Value]]:
     """Yield the name and value of each line that looks like a setting in the program's mounted files."""
     for mount in program.mounts:
-        if isinstance(mount.source, str):
+        if isinstance(mount.source, str):  # its content is unknown
             continue
         for line in (mount.source.text() or "")[:_MAX_TEXT_LENGTH].splitlines():
             if setting := _LINE.fullmatch(line):
-                yield setting[1], Value(setting[2].strip(" \t\"',;"), mount.source.origin)
+                name, value = setting.groups()
+                yield name, Value(value.strip(" \t\"',;"), mount.source.origin)
