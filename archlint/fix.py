@@ -164,17 +164,27 @@ def manual_step(text: str, *, changes: str = "", at: Element | None = None) -> F
 
 
 def only_precautions(*remedies: Remedy) -> Fix:
-    """Return manifest advice without its text and edits, for a change that belongs in deployment files."""
-    ways = [as_fix(remedy).alternatives[0] for remedy in remedies]
-    changes = tuple(change for way in ways for change in (*way.edits, *way.described))
+    """Return a fix with no text or edits, which only carries the precautions of these remedies.
+
+    Use it for a change in deployment files. The edits become `described` changes, which no tool applies.
+    """
+    first_alternatives = [as_fix(remedy).alternatives[0] for remedy in remedies]
+    changes = tuple(
+        change for alternative in first_alternatives for change in (*alternative.edits, *alternative.described)
+    )
     return Fix((Alternative("", described=changes),))
 
 
 def either(*instructions: Remedy) -> Fix:
     """Return a fix with these alternatives, skipping empty ones. Write each without its final full stop."""
-    first, *others = [as_fix(instruction) + "." for instruction in instructions if instruction] or [as_fix("")]
-    later = (alternative for other in others for alternative in in_lower_case(other).alternatives)
-    return Fix((*first.alternatives, *later))
+    sentences = [as_fix(instruction) + "." for instruction in instructions if instruction]
+    if not sentences:
+        return as_fix("")
+    first, *others = sentences
+    alternatives = list(first.alternatives)
+    for other in others:
+        alternatives += in_lower_case(other).alternatives  # it will follow an "Or"
+    return Fix(tuple(alternatives))
 
 
 def in_lower_case(remedy: Remedy) -> Fix:

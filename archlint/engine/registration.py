@@ -133,12 +133,12 @@ def _collect_definitions(
     for module in modules:
         for check in checks_of(module):
             for key in (check.code, check.name):
-                _reject_clash(entry, key, owners.get(key), definitions.get(key) not in (None, check))
+                _reject_clash(entry, key, owners.get(key), is_duplicate=definitions.get(key) not in (None, check))
                 definitions[key] = check
             contents.checks[check.code] = check
         for extension in _extensions_of(module):
             key = extension.name
-            _reject_clash(entry, key, owners.get(key), definitions.get(key, extension) is not extension)
+            _reject_clash(entry, key, owners.get(key), is_duplicate=definitions.get(key, extension) is not extension)
             definitions[key] = extension
             contents.extensions[key] = extension
     return contents

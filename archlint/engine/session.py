@@ -50,6 +50,7 @@ def run(request: Request, registry: Registry | None = None) -> Report:
     files: Files = request.revision or request.tree
     registry = registry if registry is not None else load_registry(rules=request.rules, source=files, deferred=True)
     settings_of = settings_finder(request, registry)  # a wrong selector is named before any manifest is looked for
+
     notes: list[str] = []
     without_others = _check_without_others(request, settings_of, registry)
     if without_others is not None:
@@ -57,7 +58,25 @@ def run(request: Request, registry: Registry | None = None) -> Report:
     else:
         request, sources = _read_manifests(request, notes.append, registry)
         report = _check_or_compare(sources, request, settings_of, registry)
-    if report.since is None:
+    report = _with_advice(report, sources, request)
+
+    notes += request.configurations.left_out if request.configurations else []
+    if registry.has_plugins:
+        from archlint.engine.plugin_notes import plugin_notes
+
+        notes += plugin_notes(registry)
+    if report.since is None and (age := note_on_age(request.today, report.dated_facts)):
+        report = report.with_first_notes([Note(age, kind=OLD_DATA)])
+    report, template_notes = _flag_unedited_templates(report, sources)
+    notes += template_notes
+    locations = repository_paths(set(_files_named_in(report, request)))
+    return replace(report, locations=locations).with_first_notes(map(Note, notes))
+
+
+def _with_advice(report: Report, sources: Sequence[Source], request: Request) -> Report:
+    """Add next steps for unchecked files and, in an audit, suggested ignores and stale code citations."""
+    is_audit = report.since is None
+    if is_audit:
         report = _with_hints_for_shared_values(report)
         if request.audits_origins and (citing := list(filter(may_cite_code, sources))):
             from archlint.engine.origin_audit import with_origin_audit
@@ -67,23 +86,21 @@ def run(request: Request, registry: Registry | None = None) -> Report:
         from archlint.engine.gate.file_coverage.steps import with_steps
 
         report = with_steps(report, request)
-    notes += request.configurations.left_out if request.configurations else []
-    if registry.has_plugins:
-        from archlint.engine.plugin_notes import plugin_notes
+    return report
 
-        notes += plugin_notes(registry)
-    if report.since is None and (age := note_on_age(request.today, report.dated_facts)):
-        report = report.with_first_notes([Note(age, kind=OLD_DATA)])
+
+def _flag_unedited_templates(report: Report, sources: Sequence[Source]) -> tuple[Report, list[str]]:
+    """Return the report and a note for each unedited `init` template. With only templates, it gets no verdict."""
     starters = [name for name, text in report.sources.items() if is_starter(text)]
-    notes += [f"{name} is still the `archlint init` template; edit it to describe your system" for name in starters]
+    notes = [f"{name} is still the `archlint init` template; edit it to describe your system" for name in starters]
     if starters and len(starters) == sum(not source.is_other for source in sources):
         summary = replace(report.summary, read_share=0.0, no_verdict="the manifest is an unedited template")
         report = replace(report, summary=summary)
-    locations = repository_paths(set(_files_named_in(report, request)))
-    return replace(report, locations=locations).with_first_notes(map(Note, notes))
+    return report, notes
 
 
 def _with_hints_for_shared_values(report: Report) -> Report:
+    """Suggest a single ignore for findings that several components have for the same value, such as a runtime."""
     if not any(map(shared_value_cause, report.findings)):
         return report
     from archlint.engine.gate.suppression.audit_hints import with_ignores_for_all
@@ -169,6 +186,7 @@ def _read_baselines(sources: Sequence[Source], request: Request, registry: Regis
         for file, manifests in manifests_by_file.items()
     ]
     if request.baseline is not None:
+        # A baseline that the change adds isn't in the base revision, so it counts as empty.
         is_new = not files.is_file(request.baseline) and os.path.isfile(request.baseline)
         baselines.append(read_baseline(request.baseline, registry, must_exist=not is_new, files=files))
     return baselines
@@ -192,7 +210,7 @@ def _check_or_compare(
             from archlint.engine.gate.suppression.suggested_ignores import with_hints
 
             report = with_hints(report)  # last: only now is it known which findings name which others
-        return _with_accepted_risks(report, sources, request, None)
+        return _with_accepted_risks(report, sources, request, linked=None)
     report = _audit(sources, request, settings_of, registry, baselines)
     if request.others is NO_OTHERS:
         return report
@@ -205,6 +223,7 @@ def _audit(
     sources: Sequence[Source], request: Request, settings_of: SettingsOf, registry: Registry, baselines: list[Baseline]
 ) -> Report:
     """Return the report of a run without `--new-since`."""
+    # With other teams' systems, check them all together, then keep the findings that concern ours.
     if request.others.copies:
         from archlint.engine.teams.audit import audit_own_systems
 
@@ -230,6 +249,7 @@ def _with_accepted_risks(
     report: Report, sources: Sequence[Source], request: Request, linked: LinkedManifests | None
 ) -> Report:
     """Return the report with the accepted risks, if they are asked for or another system may have accepted some."""
+    # Search the texts first: for an export's list of accepted risks, or a linked system's ignores and waivers.
     marks = [ACCEPTED]
     if linked is not None and len(sources) > 1:
         marks += ["archlint: ignore", "waivers"]
@@ -246,7 +266,7 @@ def _side_checker_for(
 ) -> SideChecker:
     """Return the function that checks one side of a comparison. For live manifests it uses the cache, if allowed."""
     assert request.revision is not None
-    # A cached report would also answer the trials of edited code.
+    # If the change edits code that a manifest cites, trials of those edits would wrongly get the cached report.
     if request.cache and any(map(is_live, sources)) and not changes_cited_code(request.revision, sources, request):
         from archlint.engine.caching.reports import ReportCache
 

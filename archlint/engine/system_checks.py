@@ -251,7 +251,7 @@ def _apply_configured_profile(settings: Settings, outcomes: Outcomes, analyses: 
 
 def _tied_systems(all_raised: Iterable[Raised], checks: Iterable[Check]) -> Iterator[tuple[System, System]]:
     """Yield the system of each finding's subject, paired with each other system that the finding involves."""
-    # Whether a finding on a dependency replaces one of a whole system depends on all that its callers need.
+    # A finding that can replace a system-wide one also involves the systems of its callers.
     system_check_codes = {check.code for check in checks if check.subject == "System"}
     for raised in all_raised:
         finding = raised.finding

@@ -47,6 +47,7 @@ def read_sources(request: Request, note: NoteCallback = ignore_note) -> list[Sou
 
 
 def _requested_sources(request: Request, note: NoteCallback) -> list[Source]:
+    """Return the placeholder manifest of `--from`, standard input, or the files. An editor's unsaved texts win."""
     if request.stand_in is not None:
         return [request.stand_in]
     if STANDARD_INPUT in request.paths:
@@ -175,14 +176,14 @@ def _load_source(source: Source, request: Request, drafts: Drafts, overrides: Ov
 
 def _with_live_answers_tried(loaded: Loaded, request: Request) -> Loaded:
     """Validate a live manifest's pasted answers against its deployment files. Return a plain manifest unchanged."""
-    rest = loaded.document
-    if not reads_files(rest.data):
+    without_answers = loaded.document
+    if not reads_files(without_answers.data):
         return loaded
     drafts = Drafts()
-    joined = _load_source(Source(rest.name, rest.spans.text.encode()), request, drafts)
+    joined = _load_source(Source(without_answers.name, without_answers.spans.text.encode()), request, drafts)
     if joined.manifest is None:
         return replace(loaded, problems=(*joined.problems, *loaded.problems))
-    return with_pasted_answers(rest, loaded.pasted, drafts.join_of(rest.name))
+    return with_pasted_answers(without_answers, loaded.pasted, drafts.join_of(without_answers.name))
 
 
 def validate_extension_blocks(files: list[Loaded], registry: Registry) -> tuple[list[Loaded], tuple[Fault, ...]]:

@@ -43,7 +43,10 @@ def possible_credentials(text: str) -> list[str]:
 
 
 def with_expander_words(file_words: Sequence[str]) -> list[str]:
-    """Return archlint's own words, in an order that depends on the files' words, followed by the files' words."""
+    """Return the word list whose positions replace words in the disk cache: archlint's own, then the files'.
+
+    The former are shuffled, with the files' words as the seed.
+    """
     # Our list is public. In a fixed order, a position would reveal a decoded password such as "postgres".
     own_words = _expander_words()
     seed = shake_128(" ".join(file_words).encode(errors="surrogatepass"))

@@ -50,7 +50,7 @@ class Checkout:
 
     @cached_property
     def untracked(self) -> dict[str, Node]:
-        """Return the nodes that hide the untracked files."""
+        """Map the absolute path of each untracked file to None, which hides it in an `Overlay`."""
         # After `git rm --cached`, a file that git ignores is on the disk, and is listed only as deleted.
         paths = [path for path, state in self.status.items() if state in (UNTRACKED, _REMOVED_FROM_INDEX)]
         return dict.fromkeys(filter(os.path.lexists, map(self.location, paths)))

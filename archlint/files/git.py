@@ -134,7 +134,9 @@ class Repository:
         # A submodule has its own filters, so only its commit is compared.
         options = ("--porcelain", "-z", "--no-renames", "--untracked-files=all", "--ignore-submodules=dirty")
         lines = filter(None, os.fsdecode(self._git_output(*settings, "status", *options)).split("\0"))
+        # Each line is the two letters, a space and the path.
         states = {line[3:].removesuffix("/"): line[:2] for line in lines}
+        # Without its filter, a filtered file may wrongly look edited. Its size and modification time decide.
         edited = [path for path, state in states.items() if state == " M"]
         untouched = self._unchanged_by_stat(self.filters(edited)) if filters and edited else ()
         return {path: state for path, state in states.items() if path not in untouched}

@@ -53,7 +53,8 @@ class Rules:
         """Return whether the patterns match a file, or one of the folders that contain it."""
         start = len(self.folder) + 1
         ends = [index for index in range(start, len(path)) if path[index] == os.sep]
-        return any(self.verdict(path[:end], True) for end in ends) or bool(self.verdict(path, False))
+        is_in_matching_folder = any(self.verdict(path[:end], is_folder=True) for end in ends)
+        return is_in_matching_folder or bool(self.verdict(path, is_folder=False))
 
 
 def parse(lines: Iterable[str]) -> tuple[Pattern, ...]:
@@ -101,7 +102,7 @@ class Exclusion:
         while folder != os.path.dirname(folder):
             folders.append(folder)
             folder = os.path.dirname(folder)
-        if any(self.leaves_out(folder, True) for folder in reversed(folders)):
+        if any(self.leaves_out(folder, is_folder=True) for folder in reversed(folders)):
             return True
         return self.leaves_out(path, os.path.isdir(path))
 
@@ -177,14 +178,12 @@ def _git_glob_to_regex(glob: str) -> str | None:
         *leading_runs, last_run = _split_tokens(list(_glob_tokens(glob)), _ANY_FOLDERS)
     except ValueError:
         return None
-    # The text between two wildcards matches at the first place that fits and is never tried elsewhere: all later places
-    # stay open for the rest. So a line of many stars takes no longer than one of many letters.
-    first, *between = [_path_regex(parts) for parts in leading_runs] or [""]
-    return (
-        first
-        + "".join(f"(?>(?:[^/]*/)*?{regex})" for regex in between)
-        + (f"(?:.*/)?{_path_regex(last_run)}" if leading_runs else _path_regex(last_run))
-    )
+    if not leading_runs:  # the glob has no `**/`
+        return _path_regex(last_run)
+    first, *between = map(_path_regex, leading_runs)
+    # Atomic groups match each middle part at the first place that fits, which avoids exponential backtracking.
+    middle = "".join(f"(?>(?:[^/]*/)*?{regex})" for regex in between)
+    return f"{first}{middle}(?:.*/)?{_path_regex(last_run)}"
 
 
 def _path_regex(tokens: list[str]) -> str:

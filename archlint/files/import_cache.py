@@ -66,16 +66,16 @@ class Memory:
         With `quotes_files`, the words of the files that were read are blanked on disk.
         """
         files = {read: answer for read, answer in tree.answers.items() if isinstance(answer, bytes)}
+        # A path that was looked up and doesn't exist may be a password, so it is never written to disk.
         answers = tree.answers if self.store is None else without_absent_names(tree)
         other_reads = [(*read, answer) for read, answer in answers.items() if read not in files]
         # The question finds the names of the files, their contents find the other reads, and these find the value. So
         # the entries of several revisions can exist together.
-        key = self.key((question, list(files.items())))
-        self.put(
-            self.key((key, json.dumps(other_reads))), value, _paths_and_texts(files, tree) if quotes_files else None
-        )
-        self.put(key, other_reads)
-        self.put(self.key(question), [read[1:] for read in files])
+        contents_key = self.key((question, list(files.items())))
+        value_key = self.key((contents_key, json.dumps(other_reads)))
+        self.put(value_key, value, _paths_and_texts(files, tree) if quotes_files else None)
+        self.put(contents_key, other_reads)
+        self.put(self.key(question), [(path, at_most) for _, path, at_most in files])
 
     def get_with_reads(
         self, question: object, tree: Recording, changed: Collection[str] = (), *, quotes_files: bool = False
@@ -89,21 +89,24 @@ class Memory:
         if names is None or any(path in changed or tree.real(path) != path for path, _ in names):
             return None
         files: list[Read] = [("content", path, at_most) for path, at_most in names]
-        key = self.key((question, [(read, tree.answer(read)) for read in files]))
-        other_reads = self.get(key)
-        if other_reads is None or any(
-            tree.answer((method, path, detail)) != answer for method, path, detail, answer in other_reads
-        ):
+        contents_key = self.key((question, [(read, tree.answer(read)) for read in files]))
+
+        other_reads = self.get(contents_key)
+        if other_reads is None:
             return None
+        for method, path, detail, recorded_answer in other_reads:
+            if tree.answer((method, path, detail)) != recorded_answer:
+                return None
+
+        value_key = self.key((contents_key, json.dumps(other_reads)))
+        texts = _paths_and_texts(files, tree) if quotes_files else None
         try:
-            return self.get(
-                self.key((key, json.dumps(other_reads))), _paths_and_texts(files, tree) if quotes_files else None
-            )
+            return self.get(value_key, texts)
         except OSError:
             return None
 
     def _words(self, texts: Iterable[str]) -> list[str]:
-        """Return the words of the expanders and of the texts. Their order gives the positions in a blanked entry."""
+        """Return archlint's own words and those of the texts. On disk, an entry has positions in this list instead."""
         return with_expander_words(list(chain.from_iterable(map(self._words_of, texts))))
 
 

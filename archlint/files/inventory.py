@@ -27,7 +27,7 @@ def part_id(path: str, name: str, key: str = "") -> str:
 
 
 def is_excluded_part(part: str, exclude: Iterable[Rules]) -> bool:
-    """Return whether `exclude` names a `part_id`, or all parts with its name."""
+    """Return whether `exclude` matches a part's ID, `PATH#NAME:KEY`, with or without its key."""
     without_key = re.sub(r":[\w.-]+$", "", part)
     for rules in exclude:
         # A pattern without `#` is for files, so `*-test` matches no part.
@@ -35,7 +35,7 @@ def is_excluded_part(part: str, exclude: Iterable[Rules]) -> bool:
             if "#" not in pattern.regex.pattern:
                 continue
             rule = replace(rules, patterns=(pattern,))
-            if any(rule.verdict(name, False) is not None for name in (part, without_key)):
+            if any(rule.verdict(name, is_folder=False) is not None for name in (part, without_key)):
                 return not pattern.negated
     return False
 

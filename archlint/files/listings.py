@@ -101,8 +101,10 @@ class Listings:
         """
         pattern, walk = self._pattern_and_walk(folder, question)
         matches = re.compile(pattern).match
-        # Entries are (folder, name, is_folder). An empty name marks an unreadable folder, which may hide a match.
-        return self._digest([file for file in walk.files if matches(file[1]) or not file[1]])
+        # An empty name marks an unreadable folder, which may hide a match.
+        return self._digest(
+            [(parent, name, is_folder) for parent, name, is_folder in walk.files if matches(name) or not name]
+        )
 
     def paths_below(self, folder: str, question: str) -> str:
         """Return a digest of the files at any depth whose absolute paths match a regular expression.
@@ -116,7 +118,10 @@ class Listings:
         return self._digest([file for file, path in files if matches(path) or not file[1]])
 
     def _pattern_and_walk(self, folder: str, question: str) -> tuple[str, _Walk]:
-        """Return the regular expression of a question, and the files below the folder without the skipped folders."""
+        """Split a query into its regular expression and the folders to skip, which NULs separate.
+
+        Return the expression, and the cached list of the other files below `folder`.
+        """
         pattern, *skipped = question.split("\0")
         if (key := (folder, *skipped)) not in self._walks:
             files = list(self._walk(folder, set(skipped)))

@@ -37,5 +37,8 @@ def _may_have_from(source: Source) -> bool:
     """Return False if a quick text search shows that the manifest has no top-level `from` key."""
     text, _ = decode(source.content)
     # This avoids parsing most texts: they have the word `from` only in `consumes`.
-    is_usual = "\narchlint:" in f"\n{text}" and text.count("\r") == text.count("\r\n") and not _MAY_BE_FROM.search(text)
-    return not is_usual
+    has_block_layout = "\narchlint:" in f"\n{text}"
+    has_normal_line_breaks = text.count("\r") == text.count("\r\n")
+    if not has_block_layout or not has_normal_line_breaks:
+        return True  # a search by lines can't tell
+    return _MAY_BE_FROM.search(text) is not None

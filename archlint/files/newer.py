@@ -68,6 +68,7 @@ class HeadRevision:
 
     @cached_property
     def _tracked_nodes(self) -> dict[str, Node]:
+        """Return what git must supply in place of the disk: files outside a sparse checkout, and those that differ."""
         nodes = {**self.sparse.nodes, **self.nodes} if self.sparse else dict(self.nodes)
         if self.commit:
             # Git has the encrypted text of a file under git-crypt. Only the disk has one that can be read.

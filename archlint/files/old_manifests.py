@@ -65,5 +65,9 @@ class _Search:
             return False
         *folders, _ = accumulate(relative.split("/"), posixpath.join)
         start = os.path.join(self.root, folder)
-        is_in_excluded_folder = any(self.exclusion.leaves_out(os.path.join(start, name), True) for name in folders)
-        return not is_in_excluded_folder and not self.exclusion.leaves_out(os.path.join(start, relative), False)
+        is_in_excluded_folder = any(
+            self.exclusion.leaves_out(os.path.join(start, name), is_folder=True) for name in folders
+        )
+        return not is_in_excluded_folder and not self.exclusion.leaves_out(
+            os.path.join(start, relative), is_folder=False
+        )

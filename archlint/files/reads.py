@@ -13,6 +13,8 @@ from archlint.files.overlay import Overlay, differing_paths
 from archlint.files.tree import DISK, Kind, Tree
 
 T = TypeVar("T")
+_NO_ARGUMENT = 0
+"""The last item of a `Read` whose method only takes a path."""
 Read = tuple[str, str, int | str]
 """A method of `Tree`, a path, and for `content` how many bytes at most; or a method of `Listings` and its arguments.
 
@@ -45,19 +47,21 @@ class Recording(Tree):
     def real(self, path: str) -> str:
         """Return the absolute path with links resolved, and record the reads that this needs."""
         if path not in self._real:
-            location = self._location(path)
-            is_plain = location is not None and not self.answer(("is_link", location, 0))
-            self._real[path] = location if location and is_plain else self.answer(("real", location or path, 0))
+            location = self._with_real_folder(path)
+            is_resolved = location is not None and not self.answer(("is_link", location, _NO_ARGUMENT))
+            self._real[path] = (
+                location if location and is_resolved else self.answer(("real", location or path, _NO_ARGUMENT))
+            )
         return self._real[path]
 
     def kind(self, path: str) -> Kind | None:
         """Return and record whether the path leads to a file, a folder or something else; None if nothing is there."""
-        return self.answer(("kind", self._location(path) or path, 0))  # type: ignore[no-any-return]
+        return self.answer(("kind", self._with_real_folder(path) or path, _NO_ARGUMENT))  # type: ignore[no-any-return]
 
     def is_link(self, path: str) -> bool:
-        return self.answer(("is_link", self._location(path) or path, 0))  # type: ignore[no-any-return]
+        return self.answer(("is_link", self._with_real_folder(path) or path, _NO_ARGUMENT))  # type: ignore[no-any-return]
 
-    def _location(self, path: str) -> str | None:
+    def _with_real_folder(self, path: str) -> str | None:
         """Return the path with the links in its folders resolved, or None if only the tree can resolve it."""
         folder, _, name = path.rpartition("/")
         if os.name != "posix" or name in ("", ".", "..") or "\0" in path or ".." in folder or not folder.strip("/"):
@@ -67,9 +71,9 @@ class Recording(Tree):
 
     def entries(self, folder: str) -> dict[str, bool]:
         """Return and record the names in a folder, each with whether it is a folder and not a link."""
-        if isinstance(recorded := self.answers.get(("entries", folder, 0)), dict):
+        if isinstance(recorded := self.answers.get(("entries", folder, _NO_ARGUMENT)), dict):
             return recorded
-        return self._call_and_record(("entries", folder, 0), lambda: self.tree.entries(folder))
+        return self._call_and_record(("entries", folder, _NO_ARGUMENT), lambda: self.tree.entries(folder))
 
     def content(self, path: str, at_most: int = -1) -> bytes:
         """Return the first `at_most` bytes of a file, or all for -1, and record their digest."""

@@ -114,13 +114,16 @@ class Revision:
 
         A filter is a program, so archlint runs none, and `tree` has these files as they are now.
         """
-        files = (path for path in self._differing if isinstance(self._nodes.get(path, self.head.nodes.get(path)), File))
-        edited = {self._relative_path(path): path for path in files}
+        edited = {}  # maps a path from the root to the absolute one
+        for path in self._differing:
+            node = self._nodes.get(path, self.head.nodes.get(path))
+            if isinstance(node, File):
+                edited[self._relative_path(path)] = path
         tracked = [relative for relative in edited if relative is not None and relative in self._blobs]
         filters = self.repository.filters(tracked)
         if not filters:
             return {}
-        # A change must not hide its own edits by naming a filter.
+        # A change must not hide its edits by adding a filter, so the base's `.gitattributes` must already name it.
         old_attributes = b"\n".join(
             self.contents([path for path in self._blobs if path.endswith(_ATTRIBUTES)]).values()
         )
@@ -159,6 +162,7 @@ class Revision:
                 return old.content(path, _MAX_COMPARED_BYTES) != new.content(path, _MAX_COMPARED_BYTES)
             except (OSError, UsageError):  # the reader that needs the file reports the error
                 return True
+        # Only paths that may differ get here, so any other file counts as changed, as does a redirected link.
         return old.is_file(path) or new.is_file(path) or old.real(path) != new.real(path)
 
     @property
@@ -170,6 +174,7 @@ class Revision:
         if self.not_fetched:
             return True
         commit = self.head.commit
+        # It isn't expected for the working tree, or if the base revision had a manifest.
         if not commit or any(map(is_discovered, self.paths)):
             return False
         return commit != self._checkout.resolve(HEAD)
@@ -178,13 +183,14 @@ class Revision:
         """Return this revision with other bytes in some of its files. The same files count as changed."""
         real = {self.tree.real(path): content for path, content in contents.items()}
         other = copy.copy(self)
+        # `changed` is cached, so fix it before the contents differ.
         other.changed = self.changed
         other.tree = Overlay({**self.tree.nodes, **{path: _file_with(real[path]) for path in real}}, self.label)
         other._cached_contents = self._cached_contents | {self.from_root(path): real[path] for path in real}
         return other
 
     def other_parents(self) -> list[Revision]:
-        """Return the revisions whose findings the change takes over by a merge."""
+        """Return a revision for each commit that the change merges in. Their findings don't count as new."""
         commits = self._checkout.merge_heads if self._merged is None else self._merged
         return [Revision(commit, commit, self.head) for commit in commits]
 
@@ -287,12 +293,9 @@ def revision_of(name: str, places: Iterable[str]) -> Revision:
     Raises UsageError if the places are in several repositories, or if git cannot find the revision.
     """
     reject_invalid_revision(name)
-    repository, *others = dict.fromkeys(
-        repository_around(_nearest_folder(Path(os.path.realpath(place)))) for place in places
-    )
-    if others:
-        raise UsageError("--new-since requires all paths to be in the same repository")
+    repository = _only_repository_around(places)
     checkout = Checkout(repository)
+    # Under pre-commit, the environment names the commits to compare. An empty head means the working tree.
     head_commit = commit_of_hook(repository, os.environ)
     in_hook = name == HEAD and is_hook(os.environ)
     if in_hook and is_push(os.environ):
@@ -301,10 +304,20 @@ def revision_of(name: str, places: Iterable[str]) -> Revision:
         name = base_of_hook(repository, os.environ)
     if name != HEAD:
         name = _local_or_remote(checkout, name)
-    base = "" if name == HEAD and not checkout.head else checkout.base(name, head_commit)
+    is_before_first_commit = name == HEAD and not checkout.head
+    base = "" if is_before_first_commit else checkout.base(name, head_commit)
     # Only the working tree can be in the middle of a merge. None makes `Revision` ask git for the merge heads.
     may_be_merging = name == HEAD and not head_commit
     return Revision(name, base, HeadRevision(checkout, head_commit, in_hook, base), None if may_be_merging else ())
+
+
+def _only_repository_around(places: Iterable[str]) -> Repository:
+    """Return the repository that contains the places. Raises UsageError if they are in several."""
+    folders = (_nearest_folder(Path(os.path.realpath(place))) for place in places)
+    repository, *others = dict.fromkeys(map(repository_around, folders))
+    if others:
+        raise UsageError("--new-since requires all paths to be in the same repository")
+    return repository
 
 
 def _local_or_remote(checkout: Checkout, name: str) -> str:

@@ -32,7 +32,10 @@ _NAMED_SECTIONS = frozenset(name for name, section in SECTIONS.items() if sectio
 
 
 def route_pattern(path: Path) -> str:
-    """Return the route of a field with `*` for names and indexes. A service's operation counts as the service."""
+    """Return a field's route with `*` for names and indexes, such as `services.*.calls.*.timeout`.
+
+    A service's operation counts as the service, so `operations.NAME` is dropped.
+    """
     parts: list[str] = []
     keys_before_names = _NAMED_SECTIONS
     is_operation_name = False
@@ -89,10 +92,11 @@ def target_in_words(system: System, path: Path) -> str:
 
 def _where_to_find_answer(words: FieldQuestion, system: System, path: Path) -> str:
     """Return where to look up the answer, without suggesting Kubernetes or Kafka tools where they don't apply."""
-    component = system.components.get(str(path[1])) if words.found_needs else None
+    required_tool = words.found_needs  # what the standard hint, `words.found`, relies on
+    component = system.components.get(str(path[1])) if required_tool else None
     if component is None:
         return words.found
-    if words.found_needs == "kubernetes":
+    if required_tool == "kubernetes":
         return words.found if offers(component, "kubernetes") else words.found_elsewhere
     brokers = [consume.topic for consume in getattr(component, "consumes", ()) if consume.topic] or [component]
     may_be_kafka = any(runs(broker, "kafka", "redpanda") or technology_of(broker) is None for broker in brokers)
@@ -130,7 +134,9 @@ def name_at(system: System, path: Path) -> str:
     """Return the name of the component or topic that the path leads into."""
     if path[0] not in _NAMED_SECTIONS or len(path) == 1:
         return system.name
-    return str(path[3] if len(path) > 3 and path[2] == "topics" else path[1])
+    # A path is (section, component, ...) or ("brokers", broker, "topics", topic, ...).
+    is_in_topic = len(path) > 3 and path[2] == "topics"
+    return str(path[3] if is_in_topic else path[1])
 
 
 def label_at(system: System, path: Path) -> str:

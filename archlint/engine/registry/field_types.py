@@ -73,7 +73,11 @@ def step(plans: Plans, name: str) -> Plans:
 
 
 def _step_into(plan: Any, name: str) -> Iterable[Any]:
-    """Return the types of a field, a key or the items of a value of one type."""
+    """Return the types of a field, a key or the items of a value of one type.
+
+    A type (`plan`) is a tuple that starts with its kind: `("by kind", arms)` is a union, `("model", name)` a record,
+    `("derived", fields)` a computed one, `("named", key, value)` a mapping, and `("list", item)` a list.
+    """
     kind = plan[0]
     if kind in ("anything", "setting"):
         return (plan,)
@@ -112,13 +116,17 @@ def unknown_field(plans: Plans, parts: Sequence[str]) -> tuple[int, str] | None:
 
 def names(plans: Plans) -> Iterator[str]:
     """Yield the names of the fields that values of these types have."""
-    for plan in plans:
-        if plan[0] in ("model", "element"):
-            yield from (field[0] for field in MODELS[plan[1]][0])
-        elif plan[0] == "by kind":
-            yield from names(tuple(arm for _, arm in plan[1]))
-        elif plan[0] == "derived":
-            yield from plan[1]
+    for kind, *details in plans:
+        if kind in ("model", "element"):
+            model_name = details[0]
+            fields, _, _ = MODELS[model_name]
+            yield from (key for key, _, _ in fields)
+        elif kind == "by kind":
+            union_arms = details[0]
+            yield from names(tuple(arm for _, arm in union_arms))
+        elif kind == "derived":
+            computed_fields = details[0]
+            yield from computed_fields
 
 
 def unit_of(plans: Plans, parts: Sequence[str]) -> str:
@@ -131,10 +139,12 @@ def unit_of(plans: Plans, parts: Sequence[str]) -> str:
 
 def _units(plans: Plans) -> Iterator[str]:
     """Yield the canonical unit of each numeric type, or "" for a type without one unit."""
-    for plan in plans:
-        if plan[0] == "by kind":
-            yield from _units(tuple(arm for _, arm in plan[1]))
-        elif plan[0] in ("quantity", "bound"):
-            yield _UNITS.get(plan[1][0], "") if len(plan[1]) == 1 else ""
-        elif plan[0] in ("whole", "count or share"):
+    for kind, *details in plans:
+        if kind == "by kind":
+            union_arms = details[0]
+            yield from _units(tuple(arm for _, arm in union_arms))
+        elif kind in ("quantity", "bound"):
+            dimensions = details[0]  # such as ("duration",)
+            yield _UNITS.get(dimensions[0], "") if len(dimensions) == 1 else ""
+        elif kind in ("whole", "count or share"):
             yield ""

@@ -24,11 +24,13 @@ def settings_of_plugins(registry: Registry) -> dict[str, str]:
         owner = registry.owners.get(check.code)
         if owner is None or owner.distribution == BUILT_IN:
             continue
-        if not check.definition:
+        is_python_check = not check.definition  # only a rule from a rule file has one
+        if is_python_check:
             packages.setdefault(check.module.partition(".")[0], f"the plugin {owner.distribution}")
         elif _SETTINGS in check.definition:
             keys = (field or quoted for field, quoted in _KEY_IN_A_RULE.findall(check.definition))
             readers |= dict.fromkeys(keys, f"the rule {check.code}")
+    # If a plugin's code mentions settings at all, any string literal in it may be a key.
     for package, plugin in packages.items():
         sources = list(_sources_of(package))
         if any(_SETTINGS in source for source in sources):

@@ -55,7 +55,7 @@ class Registry:
 
     def rules(self, checks: Collection[Check]) -> Sequence[Rule]:
         """Return a Rule for each of the checks and for each manifest error (MAN001 to MAN006), sorted by code."""
-        # Few formats show them, and no trial of a Fix.
+        # Built lazily, because few output formats list the rules.
         return LazyRows(partial(self._sorted_rules, checks))
 
     def _sorted_rules(self, checks: Iterable[Check]) -> list[Rule]:

@@ -88,6 +88,7 @@ def build_report(checked: RunInput, outcomes: Outcomes, faults: Iterable[Fault] 
     shown.extend(map(_to_reported_finding, outcomes.raised))
     # Equal findings keep their order, because sorting by message would depend on the numbers in it.
     shown.sort(key=lambda finding: (*finding.order, finding.key))
+
     systems = checked.workspace.systems.values()
     assumptions = redact_assumptions(checked.assumptions, systems) if checked.assumptions else ()
     texts = [str(file.document.data) if file.document.layers else file.document.text for file in checked.files]
@@ -390,7 +391,11 @@ def _with_file_details(reported: ReportedFinding, finding: FileFinding, check: C
 
 
 def _with_file_identity(finding: ReportedFinding, subject: FileSubject, ordinal: int) -> ReportedFinding:
-    """Return the finding of a file check with its fingerprints, key and address."""
+    """Return the finding of a file check with its fingerprints, key and address.
+
+    They depend on the object's address, not on the system's name. `alias` is the same fingerprint without
+    `ADDRESS_VERSION`, because a baseline may have either.
+    """
     # Baselines store these fingerprints and keys. The key of a subject that is no component includes its scope.
     address = subject.address
     if address is None:

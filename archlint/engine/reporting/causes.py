@@ -66,19 +66,27 @@ def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
     # The checks of plug-ins and rule files share only the causes that they declare.
     if not is_built_in(check):
         return (*causes, *_declared_causes(raised))
-    field = field_of(located.path)
-    is_own_field = field not in _FALLBACK_FIELDS and not finding.stands_in
-    # Findings at the same field or link share a cause. A path of two steps is only a whole component.
-    if is_own_field and (finding.field or len(finding.at.path) > 2):
-        causes.append((system, located.path))
-    sources = [source.place for source in located.related]
-    spans = finding.at.system.document.spans
-    if finding.field and (written_place := spans.written_place(concrete_path(finding.at, finding.field), "value")):
-        sources.append(written_place)
-    causes += [source_line_cause(check.code, finding.key, located.file, place) for place in sources]
+    causes += _causes_by_location(raised, located)
     if finding.unstated in _SYSTEM_WIDE_FIELDS:
         causes.append((system, check.code, finding.unstated))
     return (*causes, *_declared_causes(raised))
+
+
+def _causes_by_location(raised: Raised, located: Located) -> list[Cause]:
+    """Return cause keys for the finding's field or link, and for each line that supplies its value."""
+    finding = raised.finding
+    system = finding.at.system
+    causes: list[Cause] = []
+    is_exact_place = field_of(located.path) not in _FALLBACK_FIELDS and not finding.stands_in
+    is_field_or_link = finding.field or len(finding.at.path) > 2  # two steps are only a whole component
+    if is_exact_place and is_field_or_link:
+        causes.append((system.name, located.path))
+
+    places = [source.place for source in located.related]
+    spans = system.document.spans
+    if finding.field and (written_place := spans.written_place(concrete_path(finding.at, finding.field), "value")):
+        places.append(written_place)
+    return causes + [source_line_cause(raised.check.code, finding.key, located.file, place) for place in places]
 
 
 def source_line_cause(code: str, key: str, file: str, place: Place) -> Cause:
@@ -275,10 +283,10 @@ def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> 
     item = item_route(repeat.path)
     if finding.path.startswith(item):
         return ""
-    route = route_below(item, 2)
-    link = item_of(route, _ITEM_LABELS)
-    if link is None or link.step != route:
-        return route
+    route_in_component = route_below(item, 2)
+    link = item_of(route_in_component, _ITEM_LABELS)
+    if link is None or link.step != route_in_component:
+        return route_in_component
     # An imported queue is a broker with one topic of the same name.
     target = "/".join(dict.fromkeys(f"{link.name}{link.twin}".split("/")))
     return f"its {_ITEM_LABELS[link.list_key]} '{target}'"

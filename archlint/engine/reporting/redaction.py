@@ -36,7 +36,7 @@ def may_quote_credentials(texts: Iterable[str]) -> bool:
     This is a quick test: to redact findings costs more than to make them.
     """
     lines = {line for text in texts for line in text.split("\n")}  # most come many times
-    lowered = "\n".join(lines).lower().replace("pass-through", "")  # a word of the language
+    lowered = "\n".join(lines).lower().replace("pass-through", "")  # a manifest keyword that contains "pass"
     return any(marker in lowered for marker in _CREDENTIAL_MARKERS)
 
 
@@ -71,13 +71,13 @@ def manifest_redactor(systems: Collection[System], checks: Iterable[Check], docu
     written = [[document.data, document.extensions] for document in documents]
     names = PublicNames(declared_names(data), [data, written])
     components = frozenset(part.name for system in systems for part in system.components.values())
-    hide_in_foreign = partial(names.redact_foreign, components=components)
-    foreign_codes = {check.code for check in checks if not has_built_in_fixes(check)}
+    hide_in_plugin_text = partial(names.redact_foreign, components=components)
+    plugin_codes = {check.code for check in checks if not has_built_in_fixes(check)}
 
     def redact(finding: ReportedFinding) -> ReportedFinding:
-        if finding.code in foreign_codes:
-            return _redact_finding(finding, hide_in_foreign, hide_in_foreign, names.redact_foreign)
-        # A problem of a manifest may have the code of a check. It has a hint from its text, and no Fix.
+        if finding.code in plugin_codes:
+            return _redact_finding(finding, hide_in_plugin_text, hide_in_plugin_text, names.redact_foreign)
+        # A manifest problem's hint may quote the manifest, so it is redacted like the message, unlike a check's fix.
         has_fix = finding.code not in MANIFEST_ERRORS and finding.alternatives
         return _redact_finding(finding, names.redact, hide_in_fix if has_fix else names.redact, names.redact)
 

@@ -25,12 +25,12 @@ def uncompared_ceilings(system: System, analyses: Analyses, multiple: float = 1.
             continue
         from archlint.analysis.limits.uncompared import part_ceilings, uncompared_settings
 
-        for part, share, rate in part_ceilings(component, analyses.measures):
-            if share < multiple:
-                allowed = "" if rate is None else f" of {show(rate, '/s')}"
-                threshold = f"{show(share, 'fraction')} of the load"
-                if share > 1:
-                    threshold = f"possible from {show(share)}x peak load"
+        for part, saturating_share, limit_rate in part_ceilings(component, analyses.measures):
+            if saturating_share < multiple:
+                allowed = "" if limit_rate is None else f" of {show(limit_rate, '/s')}"
+                threshold = f"{show(saturating_share, 'fraction')} of the load"
+                if saturating_share > 1:
+                    threshold = f"possible from {show(saturating_share)}x peak load"
                 yield f"whether {part} of '{component.label}' exceeds its limit{allowed} ({threshold})"
         for key in uncompared_settings(component, analyses.measures):
             yield f"`{key}` on '{component.label}'"
@@ -55,7 +55,10 @@ def unknown_limits(system: System, analyses: Analyses) -> list[UnknownLimits]:
 
 
 def _technology_without_limits(component: Component, analyses: Analyses) -> str:
-    """Return the technology, or its plan, whose limits are not known; else ""."""
+    """Return a name for what has no known limits, or "" if some limit applies to the component.
+
+    That is its technology, its plan of that technology, or "this use of" it if no limit concerns its calls.
+    """
     software = running(component)
     technology = None if software is None else analyses.knowledge.technology(software.slug)
     if technology is None:

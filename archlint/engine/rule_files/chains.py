@@ -106,18 +106,24 @@ def chains_of(source: str) -> Iterator[Chain]:
             continue
         if token.text in _KEYWORDS or tokens[index].text == "(":  # a function
             continue
-        is_tested = index > 2 and tokens[index - 2].text == "(" and tokens[index - 3].text == "has"
-        parts, places, index = _read_steps(tokens, index, token.start)
-        method = parts.pop() if tokens[index].text == "(" and parts else ""
-        chain = _resolve_macro_variable(
-            Chain(token.text, tuple(parts), tuple(places[: len(parts) + 1]), is_tested), bound
-        )
-        if method in _MACROS and tokens[index + 1].kind == "name":
+        written, method, index = _read_chain(tokens, index - 1)
+        chain = _resolve_macro_variable(written, bound)
+        if method in _MACROS and tokens[index + 1].kind == "name":  # as in `service.calls.all(call, ...)`
             bound[tokens[index + 1].text] = chain and _items_of(chain)
             filtered[index] = chain if method == "filter" else None
             index += 2
-        if chain is not None and (method or parts or token.text not in bound):
+        is_bare_macro_variable = not method and not written.parts and token.text in bound
+        if chain is not None and not is_bare_macro_variable:
             yield chain
+
+
+def _read_chain(tokens: list[Token], start: int) -> tuple[Chain, str, int]:
+    """Read a variable and its fields. Return them, the method called on them or "", and the next token's index."""
+    variable = tokens[start]
+    is_argument_of_has = start >= 2 and tokens[start - 1].text == "(" and tokens[start - 2].text == "has"
+    parts, places, end = _read_steps(tokens, start + 1, variable.start)
+    method = parts.pop() if tokens[end].text == "(" and parts else ""
+    return Chain(variable.text, tuple(parts), tuple(places[: len(parts) + 1]), is_argument_of_has), method, end
 
 
 def _follows_a_value(tokens: list[Token], index: int) -> bool:
@@ -160,7 +166,7 @@ def _read_steps(tokens: list[Token], index: int, variable_offset: int) -> tuple[
 
 
 def _resolve_macro_variable(chain: Chain, bound: Mapping[str, Chain | None]) -> Chain | None:
-    """Return the chain from a variable of the rule, also if it starts at a macro's variable.
+    """Expand a macro's variable: in `service.calls.all(c, c.to)`, `c.to` becomes `service.calls[].to`.
 
     Return None if that macro runs over a computed value.
     """
@@ -169,6 +175,7 @@ def _resolve_macro_variable(chain: Chain, bound: Mapping[str, Chain | None]) -> 
     iterated = bound[chain.root]
     if iterated is None:
         return None
+    # The inserted steps aren't written here, so they all get the variable's offset.
     places = (*(chain.places[0] for _ in iterated.places), *chain.places[1:])
     return Chain(iterated.root, iterated.parts + chain.parts, places, chain.tested)
 

@@ -84,14 +84,14 @@ def check_of(
         """Evaluate the rule at one element, and yield a finding if its condition does not hold."""
         environment = Environment(element, select, sorted(used_variables), analyses, options)
         try:
-            absent = _find_violation(where, condition, environment, subject)
+            fields_set_to_none = _find_violation(where, condition, environment, subject)
             text, evidence = message.render(environment, subject)
         except RuleFailed as failure:
             raise RuleFailed(f"{place}: {failure}") from None
-        if absent is None:
+        if fields_set_to_none is None:  # the condition holds
             return
-        if absent:
-            text += f" ({', '.join(f'`{name}`' for name in absent)} is none)"
+        if fields_set_to_none:
+            text += f" ({', '.join(f'`{name}`' for name in fields_set_to_none)} is none)"
         remedy = rule.get("remedy", "")
         yield Finding(
             at=element,
@@ -140,13 +140,10 @@ def _first_field(condition: Expression, subject: str) -> str:
     for chain in condition.chains:
         if chain.root == subject and chain.parts:
             parts = chain.parts[: chain.parts.index(ITEM)] if ITEM in chain.parts else chain.parts
-            if (
-                parts != ("name",)
-                and parts != ("kind",)
-                and all(part.replace("-", "_").isidentifier() for part in parts)
-            ):
+            is_manifest_field = parts not in (("name",), ("kind",))
+            if is_manifest_field and all(part.replace("-", "_").isidentifier() for part in parts):
                 return ".".join(parts)
-        elif chain.root == "zones":
+        elif chain.root == "zones":  # this variable stands for the field of the same name
             return "zones"
     return ""
 

@@ -20,6 +20,7 @@ def reason_never_run(check: Check) -> str:
     needs = [field for field in check.needs if field != "targets" or "Call" not in check.subject]
     if problems := field_problems(check, "needs", needs):
         return problems[0]
+    # A subject must set all of `needs`, but only one of `states`.
     problems = field_problems(check, "states", check.states)
     return problems[0] if problems and len(problems) == len(check.states) else ""
 
@@ -36,6 +37,7 @@ def field_problems(check: Check, argument: str, fields: Iterable[str]) -> list[s
 
 
 def _path_problem(field: str, plans: Plans, parent: str) -> str:
+    """Return why values of the types `plans` can't have this dotted field, or "" if they can."""
     for key in field_keys(field):
         if key == "*":
             return "wildcards aren't supported. Use `applies` instead"

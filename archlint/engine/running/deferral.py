@@ -72,6 +72,7 @@ def _check_from_index_row(row: tuple[Any, ...]) -> Check:
     fields["severity"] = Severity(fields["severity"])
     fields["traits"] = tuple(map(Trait, fields["traits"]))
     fields["rises"] = tuple(Rise(number, Severity(before), Severity(most)) for number, before, most in fields["rises"])
+    # The index only says whether there is a predicate. `bool` is a placeholder until the check is imported.
     fields["applies"] = bool if fields["applies"] else None
     fields["function"] = Deferred(fields["module"], fields["function"])
     return Check(**fields)

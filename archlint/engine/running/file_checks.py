@@ -99,11 +99,13 @@ class FileSubjects:
             if isinstance(visited, Change) and visited.after is None and not is_built_in(check):
                 finding = replace(finding, is_removed=True)
             key = finding.key or finding.rule
-            if finding.about is not None and self.subject_at is not None:
-                place = FilePlace(self.subject_at(finding.about), finding, 1)
+            if finding.about is not None and self.subject_at is not None:  # it is about another object
+                place = FilePlace(self.subject_at(finding.about), finding, ordinal=1)
             else:
+                # Number equal findings, as for two containers with the same mistake. Those on changes aren't numbered.
                 count_by_key[key] += 1
-                place = FilePlace(subject, finding, 1 if check.subject in CHANGE_SUBJECTS else count_by_key[key])
+                ordinal = 1 if check.subject in CHANGE_SUBJECTS else count_by_key[key]
+                place = FilePlace(subject, finding, ordinal)
             yield _to_element_finding(finding, place, key)
 
 

@@ -43,6 +43,7 @@ def explain_with_both_call_rates(raised: Raised, calls: Sequence[Call], least: K
     if finding.remedy:
         remedy = Fix((*as_fix(finding.remedy).alternatives[:1], *in_lower_case(remedy).alternatives))
     finding = replace(finding, remedy=remedy, related=(*finding.related, related), clears=())
+    # Older baselines recorded this finding as info. Declaring the rise lets them still suppress it.
     check = replace(raised.check, rises=(*raised.check.rises, _RISE))
     return replace(raised, check=check, finding=with_assumption(finding, assumes))
 
@@ -57,7 +58,7 @@ def _once_for_each_batch(call: Call) -> Remedy:
     size = max(map(messages_in_batch, consumes_causing(call)))
     if size == math.inf:
         return manual_step("`per_request` to 1 divided by the batch size")
-    # Rounded down: once for each batch is known to fit, and no more.
+    # Round 1 / size down to about three significant digits, because only once per batch is known to fit.
     digits = math.ceil(math.log10(size)) + 2
     share = math.floor(10**digits / size) / 10**digits
     return quoted_edit(f"per_request: {share:.{digits}f}".rstrip("0"), call)

@@ -12,7 +12,7 @@ from operator import attrgetter
 from archlint.engine.findings.places import route_of
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import lowered_for_guess
-from archlint.plugin import INFO, Finding
+from archlint.plugin import INFO, Finding, Severity
 from archlint.records import replace
 from archlint.system.elements import Dependency, Path, System
 
@@ -28,15 +28,7 @@ def lower_findings_from_guesses(
     second_run = rerun(codes) if codes else None
     if second_run is None:
         return outcomes
-    first_identities = set(map(_identity, outcomes.raised))
-    first_messages = set(map(_identity_with_message, outcomes.raised))
-    certain: dict[tuple[str, ...], Raised] = {}
-    for raised in sorted(second_run.raised, key=attrgetter("severity")):
-        if _identity_with_message(raised) in first_messages:
-            certain[_identity_with_message(raised)] = raised
-            continue
-        has_moved = raised.finding.key and _identity(raised) not in first_identities
-        certain[_identity_without_place(raised) if has_moved else _identity(raised)] = raised
+    certain = _index_for_matching(second_run.raised, outcomes.raised)
 
     def lower_severity(raised: Raised) -> Raised:
         """Return the finding with at most its severity in the second run. If it is lowered, name the guess."""
@@ -49,15 +41,36 @@ def lower_findings_from_guesses(
         )
         if without_guesses is not None and without_guesses.severity >= raised.severity:
             return replace(raised, finding=_with_certain_wording(raised.finding, without_guesses.finding))
-        edge = _nearest_guess(raised, guessed)
-        guess = "a call that archlint only inferred"
-        if edge:
-            guess = f"'{edge.source.label}' depends on '{edge.targets[0].label}' (inferred, not declared)"
-        finding = replace(raised.finding, also_assumes=(*raised.finding.also_assumes, guess))
         severity = None if without_guesses is None else without_guesses.severity
-        return lowered_for_guess(replace(raised, finding=finding), severity, edge.item.path if edge else None)
+        return _lower_and_name_guess(raised, severity, _nearest_guess(raised, guessed))
 
     return replace(outcomes, raised=list(map(lower_severity, outcomes.raised)))
+
+
+def _index_for_matching(second_run: list[Raised], first_run: list[Raised]) -> dict[tuple[str, ...], Raised]:
+    """Index each finding of the second run by the most specific key that can match one of the first run.
+
+    If several findings get the same key, the most severe wins.
+    """
+    first_identities = set(map(_identity, first_run))
+    first_messages = set(map(_identity_with_message, first_run))
+    index = {}
+    for raised in sorted(second_run, key=attrgetter("severity")):
+        if _identity_with_message(raised) in first_messages:
+            index[_identity_with_message(raised)] = raised
+            continue
+        has_moved = raised.finding.key and _identity(raised) not in first_identities
+        index[_identity_without_place(raised) if has_moved else _identity(raised)] = raised
+    return index
+
+
+def _lower_and_name_guess(raised: Raised, severity: Severity | None, edge: Dependency | None) -> Raised:
+    """Lower the finding to `severity` (info for None), and add the guessed dependency to its assumptions."""
+    guess = "a call that archlint only inferred"
+    if edge:
+        guess = f"'{edge.source.label}' depends on '{edge.targets[0].label}' (inferred, not declared)"
+    finding = replace(raised.finding, also_assumes=(*raised.finding.also_assumes, guess))
+    return lowered_for_guess(replace(raised, finding=finding), severity, edge.item.path if edge else None)
 
 
 def _with_certain_wording(finding: Finding, certain: Finding) -> Finding:
@@ -101,4 +114,7 @@ def _nearest_guess(raised: Raised, guessed: Mapping[System, list[Path]]) -> Depe
     component = element.component or getattr(element, "entry", None)
     edges = (*component.incoming, *component.outgoing) if component else ()
     guessed_edges = [edge for edge in edges if edge.item.path in guessed.get(edge.source.system, ())]
-    return next((edge for edge in guessed_edges if edge.item is element), next(iter(guessed_edges), None))
+    for edge in guessed_edges:
+        if edge.item is element:
+            return edge
+    return guessed_edges[0] if guessed_edges else None

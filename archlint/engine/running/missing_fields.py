@@ -86,6 +86,7 @@ def missing_fields_of(subject: Element, needs: Iterable[str]) -> tuple[MissingFi
 
 def _locate_need(subject: Element, need_text: str) -> list[Field]:
     """Return an (element, field) pair for each of the nearest elements that leave the needed field unset."""
+    # An object in a deployment file has no manifest fields to search.
     if subject.kind == IN_FILES:
         return [(subject, need_text)]
     need = _parse_need(need_text)
@@ -93,24 +94,29 @@ def _locate_need(subject: Element, need_text: str) -> list[Field]:
         return [(subject, need.field)]
     if need_text == need.field and has_field(subject, need_text):
         return []  # the field is set, but its value isn't enough for a verdict
-    if "*" not in need_text and first_key(need_text) in SECTIONS:
+    is_absolute_route = "*" not in need_text and first_key(need_text) in SECTIONS
+    if is_absolute_route:
         return _locate_absolute_route(subject.system, need_text)
     for neighbours in _neighbours(subject):
         if missing := [(element, need.field) for element in neighbours if need.is_missing_in(element)]:
             return missing
     component = subject.component
     if need.kind == "call" and isinstance(component, Service) and not component.incoming_calls:
+        # Nothing calls this service yet, so ask for the field on a client's call to it.
         return [(subject.system, f"clients.*.calls[{component.name}].{need.field}")]
-    return [] if need.section or need.kind else [(subject, need_text)]
+    is_for_other_elements = need.section or need.kind
+    return [] if is_for_other_elements else [(subject, need_text)]
 
 
 @cache
 def _parse_need(text: str) -> _Need:
     """Split a need such as `services.*.publishes.size` into its section, kind of item and field."""
     match = _PATTERN.fullmatch(text)
-    if match is None or (match[1] and match[1] not in SECTIONS):
-        return _Need("", "", text)
-    return _Need(match[1] or "", _KINDS.get(match[2], ""), match[3])
+    if match is not None:
+        section, list_name, field = match.groups()
+        if not section or section in SECTIONS:
+            return _Need(section=section or "", kind=_KINDS.get(list_name, ""), field=field)
+    return _Need(section="", kind="", field=text)
 
 
 def _locate_absolute_route(system: System, route: str) -> list[Field]:
@@ -124,6 +130,7 @@ def _locate_absolute_route(system: System, route: str) -> list[Field]:
         return [(system, route)]
     if value_at(system.document.data, path) is not ABSENT:
         return []
+    # A path is (section, name, ...). For `brokers.bus.topics.orders`, try the topic `bus/orders` before `bus`.
     names = [f"{path[1]}/{path[3]}"] if path[2:3] == ("topics",) and len(path) > 3 else []
     names += map(str, path[1:2])
     for name in names:
@@ -196,7 +203,7 @@ def _routes_from_owner(owner: Element, element: Element, fields: Iterable[str]) 
 
 
 def _kind_and_name(owner: Element) -> tuple[str, str]:
-    """Return the `kind` and `name` for the owner's `MissingFields`."""
+    """Return the kind and the name under which reports list an element's missing fields. A component's kind is ""."""
     if owner.kind != IN_FILES:
         return ("" if isinstance(owner, Component) else owner.kind), owner.name
     from archlint.production.identity import kind_and_name

@@ -44,21 +44,21 @@ class Origins:
     def __init__(self, systems: Iterable[System]) -> None:
         self._connected = cache(_upstream_and_downstream)
         self._by_system = {system: origins_of(system.document) for system in systems}
-        self._by_holder: dict[tuple[System, Path], list[_ValueWithOrigin]] = defaultdict(list)
+        self._assumed_by_holder: dict[tuple[System, Path], list[_ValueWithOrigin]] = defaultdict(list)
         for system, origins in self._by_system.items():
             for origin in origins.values():
                 if origin.is_assumed:
-                    self._by_holder[system, _holder_path(origin.path)].append((system, origin))
+                    self._assumed_by_holder[system, _holder_path(origin.path)].append((system, origin))
 
     @property
     def assumed(self) -> Mapping[System, list[Path]]:
         """Return the paths of the values that are estimates or defaults, by system."""
-        return self._assumed_paths(None)
+        return self._assumed_paths(group=None)
 
     def _assumed_paths(self, group: FieldGroup | None) -> Mapping[System, list[Path]]:
         """Return the paths of the assumed values of a group, or of all groups, by system."""
         paths: dict[System, list[Path]] = defaultdict(list)
-        for (system, _), values in self._by_holder.items():
+        for (system, _), values in self._assumed_by_holder.items():
             if origins := [origin for _, origin in values if group is None or _group_of(origin) == group]:
                 paths[system] += [origin.path for origin in origins]
                 paths[system] += _default_retry_policies(origins, system)
@@ -67,11 +67,13 @@ class Origins:
     @cached_property
     def guessed(self) -> Mapping[System, list[Path]]:
         """Return the paths of the calls that are guesses and may not exist, by system."""
-        paths = {
-            system: [path[:-1] for path in origins if origins[path].is_guess]
-            for system, origins in self._by_system.items()
-        }
-        return {system: calls for system, calls in paths.items() if calls}
+        calls_by_system = {}
+        for system, origins in self._by_system.items():
+            # The origin is on the call's target field, so its parent is the call.
+            calls = [path[:-1] for path, origin in origins.items() if origin.is_guess]
+            if calls:
+                calls_by_system[system] = calls
+        return calls_by_system
 
     def annotate_findings(
         self,
@@ -86,7 +88,7 @@ class Origins:
         Findings of one check and system that rest on a common default become one finding.
         """
         codes = {raised.check.code for raised in outcomes.raised if not isinstance(raised.subject, Evaluation)}
-        second_outcomes = without_assumed(codes) if self._by_holder and codes else None
+        second_outcomes = without_assumed(codes) if self._assumed_by_holder and codes else None
         second_run = None if second_outcomes is None else _SecondRun(second_outcomes)
 
         @cache
@@ -118,38 +120,42 @@ class Origins:
         assumed = [(system, origin) for system, origin in values if origin.is_assumed]
         if isinstance(raised.subject, Evaluation):
             return raised, False  # it is about this run's coverage, so it depends on no value
-        finding = raised.finding
+
+        # The second run had no assumed values, so a finding that it lacks depends on some.
         if second_run is not None and not second_run.has(raised):
-            # The finding depends on assumed values. Search nearby for them, except for fields that are known here.
-            read_paths = [origin.path for _, origin in values if not origin.is_assumed]
-            needs = {need for need in second_run.needs(raised) if not any(_is_field(path, need) for path in read_paths)}
-            rings = list(self._values_by_distance(raised))
-            assumed = list(dict.fromkeys([*_needed_values(rings, needs), *assumed]))
-            assumed = assumed or _decisive_values(raised, rings, run_without)
-            estimate = next((origin for _, origin in assumed if origin.is_estimate), None)
-            if estimate is not None and _assumes_default(raised):
-                # An estimate is compared with a default, so neither value is known.
-                raised = lowered_for_guess(raised, None, estimate.path)
-                finding = raised.finding
+            assumed = self._assumptions_behind(raised, values, second_run, run_without)
+            raised = _lower_if_estimate_meets_default(raised, assumed)
         elif second_run is not None:
             # The finding holds without assumptions, so only name one at its own field, and never for an error.
-            finding_path = concrete_path(raised.finding.at, raised.finding.field)
+            path = concrete_path(raised.finding.at, raised.finding.field)
             assumed = [
-                (system, origin)
-                for system, origin in assumed
-                if origin.path == finding_path and raised.severity <= WARNING
+                (system, origin) for system, origin in assumed if origin.path == path and raised.severity <= WARNING
             ]
+
         distinct = dict.fromkeys([*assumed, *values])
         origins = tuple((_value_route(system, origin), origin.text) for system, origin in distinct)
-        finding = replace(finding, assumes=_describe_assumptions(assumed, finding)) if assumed else finding
-        holders = {(element.system, _holder_path(element.path)) for element in (raised.subject, finding.at)}
-        is_common = any(
-            origin.is_common and (system, _holder_path(origin.path)) in holders for system, origin in assumed
-        )
-        finding = replace(finding, severity=INFO) if is_common else finding
-        if origins:
-            raised = replace(raised, finding=finding, origins=origins)
-        return raised, is_common
+        if not origins:
+            return raised, False
+
+        finding = raised.finding
+        if assumed:
+            finding = replace(finding, assumes=_describe_assumptions(assumed, finding))
+        is_common = _has_own_common_default(raised, assumed)
+        if is_common:
+            finding = replace(finding, severity=INFO)
+        return replace(raised, finding=finding, origins=origins), is_common
+
+    def _assumptions_behind(
+        self, raised: Raised, values: list[_ValueWithOrigin], second_run: _SecondRun, run_without: _RunWithout
+    ) -> list[_ValueWithOrigin]:
+        """Return the estimates and defaults that a finding depends on. `values` are those at its own places."""
+        assumed_here = [(system, origin) for system, origin in values if origin.is_assumed]
+        known_paths = [origin.path for _, origin in values if not origin.is_assumed]
+        # Search nearby for the fields that the check missed without assumptions, unless they are known here.
+        missed = {need for need in second_run.needs(raised) if not any(_is_field(path, need) for path in known_paths)}
+        by_distance = list(self._values_by_distance(raised))
+        assumed = list(dict.fromkeys([*_needed_values(by_distance, missed), *assumed_here]))
+        return assumed or _decisive_values(raised, by_distance, run_without)
 
     def _values_at_places(self, finding: Finding) -> Iterator[_ValueWithOrigin]:
         """Yield the values with a known origin at the finding's field, at its `clears` and at its related places."""
@@ -164,8 +170,10 @@ class Origins:
                 for value_path, origin in origins.items()
                 if value_path[: len(path)] == path or path[: len(value_path)] == value_path
             ]
-            imported = None if overlapping else imported_origin(element.system.document, path)
-            yield from ((element.system, origin) for origin in ([imported] if imported else overlapping))
+            for origin in overlapping:
+                yield element.system, origin
+            if not overlapping and (imported := imported_origin(element.system.document, path)):
+                yield element.system, imported
 
     def _values_by_distance(self, raised: Raised) -> Iterator[list[_ValueWithOrigin]]:
         """Yield lists of assumed values: first of the finding's elements, then of their neighbours, and so on.
@@ -179,12 +187,15 @@ class Origins:
         while ring := [element for element in dict.fromkeys(ring) if element not in seen]:
             seen.update(ring)
             holders = dict.fromkeys((element.system, _holder_path(element.path)) for element in ring)
-            yield [value for holder in holders for value in self._by_holder.get(holder, ())]
+            yield [value for holder in holders for value in self._assumed_by_holder.get(holder, ())]
             ring = [
                 other for element in ring for other in _neighbours(element) if (other.component or other) in connected
             ]
         yield [
-            value for (system, _), values in self._by_holder.items() if system is finding.at.system for value in values
+            value
+            for (system, _), values in self._assumed_by_holder.items()
+            if system is finding.at.system
+            for value in values
         ]
 
 
@@ -229,27 +240,43 @@ def _assumes_default(raised: Raised) -> bool:
     return names_default(raised.finding)
 
 
-def _needed_values(rings: list[list[_ValueWithOrigin]], needs: set[str]) -> Iterator[_ValueWithOrigin]:
+def _lower_if_estimate_meets_default(raised: Raised, assumed: list[_ValueWithOrigin]) -> Raised:
+    """Lower the finding to info if it compares an estimate with a default, because neither value is known."""
+    estimate = next((origin for _, origin in assumed if origin.is_estimate), None)
+    if estimate is not None and _assumes_default(raised):
+        return lowered_for_guess(raised, without_guess=None, guess=estimate.path)
+    return raised
+
+
+def _has_own_common_default(raised: Raised, assumed: list[_ValueWithOrigin]) -> bool:
+    """Return whether an assumed value on the finding's own component is a default that nearly everyone keeps."""
+    components = {(element.system, _holder_path(element.path)) for element in (raised.subject, raised.finding.at)}
+    return any(origin.is_common and (system, _holder_path(origin.path)) in components for system, origin in assumed)
+
+
+def _needed_values(by_distance: list[list[_ValueWithOrigin]], needs: set[str]) -> Iterator[_ValueWithOrigin]:
     """Yield the nearest values for each field that the check missed in the second run."""
     for need in sorted(needs):
-        searched_rings = rings[:1] if need == "nodes" else rings  # a neighbour's node count is irrelevant
-        for ring in searched_rings:
-            matches = [(system, origin) for system, origin in ring if _is_field(origin.path, need)]
+        searched = by_distance[:1] if need == "nodes" else by_distance  # a neighbour's node count is irrelevant
+        for values in searched:
+            matches = [(system, origin) for system, origin in values if _is_field(origin.path, need)]
             if matches:
                 yield from matches
                 break
 
 
 def _decisive_values(
-    raised: Raised, rings: list[list[_ValueWithOrigin]], run_without: _RunWithout
+    raised: Raised, by_distance: list[list[_ValueWithOrigin]], run_without: _RunWithout
 ) -> list[_ValueWithOrigin]:
     """Return the nearest values without which the finding is gone or milder, or else the nearest of all."""
-    nearest = next(filter(None, rings), [])
+    nearest = next(filter(None, by_distance), [])
     if not is_built_in(raised.check):
+        # A plugin's check isn't rerun for each value. Use the fields that its finding mentions.
         from archlint.compat.plain_assumptions import mentions_field
 
-        return _nearest_matches(rings, lambda origin: mentions_field(raised.finding, origin.path)) or nearest
-    if len({_group_of(origin) for ring in rings for _, origin in ring}) == 1:
+        return _nearest_matches(by_distance, lambda origin: mentions_field(raised.finding, origin.path)) or nearest
+    # Values are removed group by group. With a single group, a rerun would show nothing new.
+    if len({_group_of(origin) for values in by_distance for _, origin in values}) == 1:
         return nearest
 
     def is_decisive(origin: ValueOrigin) -> bool:
@@ -258,21 +285,24 @@ def _decisive_values(
 
     # A common default lowers the finding to information, so being near is not enough for it.
     return (
-        _nearest_matches(rings, is_decisive) or _nearest_matches(rings, lambda origin: not origin.is_common) or nearest
+        _nearest_matches(by_distance, is_decisive)
+        or _nearest_matches(by_distance, lambda origin: not origin.is_common)
+        or nearest
     )
 
 
 def _nearest_matches(
-    rings: list[list[_ValueWithOrigin]], matches: Callable[[ValueOrigin], bool]
+    by_distance: list[list[_ValueWithOrigin]], matches: Callable[[ValueOrigin], bool]
 ) -> list[_ValueWithOrigin]:
-    """Return the matching values of the first ring that has any."""
-    for ring in rings:
-        if values := [(system, origin) for system, origin in ring if matches(origin)]:
+    """Return the matching values of the nearest group that has any."""
+    for group in by_distance:
+        if values := [(system, origin) for system, origin in group if matches(origin)]:
             return values
     return []
 
 
 def _group_of(origin: ValueOrigin) -> FieldGroup:
+    """Return the key shared by assumed values that are removed together, to test whether a finding needs them."""
     key = "retries" if "retries" in origin.path else origin.path[-1]  # a retry policy is removed whole
     return key, origin.is_estimate, origin.is_common
 
@@ -338,7 +368,9 @@ def _neighbours(element: Element) -> Iterator[Element]:
 def _is_field(path: Path, field: str) -> bool:
     """Return whether the value at `path` is, or is part of, the field. A flow's `peak` counts as `load.peak`."""
     keys = ".".join(step for step in path[len(_holder_path(path)) :] if isinstance(step, str))
-    return f".{field}." in f".{keys}." or f".{field}".endswith(f".{keys}")
+    contains_field = f".{field}." in f".{keys}."
+    is_end_of_field = f".{field}".endswith(f".{keys}")
+    return contains_field or is_end_of_field
 
 
 def _value_route(system: System, origin: ValueOrigin) -> str:
@@ -370,9 +402,9 @@ def _describe_assumptions(assumed: list[_ValueWithOrigin], finding: Finding) -> 
 
     Example: "an estimated value for `flows.buy.peak` and HikariCP's default for `calls[db].pool.size`".
     """
-    # If a field of the finding's own call or consumer is listed, leave out the same field of the others.
-    fields = tuple(f"].{_short_route(value, finding)}" for value in assumed)
-    assumed = [value for value in assumed if not _short_route(value, finding).endswith(fields)]
+    # If the finding's own `timeout` is listed, leave out `calls[other].timeout`.
+    endings_in_other_items = tuple(f"].{_short_route(value, finding)}" for value in assumed)
+    assumed = [value for value in assumed if not _short_route(value, finding).endswith(endings_in_other_items)]
     phrases = [
         f"{_describe_origin(origin)} for `{_short_route((system, origin), finding)}`"
         for system, origin in assumed[:_MAX_NAMED_VALUES]

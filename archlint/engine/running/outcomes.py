@@ -41,7 +41,10 @@ class Raised:
 
     @property
     def hidden_by(self) -> tuple[Raised, ...]:
-        """Return the findings of other risks that replace this one. It is empty if one of the same risk does."""
+        """Return the findings that replace this one, if they all merely hide it. Otherwise return none.
+
+        A check lists a code in `hides` if that is a separate risk, which reappears once its own finding is accepted.
+        """
         return self.replaced_by if all(self.check.code in other.check.hides for other in self.replaced_by) else ()
 
     @property

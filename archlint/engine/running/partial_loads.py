@@ -48,20 +48,23 @@ def _checks_partition_load(check: Check) -> bool:
 
 
 def with_partial_loads(outcomes: Outcomes, analyses: Analyses, run: Run, *, with_thresholds: bool) -> Outcomes:
-    """Return the outcomes plus the findings from the known part of a load, and from the defaults of publishes.
+    """Rerun the load checks wherever the load is uncertain, and return the outcomes plus the new findings.
 
     `with_thresholds` costs two more runs. They find the share of requests above which such a default overloads.
     """
     load = analyses.load
+    # The known part of a load is a lower bound, so an overload there is certain.
     if partly_loaded := partly_known(load):
         known_outcomes = run(
             grows_with_load, analyses.under(KnownLoad(load.systems, {})), _reads_load_of(partly_loaded)
         )
         proven = [_as_lower_bound(raised) for raised in added_by_reading(known_outcomes.raised, outcomes.raised)]
         outcomes = merge_findings(outcomes, proven, known_outcomes)
+    # Fill the gaps with defaults, such as one message per request.
     assumed = assumed_load(load)
     if assumed.shares or assumed.forwards or load.open_links:
         outcomes = _add_findings_of_assumed_load(outcomes, analyses, assumed, run, with_thresholds)
+    # Use the full demand where an inadequate rate limit or declared load hides it.
     if demanded := LoadProtections(assumed, analyses.coinciding_peaks).demanded_load(load):
         outcomes = _add_findings_of_hidden_load(outcomes, analyses, demanded, run)
     if calls_with_two_rates(load.systems):
@@ -199,18 +202,18 @@ def _overload_thresholds(
 def _name_load_assumptions(raised: Raised, load: KnownLoad, threshold: float | None) -> Raised:
     """Return the finding with the assumptions that bring load to its subject."""
     components = _components_with_relevant_load(raised.subject)
-    publishes = load.assumed_for(components)
-    forwards = load.forwarded_to(components)
-    split = next(load.even_splits(load.open_before(components)), None)
-    if not publishes and not forwards and split is None:
+    assumed_publishes = load.assumed_for(components)
+    assumed_forwards = load.forwarded_to(components)
+    split_assumption = next(load.even_splits(load.open_before(components)), None)
+    if not assumed_publishes and not assumed_forwards and split_assumption is None:
         return _as_lower_bound(raised)
     finding = raised.finding
-    if publishes:
-        finding = _add_publish_assumption(finding, publishes, load.shares[publishes[0]], threshold)
-    if forwards:
-        finding = _add_forward_assumption(finding, forwards[0])
-    if split is not None:
-        finding = with_assumption(finding, split)
+    if assumed_publishes:
+        finding = _add_publish_assumption(finding, assumed_publishes, load.shares[assumed_publishes[0]], threshold)
+    if assumed_forwards:
+        finding = _add_forward_assumption(finding, assumed_forwards[0])
+    if split_assumption is not None:
+        finding = with_assumption(finding, split_assumption)
     return replace(raised, finding=finding)
 
 

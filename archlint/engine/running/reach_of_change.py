@@ -21,12 +21,16 @@ def find_reached(systems: Mapping[str, System], used: Collection[str]) -> Callab
     components = [component for system in systems.values() for component in system.components.values()]
     own_components = [component for component in components if not component.system.is_other]
     referenced = [component for component in components if full_name(component) in used]
-    loaded = postorder([*own_components, *referenced], _receivers)
-    downstream = set(map(full_name, loaded))
-    links = (edge for component in loaded for edge in component.incoming)
-    other_links = (edge for edge in links if full_name(edge.source) not in downstream)
-    competing_callers = [edge.source for edge in other_links if _feels_other_callers(edge)]
-    reached = downstream.union(map(full_name, with_callers([*own_components, *competing_callers])))
+    receiving_our_load = postorder([*own_components, *referenced], _receivers)
+    downstream = set(map(full_name, receiving_our_load))
+
+    # A change also affects our callers, those who compete with us for a dependency, and their callers.
+    incoming = (edge for component in receiving_our_load for edge in component.incoming)
+    from_others = (edge for edge in incoming if full_name(edge.source) not in downstream)
+    competitors = [edge.source for edge in from_others if _feels_other_callers(edge)]
+    upstream = map(full_name, with_callers([*own_components, *competitors]))
+    reached = downstream.union(upstream)
+
     # The quota of an account is reported at any of the components that use it.
     fully_checked_systems = {system.name for system in systems.values() if not system.is_other or accounts_of(system)}
     reached_systems = {name.partition("/")[0] for name in reached}
@@ -50,5 +54,9 @@ def _receivers(component: Component) -> list[Component]:
 
 
 def _feels_other_callers(edge: Dependency) -> bool:
-    """Return whether the findings of a link can change with what others send to its target."""
-    return len(edge.targets) != 1 or not isinstance(edge.targets[0], Service) or not is_plain_call(edge)
+    """Return whether the findings of a link can change with what others send to its target.
+
+    Only a plain call to a single service, without retries or the like, is checked independently of other callers.
+    """
+    leads_to_one_service = len(edge.targets) == 1 and isinstance(edge.targets[0], Service)
+    return not (leads_to_one_service and is_plain_call(edge))

@@ -53,9 +53,10 @@ def only_in_harsher_reading(mild: Outcomes, harsh: Outcomes) -> list[Raised]:
 
 
 def with_harsher_reading(mild: Outcomes, harsh: Outcomes, explained: list[Raised]) -> Outcomes:
-    """Return the milder outcomes, plus the findings that only the harsher reading has.
+    """Merge a run that assumes more load (`harsh`) into the outcomes for the known load (`mild`).
 
-    Each of the `explained` findings names its reading by `with_assumption`, which makes it a warning at most.
+    `explained` are the findings to add. Each names its assumption, which makes it a warning at most. Existing findings
+    get the fix for the higher load.
     """
     return merge_findings(_size_remedies_for_higher_load(mild, harsh.raised), explained, harsh)
 
@@ -67,9 +68,9 @@ def with_assumption(finding: Finding, assumes: str) -> Finding:
 
 
 def lowered_for_guess(raised: Raised, without_guess: Severity | None, guess: Path | None) -> Raised:
-    """Return the finding with the severity that it has without a guessed value, or as info if it is then gone.
+    """Lower the finding to the severity `without_guess`, or to info if it only exists with the guessed value.
 
-    If no warning is left, the first question asks for the guessed field at the path.
+    If that silences a warning or an error, record the path of the `guess`, so that the user is asked about it first.
     """
     severity = without_guess or INFO
     is_silenced = severity == INFO and raised.severity > INFO
@@ -78,12 +79,16 @@ def lowered_for_guess(raised: Raised, without_guess: Severity | None, guess: Pat
 
 
 def added_by_reading(candidates: Sequence[Raised], known: Sequence[Raised], at_most: Severity = ERROR) -> list[Raised]:
-    """Return the candidates that are new or worse. Their severity counts only up to `at_most`."""
+    """Return the findings of a run under another load that are new, or worse than the `known` ones.
+
+    Their severity counts only up to `at_most`. Questions are left out.
+    """
 
     def is_more_harmful(now: Raised, before: Raised) -> bool:
         return is_worse(_size(now, at_most), _size(before), tolerance=1)
 
     findings = [raised for raised in candidates if not raised.finding.question]
+    # `Effect` compares with the last earlier finding of a risk, so put the worst one last.
     before = sorted((raised for raised in known if not raised.finding.question), key=_size)
     return Effect(findings, lambda: before, is_more_harmful, finding_key_for(candidates, known)).new_or_worse()
 
@@ -104,6 +109,7 @@ def merge_findings(outcomes: Outcomes, new: list[Raised], rerun: Outcomes) -> Ou
     )
     if not new:
         return merged
+    # Move the subjects of the new findings from "not evaluated" to the count of those with findings.
     for (code, fields), subjects in outcomes.unknown.items():
         merged.fired_in.update(subject.system for subject in subjects if (code, subject) in evaluated)
         merged.unknown[code, fields] = [subject for subject in subjects if (code, subject) not in evaluated]
@@ -123,15 +129,15 @@ def _with_clears_for_both(raised: Raised, replaced: Raised | None) -> Raised:
 def _clear_for_both(clear: Clear, replaced: Raised) -> Clear | None:
     """Return the larger of both findings' changes to a field, or None if it can't clear the replaced finding."""
     if replaced.severity < clear.severity:
-        return clear
-    rivals = [other for other in replaced.finding.clears if (other.at, other.field) == (clear.at, clear.field)]
-    if not rivals:
+        return clear  # the replaced finding is already below the severity that this value clears
+    same_field = [other for other in replaced.finding.clears if (other.at, other.field) == (clear.at, clear.field)]
+    if not same_field:
         return None
     declared = stated((clear.at or replaced.finding.at).spec, clear.field)
     if isinstance(clear.value, str) or not isinstance(declared, float | int):
         return clear
     # The value furthest from the declared one clears both findings.
-    return max([clear, *rivals], key=lambda rival: abs(float(rival.value) - declared))
+    return max([clear, *same_field], key=lambda candidate: abs(float(candidate.value) - declared))
 
 
 def _size(raised: Raised, at_most: Severity = ERROR) -> Size:

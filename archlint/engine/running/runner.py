@@ -207,7 +207,7 @@ class _CheckRunner:
         owner = self._plugin_of(check)
         if owner not in self._plugin_analyses:
             analyses = _fresh_analyses(self._analyses)
-            # A run on a partial load is about that load, which the systems alone do not give.
+            # In a rerun under a partial or assumed load, keep that load. Fresh analyses would use the declared one.
             if isinstance(self._analyses.load, KnownLoad):
                 analyses = analyses.under(self._analyses.load)
             self._plugin_analyses[owner] = analyses

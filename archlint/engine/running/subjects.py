@@ -86,6 +86,7 @@ def mentioned_in(system: System) -> set[str]:
 
 
 def _link_words(system: System) -> list[str]:
+    """Return `LINK.KIND` for each kind of link and the kind of its target, such as `call.job` or `entry.broker`."""
     links = {(edge.kind, target.kind) for edge in system.dependencies for target in edge.targets}
     for flow in system.flows.values():
         links.update(("through", network.kind) for network in flow.through)
@@ -103,7 +104,9 @@ def _technology_words(component: Component) -> list[str]:
     facts = known_technology(component)
     words = [name.partition("@")[0].lower(), *technology.lineage, *behaviours]
     if facts is not None:
-        words.append(f"{component.path[0]}.{facts.kinds[0]}")
+        section = component.path[0]
+        main_kind = facts.kinds[0]
+        words.append(f"{section}.{main_kind}")
         words += map("technology.{}".format, facts.kinds)
     return words
 

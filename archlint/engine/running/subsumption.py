@@ -51,7 +51,7 @@ def place_of(element: Element) -> Place:
 
 
 def _explains(other: Raised, raised: Raised) -> bool:
-    """Return whether `other` is at least as severe as `raised`, and explains its key or all keys."""
+    """Return whether `other` can replace `raised`: it is at least as severe, and `explains` has its key or is empty."""
     key = raised.finding.key
     keys = other.finding.explains
     # A finding without a key is the only finding of its check on an element.

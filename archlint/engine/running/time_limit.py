@@ -75,7 +75,7 @@ class Timers:
         self._saved_timers: list[_SavedTimer] = []
         self._is_active = False
         self._seconds = 0.0
-        self._waits_left = 0
+        self._real_time_periods_left = 0
 
     def __enter__(self) -> Timers:
         return self
@@ -120,7 +120,7 @@ class Timers:
 
     def _run_with_signals(self, seconds: float, action: Callable[[], None]) -> None:
         self._seconds = seconds
-        self._waits_left = REAL_TIME_FACTOR
+        self._real_time_periods_left = REAL_TIME_FACTOR
         try:
             try:
                 self._is_active = True
@@ -135,11 +135,11 @@ class Timers:
             signal.setitimer(signal.ITIMER_PROF, 0)
 
     def _on_signal(self, signal_number: int, frame: FrameType | None) -> None:
-        """Count a wait, or mark this thread as timed out and raise TimedOut."""
+        """Raise TimedOut if the CPU timer expires, or once the real-time timer has expired `REAL_TIME_FACTOR` times."""
         if not self._is_active:  # the last signal may come after the action has ended
             return
-        if signal_number == signal.SIGALRM and self._waits_left > 1:
-            self._waits_left -= 1
+        if signal_number == signal.SIGALRM and self._real_time_periods_left > 1:
+            self._real_time_periods_left -= 1
             signal.setitimer(signal.ITIMER_REAL, self._seconds, _REPEAT_SECONDS)
             return
         _timed_out_threads.add(get_ident())

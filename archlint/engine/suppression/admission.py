@@ -25,7 +25,8 @@ The identity has its kind, its system, the route at which it acts and what it na
 
 def is_filled_in(reason: str) -> bool:
     """Return whether an ignore has a reason other than the placeholder, after the subject that it may name."""
-    return reason.rpartition(": ")[2] not in ("", PLACEHOLDER)
+    _, _, explanation = reason.rpartition(": ")  # as in "billing/ledger: agreed with its team"
+    return explanation not in ("", PLACEHOLDER)
 
 
 def admit_all(identity: tuple[str, ...]) -> Standing:
@@ -43,14 +44,16 @@ class Admission:
 
     def learn(self, identity: tuple[str, ...]) -> Standing:
         """Record an ignore or a waiver of the base revision, and return "old"."""
-        self._old.add(identity[:-1])
+        self._old.add(identity[:-1])  # without the final EXACT flag, which only matters for a new suppression
         return "old"
 
     def classify(self, identity: tuple[str, ...]) -> Standing:
         """Return whether an ignore or a waiver of the head revision is old, new, not allowed or not exact."""
-        if identity[:-1] in self._old:
+        # The last item only says whether it has a single target and a real reason, which a new suppression needs.
+        key = identity[:-1]
+        if key in self._old:
             return "old"
-        self._new.add(identity[:-1])
+        self._new.add(key)
         if not self._allows_new:
             return "not-allowed"
         return "new" if identity[-1] == EXACT else "not-exact"

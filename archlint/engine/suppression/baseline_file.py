@@ -44,6 +44,7 @@ def render_baseline(baseline: Baseline) -> str:
     lines = (json.dumps(row_of(entry), ensure_ascii=False, allow_nan=False) for entry in baseline.entries.values())
     rows = ",\n".join(f"  {line}" for line in lines)
     findings = f"[\n{rows}\n ]" if rows else "[]"
+    # "severities" is the oldest release that wrote an entry whose check's severity has risen. It defaults to 1.
     release_dependent = [entry for entry in baseline.entries.values() if entry.may_have_risen]
     release = min((entry.release for entry in release_dependent), default=1)
     severities = f' "severities": {release},\n' if release > 1 else ""
@@ -128,15 +129,11 @@ class _BaselineReader:
         fields: dict[str, Any] = {name: row[name] for name in _STRING_KEYS} | {"severity": _SEVERITIES[row["severity"]]}
         fields |= {name: row.get(name, "") for name in _OPTIONAL_TEXTS}
         fields |= {name: with_slashes(fields[name]) for name in ("project", "production", "file")}
+
         check = self._registry.find(row["code"])
         fields["may_have_risen"] = check is not None and may_have_risen(check.rises, fields["severity"])
-        if not fields["may_have_risen"]:
-            release = SEVERITIES
-        # The file has the release of its oldest entry, and only if that matters. An entry may show that it is newer.
-        elif fields["project"]:
-            release = max(release, FIRST_WITH_PROJECTS)
-        elif row["fingerprint"].startswith(ADDRESS_VERSION):
-            release = max(release, FIRST_WITH_ADDRESSES)
+        # The release only matters if the check's severity has risen. Otherwise use the current one.
+        release = _release_of_row(row, release) if fields["may_have_risen"] else SEVERITIES
         return Entry(
             **fields, exposure=row.get("exposure"), limit=row.get("limit"), reason=row.get("reason"), release=release
         )
@@ -189,6 +186,18 @@ def _row_problem(row: object) -> str | None:
     return None
 
 
+def _release_of_row(row: dict[str, Any], release_of_file: int) -> int:
+    """Return the oldest release of archlint that can have written a baseline row.
+
+    The file records only the release of its oldest row, but a row that uses a later feature must be newer.
+    """
+    if row.get("project"):
+        return max(release_of_file, FIRST_WITH_PROJECTS)
+    if row["fingerprint"].startswith(ADDRESS_VERSION):
+        return max(release_of_file, FIRST_WITH_ADDRESSES)
+    return release_of_file
+
+
 def _is_exposure(value: object) -> bool:
     """Return whether the value is a finite number that is not negative."""
     return isinstance(value, int | float) and not isinstance(value, bool) and 0 <= value < math.inf
@@ -198,13 +207,14 @@ def _entry_offsets(text: str) -> Iterator[int]:
     """Yield the offset of each entry. The text must be valid JSON with a top-level list `findings`."""
     decoder = json.JSONDecoder()
     offset = text.index("{") + 1
+    # Skip the top-level keys and values before `findings`.
     while True:
         key, offset = decoder.raw_decode(text, _skip_separators(text, offset))
         offset = _skip_separators(text, offset)
         if key == "findings":
             break
         _, offset = decoder.raw_decode(text, offset)
-    offset += 1
+    offset += 1  # past the opening `[`
     while text[offset := _skip_separators(text, offset)] != "]":
         yield offset
         _, offset = decoder.raw_decode(text, offset)

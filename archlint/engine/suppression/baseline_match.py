@@ -36,7 +36,7 @@ class BaselineMatch:
         self.baseline = baseline
         self.projects = Projects(baseline.file, report.scope.own_sites, tree)
         self._report = report
-        self._is_whole = is_whole
+        self._has_read_whole_folder = is_whole
         self._has_new_harm = has_new_harm
         self._by_fingerprint: dict[str, list[Entry]] = {}
         for entry in baseline.entries.values():
@@ -52,11 +52,17 @@ class BaselineMatch:
                 self._record(finding, self._entries_under_other_fingerprints(finding))
 
     def entries_of(self, finding: ReportedFinding) -> list[Entry]:
-        """Return the entries of a finding as the file has them. Runs on a project and on a part of it give two."""
+        """Return the baseline entries that match a finding.
+
+        There are two if the baseline was written both for a project and for a part of it.
+        """
         return self._matches.get((finding.system, finding.fingerprint), [])
 
     def entry_of(self, finding: ReportedFinding) -> Entry | None:
-        """Return the entry that decides on a finding, under the finding's fingerprint, or None."""
+        """Return the finding's most lenient entry, updated to its current fingerprint, or None.
+
+        Prefer an entry that still accepts the finding, then the highest severity, then one with a reason.
+        """
         entries = self.entries_of(finding)
         if not entries:
             return None
@@ -76,6 +82,7 @@ class BaselineMatch:
             yield from entry.accepted.rows(finding, "baselined at", "baselined as")
 
     def _may_accept(self, finding: ReportedFinding) -> bool:
+        """Return whether the finding is in one of the team's systems, and this baseline applies to its manifest."""
         site = self.projects.sites.get(self._report.deciding_system(finding))
         manifests = self.baseline.manifests
         return site is not None and (manifests is None or site.manifest in manifests)
@@ -91,24 +98,37 @@ class BaselineMatch:
         system = self._report.deciding_system(finding)
         return [entry for entry in entries if self.projects.is_for(entry, system)]
 
-    def _free_entries_for(self, finding: ReportedFinding, fingerprints: Iterable[str]) -> list[Entry]:
+    def _unmatched_entries_for(self, finding: ReportedFinding, fingerprints: Iterable[str]) -> list[Entry]:
         return [entry for entry in self._entries_for(finding, fingerprints) if entry.identity not in self.used]
 
     def _entries_under_other_fingerprints(self, finding: ReportedFinding) -> list[Entry]:
-        """Return the entries that a finding has under its names, or under an earlier address, key or name."""
-        fingerprints = chain([finding.alias, *finding.earlier], _fingerprints_in_systems(finding, self._other_names))
+        """Return the unmatched entries for a finding whose current fingerprint isn't in the baseline.
+
+        The first fallback that matches wins: its alternative and earlier fingerprints, its check's former key, its
+        route alone, and its component's former names.
+        """
+        fingerprints = chain(
+            [finding.alias, *finding.earlier], _fingerprints_in_systems(finding, self._possible_system_names)
+        )
         for digest in fingerprints:
-            if entries := self._free_entries_for(finding, [digest]):
+            if entries := self._unmatched_entries_for(finding, [digest]):
                 return entries
-        if entries := self._free_entries_for(finding, _fingerprints_under_former_key(finding, self._other_names)):
+        if entries := self._unmatched_entries_for(
+            finding, _fingerprints_under_former_key(finding, self._possible_system_names)
+        ):
             return entries
         if entry := next(self._entries_at_route(finding), None):
             return [entry]
-        return self._free_entries_for(finding, _fingerprints_under_former_names(finding, self._other_names))
+        return self._unmatched_entries_for(
+            finding, _fingerprints_under_former_names(finding, self._possible_system_names)
+        )
 
     @cached_property
-    def _other_names(self) -> list[str]:
-        """Return the names that the system of `--from` may have had: that is only the name of the checkout's folder."""
+    def _possible_system_names(self) -> list[str]:
+        """Return every system name in the baseline and the run if the run uses `--from`, and otherwise none.
+
+        `--from` names a system after the checkout's folder, so it may have had any of these names.
+        """
         systems = {entry.system for entry in self.baseline.entries.values()}
         return sorted(systems | self._report.scope.codes_of.keys()) if self._report.drafted else []
 
@@ -118,25 +138,29 @@ class BaselineMatch:
         These match a finding in a plain manifest, which has no addresses, or in a root module or template that moved.
         """
         for entry in self._unused_by_route.get((finding.code, finding.path), ()):
-            is_of_system = self._report.drafted or entry.system == finding.system
-            if not is_of_system or entry.identity in self.used or not self.projects.is_for(entry, finding.system):
+            # With `--from`, a system is only named after its folder, so its name isn't compared.
+            if not self._report.drafted and entry.system != finding.system:
                 continue
-            is_match = self._has_moved(entry, finding) if finding.alias else finding.address is None
+            if entry.identity in self.used or not self.projects.is_for(entry, finding.system):
+                continue
+            is_imported = bool(finding.alias)
+            is_match = self._has_moved(entry, finding) if is_imported else finding.address is None
             if is_match:
                 yield entry
 
     def _has_moved(self, entry: Entry, finding: ReportedFinding) -> bool:
         """Return whether the entry's subject has moved to the finding's address, rather than just not being read."""
-        if not self._is_whole or entry.key != finding.key:
+        if not self._has_read_whole_folder or entry.key != finding.key:
             return False
         site = self._report.scope.sites[finding.system]
+        # An entry from an earlier release names no file, so the run must have left nothing unread.
         if not entry.project:
             return not site.other_environments and not site.missing_parts
         return self.projects.has_read(entry, finding.system) or self.projects.is_deleted(entry.file)
 
     @cached_property
     def _unused_by_route(self) -> dict[tuple[str, str], list[Entry]]:
-        """Return the entries by address whose fingerprint no finding has, by code and route."""
+        """Return the address-based entries that match no current or former fingerprint, grouped by code and route."""
         findings = self._report.with_subsumed
         in_use = {digest for finding in findings for digest in (finding.fingerprint, finding.alias, *finding.earlier)}
         by_route: dict[tuple[str, str], list[Entry]] = {}
@@ -150,18 +174,25 @@ def renewed(entry: Entry, finding: ReportedFinding) -> Entry:
     """Return an entry under the fingerprint that its finding has now."""
     if entry.fingerprint == finding.fingerprint:
         return entry
+    # The old fingerprint's format shows that release 1 wrote the entry. Record that before replacing it.
     predates_addresses = not entry.project and not entry.fingerprint.startswith(ADDRESS_VERSION)
     release = 1 if predates_addresses else entry.release
     return replace(entry, fingerprint=finding.fingerprint, release=release, key=key_to_store(finding))
 
 
 def key_to_store(finding: ReportedFinding) -> str:
-    """Return the finding's key if its fingerprint is by address, else ""."""
+    """Return the finding's key if its fingerprint is based on a deployed resource's address, and otherwise "".
+
+    With the route, the key finds the baseline entry again after that address has changed.
+    """
     return finding.key if finding.fingerprint.startswith(ADDRESS_VERSION) else ""
 
 
 def _fingerprints_in_systems(finding: ReportedFinding, systems: Sequence[str]) -> Iterator[str]:
-    """Yield the fingerprint by names that a drafted finding would have under each of these system names."""
+    """Yield the name-based fingerprint that an imported finding would have if its system had each of these names.
+
+    Its `alias` is that fingerprint under the current name. A finding with an `address` doesn't depend on the name.
+    """
     route = without_indexes(finding.path)
     if not systems or not finding.alias or finding.address is not None:
         return
@@ -173,6 +204,7 @@ def _fingerprints_in_systems(finding: ReportedFinding, systems: Sequence[str]) -
 
 
 def _fingerprints_under_former_key(finding: ReportedFinding, systems: Sequence[str]) -> Iterator[str]:
+    """Yield the fingerprint under the key that an earlier release used, for each possible name of the system."""
     if finding.former_key:
         for system in systems or [finding.system]:
             yield fingerprint(finding.code, system, without_indexes(finding.path), finding.former_key)

@@ -84,9 +84,13 @@ def written(comparison: BaselineComparison, reason: str | None = None) -> Update
     match = comparison.match
     report = comparison.report
     entries = [_entry_for(finding, comparison, reason) for finding in _acceptable_findings(report)]
+    # A finding that another one hides gets no new entry, but keeps an existing one.
     shown_keys = {(finding.system, finding.fingerprint) for finding in report.findings}
-    hidden = (finding for finding in report.subsumed if (finding.system, finding.fingerprint) not in shown_keys)
-    entries += (_placed(entry, finding, comparison) for finding in hidden if (entry := match.entry_of(finding)))
+    for hidden in report.subsumed:
+        if (hidden.system, hidden.fingerprint) in shown_keys:
+            continue
+        if entry := match.entry_of(hidden):
+            entries.append(_with_location(entry, hidden, comparison))
     return _update(comparison, entries, added=len(comparison.missing))
 
 
@@ -101,8 +105,9 @@ def _update(comparison: BaselineComparison, entries: list[Entry], added: int) ->
     """Return the update that leaves these entries in the baseline, plus those that the run did not check."""
     before = comparison.baseline
     after = baseline_of([*comparison.unchecked, *entries], before.file)
-    differing = sum(before.entries.get(identity) != entry for identity, entry in after.entries.items())
-    return Update(after, added, differing - added, len(before.entries) + added - len(after.entries))
+    added_or_changed = sum(before.entries.get(identity) != entry for identity, entry in after.entries.items())
+    removed = len(before.entries) + added - len(after.entries)
+    return Update(after, added=added, changed=added_or_changed - added, removed=removed)
 
 
 def _acceptable_findings(report: Report) -> list[ReportedFinding]:
@@ -119,8 +124,9 @@ def _entry_for(finding: ReportedFinding, comparison: BaselineComparison, reason:
     old_reasons = (entry.reason for entry in (old, *match.entries_of(finding)) if entry and entry.reason)
     reason = next(old_reasons, reason)
     system = comparison.report.deciding_system(finding)
+    # If this run read less of the system, the finding may only seem milder, so keep the accepted level.
     if old and comparison.absences.may_seem_milder(old, system) and not old.accepted.outgrown_by(finding):
-        return _placed(replace(old, reason=reason), finding, comparison)
+        return _with_location(replace(old, reason=reason), finding, comparison)
     entry = Entry(
         fingerprint=finding.fingerprint,
         code=finding.code,
@@ -133,10 +139,10 @@ def _entry_for(finding: ReportedFinding, comparison: BaselineComparison, reason:
         limit=AcceptedLevel.of(finding).limit,
         may_have_risen=may_have_risen(finding.rises, finding.severity),
     )
-    return _placed(entry, finding, comparison)
+    return _with_location(entry, finding, comparison)
 
 
-def _placed(entry: Entry, finding: ReportedFinding, comparison: BaselineComparison) -> Entry:
+def _with_location(entry: Entry, finding: ReportedFinding, comparison: BaselineComparison) -> Entry:
     """Return the entry with the project, the production and the file of its finding."""
     projects = comparison.match.projects
     system = comparison.report.deciding_system(finding)
@@ -147,6 +153,7 @@ def _placed(entry: Entry, finding: ReportedFinding, comparison: BaselineComparis
         project=projects.stored(site.project),
         production=site.production,
         source=site.source,
+        # `--objective` only applies to a `--from` run, which is one with a `source`.
         objective=(site.objective or entry.objective) if site.source else "",
         file=projects.stored(finding.file),
     )

@@ -52,13 +52,14 @@ def parse_ignore(text: str, mark: str = MARK) -> ParsedIgnore:
     match = _DIRECTIVE.fullmatch(text)
     if match is None:
         return ParsedIgnore(mistake=_syntax_mistake(text))
-    names = tuple(dict.fromkeys(name.strip() for name in match[1].split(",") if name.strip()))
+    in_brackets, after_brackets = match.groups()
+    names = tuple(dict.fromkeys(name.strip() for name in in_brackets.split(",") if name.strip()))
     if not names:
         return ParsedIgnore(mistake=Mistake("The ignore comment doesn't list any checks", _SYNTAX_REMEDY))
-    if match[2].startswith("[") or MARK in match[2]:
+    if after_brackets.startswith("[") or MARK in after_brackets:
         message = f"`{shortened(text)}` has more than one ignore"
         return ParsedIgnore(mistake=Mistake(message, "List all checks in one pair of brackets."))
-    return ParsedIgnore(names, match[2].lstrip(_SEPARATORS))
+    return ParsedIgnore(names, after_brackets.lstrip(_SEPARATORS))
 
 
 def written_ignores(lines: Sequence[str]) -> Iterator[WrittenIgnore]:
@@ -69,6 +70,7 @@ def written_ignores(lines: Sequence[str]) -> Iterator[WrittenIgnore]:
             continue
         parsed = parse_ignore(_END_OF_COMMENT.sub("", match[1]).rstrip())
         if parsed.names:
+            # An ignore after code acts on its own line. One on a line of its own acts on the next line of code.
             acts_on = number
             while acts_on <= len(lines) and _is_blank_or_comment(lines[acts_on - 1]):
                 acts_on += 1

@@ -77,7 +77,13 @@ class CommentedText:
 def commented_manifest(system: System) -> CommentedText:
     """Return the text of a system's manifest with its archlint comments."""
     document = system.document
-    line_finders = [partial(manifest_line, document, depth) for depth in (2, None)] if system.drafted else []
+    line_finders: list[Callable[[ReportedFinding], int | None]] = []
+    if system.drafted:
+        # A finding in a deployment file can also be ignored in the manifest, at its component or at its field.
+        component_depth = 2
+        line_of_component = partial(manifest_line, document, component_depth)
+        line_of_field = partial(manifest_line, document, None)
+        line_finders = [line_of_component, line_of_field]
     return CommentedText(
         system, document.text, document.spans.lines, directives(document), document.spans.path_on, line_finders
     )
@@ -93,7 +99,10 @@ def manifest_line(document: Document, depth: int | None, finding: ReportedFindin
     except FieldPathError:
         return None
     nearest_path, place = document.spans.nearest(path[:depth])
-    return place.line if finding.system == system_name_in(document.data) and len(nearest_path) > 1 else None
+    if finding.system != system_name_in(document.data):
+        return None
+    is_inside_section = len(nearest_path) > 1  # a bare `services:` line doesn't count
+    return place.line if is_inside_section else None
 
 
 class Ignores:
@@ -109,18 +118,18 @@ class Ignores:
         self._admits = admits
         self._names_by_line: dict[tuple[str, int | None], list[_IgnoredName]] = {}
         self._line_finders: list[tuple[str, Callable[[ReportedFinding], int | None]]] = []
-        self._in_calls: list[tuple[_IgnoredName, tuple[str, int]]] = []
+        self._names_in_module_calls: list[tuple[_IgnoredName, tuple[str, int]]] = []
         for text in texts:
             self._line_finders += [(text.system.document.name, find_line) for find_line in text.line_finders]
             text.system.ignores = [self._register_comment(text, comment) for comment in text.comments]
 
     def widen_to_calls(self, report: Report) -> None:
         """Extend an ignore on a module argument to the whole module call, unless it already matches a finding."""
-        findings = report.with_subsumed if self._in_calls else ()
+        findings = report.with_subsumed if self._names_in_module_calls else ()
         matched = {id(ignored) for finding in findings for ignored in self._matching_names(finding)}
-        for ignored, call in self._in_calls:
+        for ignored, call_place in self._names_in_module_calls:
             if id(ignored) not in matched:
-                self._names_by_line.setdefault(call, []).append(ignored)
+                self._names_by_line.setdefault(call_place, []).append(ignored)
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         """Return how the first ignore that counts suppresses the finding, or None. Mark all that match as used."""
@@ -172,12 +181,13 @@ class Ignores:
                 continue
             if self._shared_file(ignore, ignore.system.name):  # another production may need it
                 continue
-            if self._targets.decided(ignored.target, ignore.system, route_of(ignore), report):
+            if self._targets.would_have_reported(ignored.target, ignore.system, route_of(ignore), report):
                 ignore.unused += (ignored.name,)
 
     @property
     def lasting(self) -> list[Ignore]:
         """Return the ignores that apply until they are deleted, which excludes malformed and one-off ignores."""
+        # Malformed and one-off ignores have no registered name. One with several names is listed once.
         ignores = (ignored.ignore for group in self._names_by_line.values() for ignored in group)
         return list({id(ignore): ignore for ignore in ignores}.values())
 
@@ -185,39 +195,58 @@ class Ignores:
         """Parse a comment into an Ignore, and register its valid names under the line that it acts on."""
         parsed = parse_ignore(comment.text, comment.mark)
         reason = _without_secrets(parsed.reason)
-        system = text.system
+
         line = _line_after(comment, text) if comment.alone else comment.place.line
-        call = None if line is None else text.call_around(line)
-        resolved = [(name, self._targets.ignored(name)) for name in parsed.names]
-        is_for_others = _SUBJECT_IN_A_SYSTEM.match(reason) is not None
-        if is_for_others:  # the gate applies it to a reference that the change breaks
-            resolved = [(name, target) for name, target in resolved if name not in _BROKEN_REFERENCE]
-        mistakes = [target for _, target in resolved if isinstance(target, Mistake)]
-        written = f"{comment.mark} {comment.text}"
+        module_call_line = None
         path = None
         if line is not None:
-            path = text.path_on(line) or text.path_on(call or line)
+            module_call_line = text.call_around(line)
+            path = text.path_on(line) or text.path_on(module_call_line or line)
+
+        resolved = self._resolve_names(parsed.names, reason)
+        mistakes = [target for _, target in resolved if isinstance(target, Mistake)]
         ignore = Ignore(
-            system=system,
-            text=written,
-            path=path or system.path,
+            system=text.system,
+            text=f"{comment.mark} {comment.text}",
+            path=path or text.system.path,
             place=comment.place,
             line=line,
             names=parsed.names,
             reason=reason,
             mistakes=tuple([parsed.mistake, *mistakes] if parsed.mistake else mistakes),
         )
-        exact = EXACT if is_filled_in(reason) else ""
+
+        file = text.system.document.name
+        for ignored in self._valid_names(ignore, comment, resolved):
+            self._names_by_line.setdefault((file, line), []).append(ignored)
+            if module_call_line is not None:
+                self._names_in_module_calls.append((ignored, (file, module_call_line)))
+        return ignore
+
+    def _resolve_names(self, names: Iterable[str], reason: str) -> list[tuple[str, Target | Mistake | None]]:
+        """Pair each name in an ignore with the check or limit that it means, or with its mistake."""
+        resolved = [(name, self._targets.ignored(name)) for name in names]
+        is_for_other_system = _SUBJECT_IN_A_SYSTEM.match(reason) is not None
+        if is_for_other_system:
+            # Such an ignore may accept a reference that the change breaks. The gate handles that name itself.
+            return [(name, target) for name, target in resolved if name not in _BROKEN_REFERENCE]
+        return resolved
+
+    def _valid_names(
+        self, ignore: Ignore, comment: Comment, resolved: Iterable[tuple[str, Target | Mistake | None]]
+    ) -> Iterator[_IgnoredName]:
+        """Yield each name that resolved to a target, with its standing: whether it is old, new or not allowed."""
+        system = ignore.system.name
+        written = f"{comment.mark} {comment.text}"
+        exactness = EXACT if is_filled_in(ignore.reason) else ""
         # An ignore for one production environment has a different identity from one that they all share.
-        reach = "shared" if self._shared_file(ignore, system.name) else ""
+        sharing = "shared" if self._shared_file(ignore, system) else ""
+        # An ignore for a finding in another system is never reported as unused.
+        is_for_other_system = _SUBJECT_IN_A_SYSTEM.match(ignore.reason) is not None
         for name, target in resolved:
             if isinstance(target, Target):
-                standing = self._admits(("ignore", system.name, route_of(ignore), str(target), reach, exact))
-                ignored = _IgnoredName(ignore, name, target, standing, written, used=is_for_others)
-                self._names_by_line.setdefault((system.document.name, line), []).append(ignored)
-                if call is not None:
-                    self._in_calls.append((ignored, (system.document.name, call)))
-        return ignore
+                identity = ("ignore", system, route_of(ignore), str(target), sharing, exactness)
+                yield _IgnoredName(ignore, name, target, self._admits(identity), written, used=is_for_other_system)
 
 
 def _line_after(comment: Comment, text: CommentedText) -> int | None:

@@ -44,7 +44,7 @@ def apply_ignores(
     run_checks: RunChecks,
     admits: Admits,
 ) -> Report:
-    """Return the report with the ignore comments of these other files applied, and with the findings about them."""
+    """Apply the ignore comments in files other than manifests, and add findings for invalid or unused ones."""
     ignores = Ignores(texts, targets, report.scope.sites, admits)
     ignores.widen_to_calls(report)
     report = suppressed(report, [ignores])

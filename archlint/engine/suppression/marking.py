@@ -42,20 +42,37 @@ def suppressed(report: Report, suppressors: Sequence[Suppressor]) -> Report:
         from archlint.engine.suppression.one_cause import AcceptedCauses
 
         marked = list(map(AcceptedCauses(accepted).extend_to, marked))
-    findings = tuple(marked[: len(report.findings)])
-    subsumed = list(zip(unmarked, marked, strict=True))[len(findings) :]
-    # Show the findings that suppressed ones were hiding. These may be suppressed too, and hide further ones.
-    while uncovered := _uncovered_findings(findings, [new for _, new in subsumed if new.hidden_by]):
-        findings = tuple(sorted((*findings, *uncovered), key=lambda finding: (*finding.order, finding.key)))
-        subsumed = [(old, new) for old, new in subsumed if not any(new is finding for finding in uncovered)]
-    # A later suppressor may uncover a finding, which must then still have its ignore.
-    hidden = tuple(new if new.hidden_by and _is_accepted_in_writing(new) else old for old, new in subsumed)
+
+    shown_count = len(report.findings)
+    subsumed = list(zip(unmarked, marked, strict=True))[shown_count:]
+    findings, hidden = _reveal_uncovered(tuple(marked[:shown_count]), subsumed)
     findings = tuple(_with_earlier_acceptance(finding, suppressors) for finding in findings)
     return replace(report, findings=findings, subsumed=hidden, summary=recount_findings(report.summary, findings))
 
 
+def _reveal_uncovered(
+    shown: tuple[ReportedFinding, ...], subsumed: list[tuple[ReportedFinding, ReportedFinding]]
+) -> tuple[tuple[ReportedFinding, ...], tuple[ReportedFinding, ...]]:
+    """Show the findings that were only hidden by suppressed ones. Return the shown and the still hidden findings.
+
+    `subsumed` has each hidden finding twice: before and after the suppressors marked it.
+    """
+    # Repeat, because a revealed finding may be suppressed too, and hide further ones.
+    while uncovered := _uncovered_findings(shown, [marked for _, marked in subsumed if marked.hidden_by]):
+        shown = tuple(sorted((*shown, *uncovered), key=lambda finding: (*finding.order, finding.key)))
+        uncovered_ids = set(map(id, uncovered))
+        subsumed = [(original, marked) for original, marked in subsumed if id(marked) not in uncovered_ids]
+
+    hidden = []
+    for original, marked in subsumed:
+        # A later suppressor may reveal the finding, which must then still have its ignore.
+        keeps_mark = marked.hidden_by and _is_accepted_in_writing(marked)
+        hidden.append(marked if keeps_mark else original)
+    return shown, tuple(hidden)
+
+
 def _with_earlier_acceptance(finding: ReportedFinding, suppressors: Sequence[Suppressor]) -> ReportedFinding:
-    """Return an unsuppressed finding with the rows of all suppressors after its evidence."""
+    """Add evidence to an unsuppressed finding on why its ignore, waiver or baseline entry doesn't suppress it."""
     if finding.suppressed is not None:
         return finding
     rows = tuple(row for suppressor in suppressors for row in suppressor.remembered(finding))
@@ -90,6 +107,7 @@ def _is_accepted_in_writing(finding: ReportedFinding) -> bool:
 
 def _mark_if_suppressed(finding: ReportedFinding, suppressors: Sequence[Suppressor]) -> ReportedFinding:
     """Ask all suppressors about the finding, and return it marked by the first that matches."""
+    # A manifest error can't be suppressed, unless it is another team's reference that the change breaks.
     if finding.code in MANIFEST_ERRORS and not finding.elsewhere:
         return finding
     suppressions = [
@@ -111,7 +129,12 @@ def deciding_suppression(suppressions: Sequence[Suppressed]) -> Suppressed | Non
     if not first.shared_in and not first.is_extended:
         return first
     written = [suppression for suppression in suppressions if suppression.by in ("inline", "waiver")]
-    return min(written, key=lambda candidate: (candidate.is_extended, bool(candidate.shared_in), not candidate.is_new))
+
+    def directness(candidate: Suppressed) -> tuple[bool, bool, bool]:
+        """Sort by: written at this finding, then for this environment alone, then added by the change."""
+        return candidate.is_extended, bool(candidate.shared_in), not candidate.is_new
+
+    return min(written, key=directness)
 
 
 def with_findings(report: Report, findings: Iterable[ReportedFinding]) -> Report:

@@ -19,17 +19,21 @@ class AcceptedCauses:
             self.add(finding)
 
     def add(self, accepted: ReportedFinding) -> None:
+        """Index a finding under each of its causes, and under its own place, which may be the cause of others."""
         for cause in ((accepted.system, accepted.path), *accepted.causes):
             self._by_cause.setdefault((accepted.code, *cause), []).append(accepted)
 
     def extend_to(self, finding: ReportedFinding) -> ReportedFinding:
         """Return the finding suppressed if its cause is accepted, and else as it is."""
-        covering = [] if finding.suppressed else [accepted.suppressed for accepted in self.covering(finding)]
-        # In the gate, only an ignore that the change adds reaches a place that it adds.
-        suppression = max(filter(None, covering), key=lambda suppression: suppression.is_new, default=None)
-        if suppression is None:
+        if finding.suppressed:
             return finding
-        return replace(finding, suppressed=replace(suppression, is_extended=suppression.by == "inline"))
+        suppressions = [accepted.suppressed for accepted in self.covering(finding) if accepted.suppressed]
+        if not suppressions:
+            return finding
+        # Prefer a new ignore, because the gate doesn't extend an old one to a place that the change adds.
+        suppression = max(suppressions, key=lambda candidate: candidate.is_new)
+        is_ignore_comment = suppression.by == "inline"
+        return replace(finding, suppressed=replace(suppression, is_extended=is_ignore_comment))
 
     def covering(self, finding: ReportedFinding) -> Iterator[ReportedFinding]:
         """Yield the accepted findings whose ignore or waiver accepts this finding too."""
@@ -37,7 +41,7 @@ class AcceptedCauses:
             for accepted in self._by_cause.get((finding.code, *cause), ()):
                 if finding.severity > accepted.severity:
                     continue
-                if _follows_from(finding, accepted) or _is_other_place(finding, accepted, cause):
+                if _follows_from(finding, accepted) or _ignore_extends_to(finding, accepted, cause):
                     yield accepted
 
 
@@ -46,9 +50,9 @@ def _follows_from(finding: ReportedFinding, accepted: ReportedFinding) -> bool:
     return finding.is_consequence and finding.causes[0] == (accepted.system, accepted.path)
 
 
-def _is_other_place(finding: ReportedFinding, accepted: ReportedFinding, cause: Cause) -> bool:
+def _ignore_extends_to(finding: ReportedFinding, accepted: ReportedFinding, cause: Cause) -> bool:
     """Return whether the ignore comment on `accepted` also covers this finding, which shares its `cause`."""
-    # A waiver says by its `path` how far it reaches.
+    # Only ignore comments extend like this. A waiver's `path` already says what it covers.
     if accepted.suppressed is None or accepted.suppressed.by != "inline" or cause not in accepted.causes:
         return False
     if (finding.system, finding.rule, finding.key) != (accepted.system, accepted.rule, accepted.key):
@@ -56,13 +60,17 @@ def _is_other_place(finding: ReportedFinding, accepted: ReportedFinding, cause: 
     # Each component can change its own value, so an ignore covers the others only if it says so.
     if shared_value(cause):
         return names_all(accepted.suppressed.reason or "", cause)
-    # A line of a template or module takes its own ignore. One at a call or a release is for that alone.
-    is_shared_line = is_source_line_cause(cause) and finding.excerpt is not None
-    if is_shared_line or finding.module_call != accepted.module_call:
+    # A line in a template or module takes its own ignore. One at a module call or a release covers only that use.
+    is_template_line = is_source_line_cause(cause) and finding.excerpt is not None
+    if is_template_line or finding.module_call != accepted.module_call:
         return False
-    if finding.component == accepted.component:
-        return True
-    # Accepting one service's outage doesn't accept its host's, and each caller of a dependency has its own timeout.
-    if accepted.is_consequence or is_cause_of_target(cause):
-        return False
+    return finding.component == accepted.component or _extends_to_other_component(finding, accepted, cause)
+
+
+def _extends_to_other_component(finding: ReportedFinding, accepted: ReportedFinding, cause: Cause) -> bool:
+    """Return whether accepting a risk for one component also accepts it for the component of `finding`."""
+    if accepted.is_consequence:
+        return False  # accepting one service's outage doesn't accept its host's
+    if is_cause_of_target(cause):
+        return False  # each caller of a dependency has its own timeout
     return finding.priority <= accepted.priority  # a risk of an admin tool says nothing about the checkout

@@ -28,9 +28,11 @@ class Projects:
         self.root = _root_of(self.folder, [site.project for site in sites.values()])
         self.sites = sites
         self.tree = tree
-        # A baseline has many entries for few places.
+        # These are cached, because a baseline has many entries for few paths.
         self.stored = cache(lambda path: with_slashes(relative_path(os.path.realpath(path), self.root)))
+        """Converts a path from the current folder to one from the root, as the baseline stores it."""
         self.located = cache(lambda stored: relative_path(os.path.join(self.root, stored), os.path.realpath(os.curdir)))
+        """The reverse of `stored`."""
         self._read_files = cache(lambda system: frozenset(map(self.stored, sites[system].files)))
 
     def reach_of(self, entry: Entry) -> SuppressionScope:
@@ -42,20 +44,27 @@ class Projects:
         """Return whether the entry may accept a finding of this system."""
         site = self.sites[system]
         if site.manifest == UNNAMED_INPUT and not site.source:
+            return True  # a manifest from standard input has no location to compare
+        if not entry.project:  # written by an earlier release
+            return self._old_entry_may_be_for(entry, system)
+        is_same_deployment = self.is_of_project(entry, system) and entry.production == site.production
+        if is_same_deployment and self.has_read(entry, system):
             return True
-        if not entry.project:
-            return self._may_be_for(entry, system)
-        if self.is_of_project(entry, system) and entry.production == site.production and self.has_read(entry, system):
-            return True
-        reach = self.reach_of(entry)
-        if not reach.covers(site):
-            return reach.covers_production(site) and self.has_moved(entry, system)
+        scope = self.reach_of(entry)
+        if scope.covers(site):
+            return self._may_own_file_of(entry, system)
+        return scope.covers_production(site) and self.has_moved(entry, system)
+
+    def _may_own_file_of(self, entry: Entry, system: str) -> bool:
+        """Return whether the file of the entry's finding may belong to this system, now or formerly."""
         if self.has_read(entry, system) or not self.tree.has(self.located(entry.file)):
             return True
-        # The entry's file still exists, but wasn't read for this system.
-        if not site.paths:
-            return bool(entry.source)  # `import` has made a manifest of the files
-        return self.is_of_project(entry, system) and len(site.paths) == 1
+        # The file still exists, but wasn't read for this system.
+        deployment_paths = self.sites[system].paths
+        if not deployment_paths:
+            # An entry with a `source` was written with `--from`. `archlint import` has since made this manifest.
+            return bool(entry.source)
+        return self.is_of_project(entry, system) and len(deployment_paths) == 1
 
     def is_of_project(self, entry: Entry, system: str) -> bool:
         """Return whether the entry was written for exactly the project of this system."""
@@ -70,20 +79,23 @@ class Projects:
         if not self.is_deleted(entry.file):
             return False
         site = self.sites[system]
-        project = self.located(entry.project)
-        if not entry.source and not site.source:
+        former_project = self.located(entry.project)
+        both_have_manifests = not entry.source and not site.source
+        if both_have_manifests:
             return entry.system == system and not self.may_have_manifest(entry.project)
         # A `--from` project is only identified by its path, so a move is only recognised if the baseline moved too.
-        has_moved_along = is_inside(site.project, self.folder) and not is_inside(project, self.folder)
-        return has_moved_along and self.is_deleted(entry.project)
+        has_baseline_moved_too = is_inside(site.project, self.folder) and not is_inside(former_project, self.folder)
+        return has_baseline_moved_too and self.is_deleted(entry.project)
 
     def may_have_manifest(self, project: str) -> bool:
         """Return whether a stored folder has a manifest that this run has not read, or is not checked out."""
-        if not self.tree.is_folder(folder := self.located(project)):
+        folder = self.located(project)
+        if not self.tree.is_folder(folder):
             return not self.is_deleted(project)
-        names = filter(is_manifest, self.tree.entries(folder))
-        read = {self.stored(site.manifest) for site in self.sites.values() if not site.source}
-        return any(self.stored(os.path.join(folder, name)) not in read for name in names)
+        manifest_names = filter(is_manifest, self.tree.entries(folder))
+        # A site with a `source` was read with `--from`, and has no manifest file.
+        read_manifests = {self.stored(site.manifest) for site in self.sites.values() if not site.source}
+        return any(self.stored(os.path.join(folder, name)) not in read_manifests for name in manifest_names)
 
     def is_deleted(self, stored: str) -> bool:
         """Return whether a stored path is gone from the repository, and not only from this checkout."""
@@ -101,15 +113,17 @@ class Projects:
         paths = (path.strip() for path in _SUBMODULE.findall(text))
         return [path for path in paths if not os.path.exists(os.path.join(self.root, path, GIT))]
 
-    def _may_be_for(self, entry: Entry, system: str) -> bool:
+    def _old_entry_may_be_for(self, entry: Entry, system: str) -> bool:
         """Return whether a baseline entry from an earlier release, which names no project, may be for this system.
 
         With `--from`, such an entry's system is named after its project's folder.
         """
         site = self.sites[system]
-        is_drafted = bool(site.source) or entry.fingerprint.startswith(ADDRESS_VERSION)
-        if entry.system == system or not site.paths or not is_drafted:
+        was_imported = bool(site.source) or entry.fingerprint.startswith(ADDRESS_VERSION)
+        may_be_named_after_folder = bool(site.paths) and was_imported
+        if entry.system == system or not may_be_named_after_folder:
             return True
+        # The names differ, so reject the entry if it is named after the folder of another project.
         folders = self.folders_named(entry.system)
         return not folders or any(SuppressionScope(folder).covers(site) for folder in folders)
 

@@ -16,9 +16,9 @@ FIRST_WITH_BUSIEST_CONSUMER = 9
 
 
 def may_have_risen(rises: Iterable[Rise], severity: Severity) -> bool:
-    """Return whether one of the rises of a check starts from this severity.
+    """Return whether any release of archlint has raised a check's findings from this severity to a higher one.
 
-    For such a baseline entry it matters which release wrote it.
+    A baseline entry with that severity must then record which release wrote it.
     """
     return any(severity == rise.before for rise in rises)
 
@@ -28,9 +28,10 @@ def is_raised_by_release(finding: ReportedFinding, severity: Severity, exposure:
 
     `severity`, `exposure` and `release` are those of the entry.
     """
-    if (exposure is None) != (finding.exposure is None):
-        return False  # its values have changed
-    # Any check may say more of a draft than in the first release: the draft has more entries now.
+    has_gained_or_lost_exposure = (exposure is None) != (finding.exposure is None)
+    if has_gained_or_lost_exposure:
+        return False  # the system has changed, and not only archlint
+    # Imports find more entry points than in release 1, which can turn any check's info into a warning.
     if release == 1 and (severity, finding.severity) == (INFO, WARNING):
         return True
     later_rises = (rise for rise in finding.rises if rise.release > release)
@@ -41,6 +42,7 @@ def as_measured_by(release: int, finding: ReportedFinding) -> ReportedFinding:
     """Return the finding with the exposure that this release would have recorded."""
     if release >= FIRST_WITH_BUSIEST_CONSUMER:
         return finding
+    # Earlier releases measured the exposure against nominal capacity. The finding keeps that value as evidence.
     for row in finding.evidence:
         if row.name == NOMINAL_EXPOSURE:
             return replace(finding, exposure=float(row.value))

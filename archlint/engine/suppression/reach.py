@@ -33,6 +33,7 @@ class SuppressionScope:
         return any(is_inside(path, self.project) or is_inside(self.project, path) for path in paths)
 
     def covers_production(self, site: Site) -> bool:
+        """Return whether the site's production is in this scope. A scope that lists none covers them all."""
         if not self.productions or (site.production and site.production in self.productions):
             return True
         if not site.paths:
@@ -43,37 +44,48 @@ class SuppressionScope:
         """Return whether `name` refers to the production environment that was read for the site."""
         from archlint.importers.selection.environments import PRODUCTION, is_same_production, production_of, read_path
 
+        # `--from auto envs/prod-us` and `--from auto . --env prod-us` read the same production, but only the second
+        # names it. So where the scope or the site has no name, take it from the folder.
+        name = name or self._production_in_project_path(site)
         site_production = site.production
         is_default = site.is_default
-        # `--from auto envs/prod-us` and `--from auto . --env prod-us` read one production. Only the second names it.
-        if self.project is not None and not name and not is_inside(site.project, self.project):
-            names = filter(None, (site_production, *site.other_environments))
-            name = production_of(relative_path(self.project, site.project), names) or ""
         if self.project is not None and not site_production and is_inside(site.project, self.project):
-            below = relative_path(site.project, self.project)
-            if name and production_of(below, [name]):
+            site_folder = relative_path(site.project, self.project)
+            if name and production_of(site_folder, [name]):
                 return True
-            if label := read_path(below).label:
-                site_production = label.name
-                is_default = is_same_production(label.name, PRODUCTION)
+            if folder_environment := read_path(site_folder).label:
+                site_production = folder_environment.name
+                is_default = is_same_production(site_production, PRODUCTION)
         if is_same_production(name, site_production):
             return True
-        # A team names its production only when it gets a second one. The first is then what it had.
-        is_unnamed = not name or is_same_production(name, PRODUCTION)
-        is_of_other = any(is_same_production(name, other) for other in site.other_environments)
-        return is_unnamed and is_default and not is_of_other
+
+        # A team names its production only when it gets a second one, so a generic name means the default one.
+        is_generic_name = not name or is_same_production(name, PRODUCTION)
+        names_other_environment = any(is_same_production(name, other) for other in site.other_environments)
+        return is_generic_name and is_default and not names_other_environment
+
+    def _production_in_project_path(self, site: Site) -> str:
+        """Return the site's environment that this scope's folder is named after, as in `envs/prod-us`, or ""."""
+        from archlint.importers.selection.environments import production_of
+
+        if self.project is None or is_inside(site.project, self.project):
+            return ""
+        environments = filter(None, (site.production, *site.other_environments))
+        return production_of(relative_path(self.project, site.project), environments) or ""
 
 
 def is_unknown_production(name: str, site: Site) -> bool:
     """Return whether the system has no production or stage of this name. A run that has chosen one cannot tell."""
     if not site.paths:
-        return True
-    if not site.is_default or SuppressionScope(productions=(name,)).covers(site):
+        return True  # a manifest without deployment files has no environments
+    is_chosen_by_user = not site.is_default
+    if is_chosen_by_user or SuppressionScope(productions=(name,)).covers(site):
         return False
     from archlint.importers.selection.environments import is_same_production
 
-    # A variant is a folder and an environment: `shop/prod-us`.
-    spellings = (name, *name.split("/")[:1]) if "/" in name else (name,)
+    # A name such as `shop/prod-us` is a folder and an environment. The folder alone may be listed.
+    folder, slash, _ = name.partition("/")
+    spellings = (name, folder) if slash else (name,)
     for spelling in spellings:
         if any(is_same_production(spelling, environment) for environment in site.other_environments):
             return False
@@ -87,11 +99,14 @@ def reach_of_file(file: str, site: Site) -> SuppressionScope:
     from archlint.importers.selection.environments import production_of
 
     names = [name for name in (site.production, *site.other_environments) if name]
-    owner = production_of(file, names)
-    # `values-prod.yaml` may be the layer below `values-prod-us.yaml`.
-    if owner is None or (owner != site.production and file in site.files):
+    named_after = production_of(file, names)
+    if named_after is None:
         return SuppressionScope()
-    return SuppressionScope(productions=(owner,))
+    # For example, `values-prod.yaml` may also be read as the layer below `values-prod-us.yaml`.
+    is_read_for_other_production = named_after != site.production and file in site.files
+    if is_read_for_other_production:
+        return SuppressionScope()
+    return SuppressionScope(productions=(named_after,))
 
 
 def is_shared(file: str, site: Site, sites: Iterable[Site]) -> bool:
@@ -99,7 +114,8 @@ def is_shared(file: str, site: Site, sites: Iterable[Site]) -> bool:
     # A file that isn't named after one production environment applies to all of them.
     if site.other_productions and not reach_of_file(file, site).productions:
         return True
-    if not site.paths or file == site.manifest or is_inside(file, site.project):
+    is_plain_manifest = not site.paths
+    if is_plain_manifest or file == site.manifest or is_inside(file, site.project):
         return False
     is_included_from_outside = not any(is_inside(file, path) for path in site.paths)
     if is_included_from_outside:

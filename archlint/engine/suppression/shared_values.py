@@ -11,21 +11,22 @@ from archlint.engine.reporting.causes import shared_value, shared_value_cause
 
 def names_all(reason: str, cause: Cause) -> bool:
     """Return whether the reason of an ignore starts by naming all components with the value of this cause."""
-    return reason.startswith(_subject(cause))
+    return reason.startswith(_reason_prefix(cause))
 
 
 def reason_for_all(finding: ReportedFinding, others: Iterable[ReportedFinding]) -> str:
-    """Return the reason to suggest for one ignore of the finding and the others with its value.
+    """Return a placeholder reason with which one ignore covers all findings on the same value, such as a runtime.
 
-    Return "" if none has that value on another line.
+    Return "" if none of the `others` has that value on another line.
     """
     cause = shared_value_cause(finding)
     if cause is None:
         return ""
-    lines = {(other.file, other.place.line) for other in others if cause in other.causes}
-    lines.discard((finding.file, finding.place.line))
-    return _subject(cause) + PLACEHOLDER if lines else ""
+    other_lines = {(other.file, other.place.line) for other in others if cause in other.causes}
+    other_lines.discard((finding.file, finding.place.line))
+    return _reason_prefix(cause) + PLACEHOLDER if other_lines else ""
 
 
-def _subject(cause: Cause) -> str:
+def _reason_prefix(cause: Cause) -> str:
+    """Return "all VALUE: ". A reason that starts so extends an ignore to every component with that value."""
     return f"all {shared_value(cause)}: "

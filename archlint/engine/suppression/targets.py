@@ -38,6 +38,7 @@ class Target:
         """Return whether the finding is of this check, rule or limit."""
         if self.code:
             return finding.code == self.code and self.rule in ("", finding.rule)
+        # A finding on a limit has the key `technology/id`. The target may omit the technology.
         technology, _, limit = finding.key.rpartition("/")
         return bool(technology) and self.limit in (finding.key, limit)
 
@@ -53,7 +54,7 @@ class Targets:
         self._registry = registry
         self._catalogue = catalogue
         self._settings_of = settings_of
-        self._undecided: dict[frozenset[str], UnevaluatedPlaces] = {}
+        self._unevaluated_by_codes: dict[frozenset[str], UnevaluatedPlaces] = {}
 
     def ignored(self, name: str) -> Target | Mistake | None:
         """Return the target of a name in an ignore, or the mistake if the name is unknown or cannot be ignored.
@@ -86,7 +87,7 @@ class Targets:
             return target._replace(field="check")
         return None if _is_check_of_changes(check) else target
 
-    def decided(self, target: Target, system: System, route: str, report: Report) -> bool:
+    def would_have_reported(self, target: Target, system: System, route: str, report: Report) -> bool:
         """Return whether the run would have reported the target's finding at or below the route, if there were one.
 
         That is not so if its checks did not run or failed, if the manifest has errors, or if a subject there was not
@@ -96,21 +97,23 @@ class Targets:
         codes = self._codes(target)
         completed_codes = {check.code for check in self._settings_of(system.document.name).checks}
         completed_codes -= {fault.name for fault in report.faults}
-        if report.assumptions or not codes <= completed_codes or system.name not in report.scope.systems:
+        has_valid_manifest = system.name in report.scope.systems
+        if report.assumptions or not codes <= completed_codes or not has_valid_manifest:
             return False
         if may_affect_other_systems(self._linked or system, route):
             return False
-        if codes not in self._undecided:
-            self._undecided[codes] = UnevaluatedPlaces(
+        if codes not in self._unevaluated_by_codes:
+            self._unevaluated_by_codes[codes] = UnevaluatedPlaces(
                 (name, route) for _, name, route in report.scope.undecided(codes)
             )
-        return not self._undecided[codes].touches(system.name, route)
+        return not self._unevaluated_by_codes[codes].touches(system.name, route)
 
     def _codes(self, target: Target) -> frozenset[str]:
         """Return the codes of the checks that can find what the target names."""
         if target.code:
             return frozenset((target.code,))
-        # The checks of single technologies report the same limits as the general ones, and are of their family.
+        # The target is a limit. Besides the general limit checks, those for single technologies can report it.
+        # They are in the same family, which is the first three letters of a code.
         checks = self._registry.checks
         families = tuple(check.code[:3] for check in checks if check.limit_kind in _DOCUMENTED_LIMITS)
         return frozenset(check.code for check in checks if check.code.startswith(families))
@@ -135,7 +138,8 @@ class Targets:
         match = _LIMIT.fullmatch(name)
         if match is None:
             return ""
-        if match[1]:
+        technology = match[1]  # a name is `technology/id`, or a bare id of any technology
+        if technology:
             limits = self._catalogue.limits(name)
             return limits[0].name if limits else ""
         return name if any(self._catalogue.limits(f"{slug}/{name}") for slug in self._catalogue.slugs()) else ""

@@ -49,7 +49,7 @@ class _WaiverScope:
         return not self.route or _is_prefix_of(self.route, parse_route(finding.path))
 
     @property
-    def is_only_here(self) -> bool:
+    def covers_only_checked_production(self) -> bool:
         """Return whether it applies to the production that was read, and to no other."""
         if self.is_shared:
             return False
@@ -84,11 +84,9 @@ class Waivers:
         for scope in self._matching_scopes(finding):
             waiver = scope.waiver
             waiver.matches += 1
-            if (
-                scope.standing in COUNTING_STANDINGS
-                and waiver.holds
-                and not has_worsened(finding.exposure, waiver.spec.at)
-            ):
+            is_in_force = scope.standing in COUNTING_STANDINGS and waiver.holds
+            accepted_exposure = waiver.spec.at
+            if is_in_force and not has_worsened(finding.exposure, accepted_exposure):
                 shared_in = scope.site.manifest if scope.is_shared else ""
                 suppressions.append(waiver_as_suppression(waiver, is_new=scope.standing == "new", shared_in=shared_in))
         return deciding_suppression(suppressions)
@@ -97,21 +95,23 @@ class Waivers:
         """Yield an evidence row if a waiver covers the finding but does not count, or accepts a lower exposure."""
         for scope in self._matching_scopes(finding):
             waiver = scope.waiver
-            accepted = scope.waiver.spec.at
+            accepted_exposure = scope.waiver.spec.at
             if waiver.holds and scope.standing not in COUNTING_STANDINGS:
                 yield not_counted_row("waived", scope.standing)
                 return
-            if waiver.holds and accepted is not None and has_worsened(finding.exposure, accepted):
-                yield EvidenceRow("waived at", accepted, "", exposure_text(accepted))
+            if waiver.holds and accepted_exposure is not None and has_worsened(finding.exposure, accepted_exposure):
+                yield EvidenceRow("waived at", accepted_exposure, "", exposure_text(accepted_exposure))
                 return
 
     def settle(self, report: Report) -> None:
         """Mark each waiver without a match as unused, if the run would have found what it names."""
-        for scope in (scope for scopes in self._scopes.values() for scope in scopes):
-            waiver = scope.waiver
-            prefix = _prefix_before_wildcard(scope.route)
-            if not waiver.matches and scope.is_only_here:
-                waiver.unused = self._targets.decided(scope.target, waiver.system, prefix, report)
+        for scopes in self._scopes.values():
+            for scope in scopes:
+                waiver = scope.waiver
+                route = _prefix_before_wildcard(scope.route)
+                # A waiver for several productions may be needed in one that this run didn't read.
+                if not waiver.matches and scope.covers_only_checked_production:
+                    waiver.unused = self._targets.would_have_reported(scope.target, waiver.system, route, report)
 
     def _matching_scopes(self, finding: ReportedFinding) -> Iterator[_WaiverScope]:
         """Return the scopes of the waivers that cover the finding."""
@@ -122,17 +122,14 @@ class Waivers:
         target = self._targets.waived(waiver.name)
         route = _parse_waiver_route(waiver)
         waiver.mistake = next((parsed for parsed in (target, route) if isinstance(parsed, Mistake)), None)
+
         spec = waiver.spec
         system = waiver.system
         site = self._sites[system.name]
         reach = SuppressionScope(productions=tuple(map(with_slashes, spec.productions or ())))
         waiver.unknown_productions = tuple(name for name in reach.productions if is_unknown_production(name, site))
         if isinstance(target, Target) and not isinstance(route, Mistake):
-            exact = EXACT if len(route) > 1 and not any(part.any for part in route) else ""
-            # A waiver is new in a production that it did not cover.
-            is_here = reach.covers(site)
-            terms = (spec.path, target, spec.until, spec.at, is_here, bool(spec.productions))
-            standing = self._admits(("waiver", system.name, *map(str, terms), exact))
+            standing = self._admits(_waiver_identity(waiver, target, route, covers_production=reach.covers(site)))
             self._scopes.setdefault(system.name, []).append(_WaiverScope(waiver, target, standing, site, reach, route))
         return waiver
 
@@ -140,7 +137,15 @@ class Waivers:
 def waiver_as_suppression(waiver: Waiver, *, is_new: bool = False, shared_in: str = "") -> Suppressed:
     """Return how a waiver that holds suppresses a finding."""
     spec = waiver.spec
-    return Suppressed("waiver", spec.reason, str(spec.until), is_new, spec.at, shared_in, spec.owner or "")
+    return Suppressed(
+        by="waiver",
+        reason=spec.reason,
+        until=str(spec.until),
+        is_new=is_new,
+        at=spec.at,
+        shared_in=shared_in,
+        owner=spec.owner or "",
+    )
 
 
 def _parse_waiver_route(waiver: Waiver) -> tuple[FieldPathStep, ...] | Mistake:
@@ -154,6 +159,19 @@ def _parse_waiver_route(waiver: Waiver) -> tuple[FieldPathStep, ...] | Mistake:
         return Mistake(
             f"`{text}` is not a valid path ({error.message})", "Copy the path from the finding.", text, "path"
         )
+
+
+def _waiver_identity(
+    waiver: Waiver, target: Target, route: Sequence[FieldPathStep], *, covers_production: bool
+) -> tuple[str, ...]:
+    """Return the key that tells whether the base revision already had this waiver.
+
+    A waiver is new if any of its terms changes, or if it didn't cover the checked production before.
+    """
+    spec = waiver.spec
+    terms = (spec.path, target, spec.until, spec.at, covers_production, bool(spec.productions))
+    names_one_element = len(route) > 1 and not any(part.any for part in route)
+    return ("waiver", waiver.system.name, *map(str, terms), EXACT if names_one_element else "")
 
 
 def _is_prefix_of(route: Sequence[FieldPathStep], path: Sequence[FieldPathStep]) -> bool:

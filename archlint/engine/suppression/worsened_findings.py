@@ -22,11 +22,14 @@ class AcceptedLevel:
     @classmethod
     def of(cls, finding: ReportedFinding) -> AcceptedLevel:
         """Return the severity, exposure and limit that the finding has now."""
+        # If the demand is a maximum, such as an autoscaler's, later runs compare the limit instead of the exposure.
         limit = finding.limit if Trait.DEMAND_IS_MAXIMUM in finding.traits else None
         return cls(finding.severity, finding.exposure, limit)
 
     def outgrown_by(self, finding: ReportedFinding, *, even_if_milder: bool = True) -> bool:
         """Return whether the finding is now worse than when it was accepted, by severity or by exposure."""
+        # A limit is only recorded if the demand was a maximum, such as an autoscaler's. Raising that maximum is no
+        # worse while the limit hasn't dropped, so only a more severe finding on actual demand counts.
         if self.limit is not None and (finding.limit or 0) >= self.limit:
             return finding.severity > self.severity and Trait.DEMAND_IS_MAXIMUM not in finding.traits
         # A finding may be milder only because less is known now, so by default more exposure counts even then.

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from archlint.files.discovery import Source
     from archlint.system.elements import System
 
-_WAYS = {"inline": "ignore", "waiver": "waiver", "baseline": "baseline"}
+_SUPPRESSION_LABELS = {"inline": "ignore", "waiver": "waiver", "baseline": "baseline"}
 _TEXT_KEYS = ("check", "system", "path", "risk", "by", "owner", "reason", "until")
 
 
@@ -77,8 +77,9 @@ def _accepted_in_run(report: Report, linked: LinkedManifests) -> Iterator[Accept
         if finding.severity < WARNING or finding.system not in systems:
             continue
         deciding = systems[report.deciding_system(finding)]
-        if finding.suppressed and finding.suppressed.by in _WAYS:
+        if finding.suppressed and finding.suppressed.by in _SUPPRESSION_LABELS:
             yield _risk(finding, finding.suppressed, deciding)
+        # Other systems may accept it too, unless it can't affect them, or was already moved to our own file.
         if is_their_own_matter(finding) or finding.elsewhere:
             continue
         for system in accepting:
@@ -91,13 +92,15 @@ def _may_accept(system: System, linked: LinkedManifests) -> bool:
 
 
 def _risk(finding: ReportedFinding, suppression: Suppressed, system: System) -> AcceptedRisk:
+    """Return the record that `system` accepts a finding. `at` is the accepted exposure: the waiver's, or today's."""
     return AcceptedRisk(
         check=finding.code,
         system=finding.system,
         path=finding.path,
         risk=finding.message,
-        by=_WAYS[suppression.by],
+        by=_SUPPRESSION_LABELS[suppression.by],
         owner=without_credentials(suppression.owner or system.spec.owner or ""),
+        # The reason for a finding in another system starts with its subject, such as `billing/ledger: `.
         reason=without_credentials((suppression.reason or "").removeprefix(f"{finding.elsewhere}: ")),
         until=suppression.until or "",
         accepted_in=system.name,
@@ -118,6 +121,7 @@ def _with_state(risk: AcceptedRisk, finding: ReportedFinding | None, linked: Lin
 
 
 def _with_remarks(findings: Iterable[ReportedFinding], risks: Iterable[AcceptedRisk]) -> Iterator[ReportedFinding]:
+    """Yield the findings. An unsuppressed one gets a remark for each system that has accepted its risk."""
     remarks: dict[tuple[str, str, str], list[str]] = {}
     for risk in risks:
         remarks.setdefault((risk.check, risk.system, risk.path), []).append(risk.text.removesuffix("."))

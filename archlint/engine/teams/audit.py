@@ -35,22 +35,33 @@ def audit_own_systems(
     other_files = {copy.name for copy in request.others.copies}
     findings = [finding for finding in report.findings if finding.file not in other_files]
     findings = [with_other_teams(finding, workspace, own_files) if finding.harm else finding for finding in findings]
+
     acceptances = OwnAcceptances(linked, report.findings)
-    risks = [finding for finding in report.unsuppressed if finding.file in other_files and _is_shared_risk(finding)]
-    reached = list(_reached_by_own(risks, linked))
+    their_risks = [
+        finding for finding in report.unsuppressed if finding.file in other_files and _is_shared_risk(finding)
+    ]
+    reached = list(_reached_by_own(their_risks, linked))
     # A provider may accept a risk in its callers' systems, although none of its own requests lead there.
-    unreached = (finding for finding in risks if all(finding is not other for other, _ in reached))
+    unreached = (finding for finding in their_risks if all(finding is not other for other, _ in reached))
     for finding, element in _accepted_for_users(unreached, linked, acceptances):
-        findings.append(_at_link(finding, element, linked, own_files, acceptances))
+        findings.append(_moved_to_link(finding, element, linked, own_files, acceptances))
+
+    # Of the risks that our requests reach, report those that we cause, add to or suffer from.
     if reached:
-        # Check the other systems without ours, to see which of their risks we cause or add to.
-        alone = link_files(list(_without_own(linked)), request, linked.analyses.knowledge)
-        theirs = check_linked(alone, request, settings_of, registry, admit_all)[0]
-        before = {finding.fingerprint: finding for finding in (*theirs.subsumed, *theirs.findings)}
+        without_us = _findings_without_own_systems(linked, request, settings_of, registry)
         for finding, link in reached:
-            if _concerns_own(finding, before.get(finding.fingerprint), own_files):
-                findings.append(_at_link(finding, link, linked, own_files, acceptances))
+            if _concerns_own(finding, without_us.get(finding.fingerprint), own_files):
+                findings.append(_moved_to_link(finding, link, linked, own_files, acceptances))
     return with_findings(report, findings)
+
+
+def _findings_without_own_systems(
+    linked: LinkedManifests, request: Request, settings_of: SettingsOf, registry: Registry
+) -> dict[str, ReportedFinding]:
+    """Check the other teams' systems without ours, and return their findings by fingerprint."""
+    others = link_files(list(_without_own(linked)), request, linked.analyses.knowledge)
+    report = check_linked(others, request, settings_of, registry, admit_all)[0]
+    return {finding.fingerprint: finding for finding in (*report.subsumed, *report.findings)}
 
 
 def _is_shared_risk(finding: ReportedFinding) -> bool:
@@ -64,13 +75,16 @@ def _reached_by_own(
     own_systems = {name for name, system in linked.workspace.systems.items() if not system.is_other}
     for finding in findings:
         subject = subject_of(finding, linked.workspace)
-        if link := (subject and link_towards(subject, own_systems)) or _stopped_flow(finding, linked):
-            yield finding, link
+        link = link_towards(subject, own_systems) if subject else None
+        if link_or_flow := link or _stopped_flow(finding, linked):
+            yield finding, link_or_flow
 
 
 def _stopped_flow(finding: ReportedFinding, linked: LinkedManifests) -> Element | None:
     """Return one of the team's flows that an outage finding names. The finding may be at a third system's call."""
-    lines = {(related.file, related.place.line) for related in finding.related} if finding.lost else set()
+    is_outage = bool(finding.lost)
+    # An outage finding names a flow by a related place: the flow's first line, or that of its SLO.
+    lines = {(related.file, related.place.line) for related in finding.related} if is_outage else set()
     for system in linked.analyses.own_systems:
         for flow in system.flows.values():
             places = (place_of_field(flow, field) for field in ("", "slo.availability"))
@@ -80,7 +94,10 @@ def _stopped_flow(finding: ReportedFinding, linked: LinkedManifests) -> Element 
 
 
 def _without_own(linked: LinkedManifests) -> Iterator[Loaded]:
-    """Yield the other systems, and an empty one: names in findings depend on whether a run has several systems."""
+    """Yield the other teams' manifests, and an empty placeholder for ours.
+
+    The placeholder keeps the names in findings the same, because they depend on whether a run has several systems.
+    """
     yield from (file for file in linked.files if file.document.is_other)
     yield load(b"archlint: 1\nsystem: {name: 0.own}\n", linked.files[0].document.name)
 
@@ -96,7 +113,7 @@ def _concerns_own(finding: ReportedFinding, alone: ReportedFinding | None, own_f
     return any(related.file in own_files for related in finding.related)
 
 
-def _at_link(
+def _moved_to_link(
     finding: ReportedFinding, link: Element, linked: LinkedManifests, own_files: set[str], acceptances: OwnAcceptances
 ) -> ReportedFinding:
     """Return the finding moved to the team's `link`, and suppressed if that system has an ignore or waiver for it."""
@@ -112,4 +129,5 @@ def _accepted_for_users(
     for finding in findings:
         for system in linked.analyses.own_systems:
             if acceptances.of(finding, system):
-                yield finding, next(iter(ways_between(system, subject_of(finding, linked.workspace))), system)
+                connections = ways_between(system, subject_of(finding, linked.workspace))
+                yield finding, connections[0] if connections else system

@@ -92,6 +92,7 @@ def describe_copy(manifest: DescribedSystem, today: datetime.date, catalogue: Ca
 
 
 def _old_dates(loaded: Loaded, today: datetime.date) -> Iterator[str]:
+    """Yield a phrase such as "exported on 2026-01-31" for each of the manifest's dates that is over `MAX_AGE` ago."""
     assert loaded.manifest is not None
     for words, date in (("exported on", export_date(loaded.document)), ("values as of", loaded.manifest.as_of)):
         if date is not None and today - date > MAX_AGE:

@@ -18,23 +18,26 @@ def without_findings_in_copies(report: Report, others: OtherSystems) -> Report:
 
 def with_others_named(report: Report, others: OtherSystems, needed: Sequence[UnreadSystem] = ()) -> Report:
     """Return the report with its other systems. Each unread one that is `needed` is listed as not checked."""
+    # Other teams' manifests don't count as checked files.
     copies = {copy.name for copy in others.copies} | {system.stub.name for system in others.removed}
-    sources = {name: text for name, text in report.sources.items() if name not in copies}
-    summary = replace(report.summary, files=report.summary.files - len(report.sources) + len(sources))
-    since = report.since
-    if since is not None and needed:
+    own_sources = {name: text for name, text in report.sources.items() if name not in copies}
+    summary = replace(report.summary, files=report.summary.files - len(report.sources) + len(own_sources))
+
+    comparison = report.since
+    if comparison is not None and needed:
         verdicts = (FileVerdict(unread.name, "not-judged", unread.reason, unread.advice) for unread in needed)
-        since = replace(since, files=(*since.files, *verdicts))
+        comparison = replace(comparison, files=(*comparison.files, *verdicts))
+
     notes = report.note_records
-    if since is not None and since.other_productions and others.read:
-        names = listed_names(pair.name for pair in since.other_productions)
+    if comparison is not None and comparison.other_productions and others.read:
+        names = listed_names(pair.name for pair in comparison.other_productions)
         notes = (*notes, Note(f"checked {names} without other systems, which link only to the first environment"))
     return replace(
         report,
         note_records=notes,
-        sources=sources,
+        sources=own_sources,
         summary=summary,
-        since=since,
+        since=comparison,
         other_systems=others.read,
         unread_systems=tuple(unread for unread in others.unread if unread not in needed),
     )

@@ -41,10 +41,12 @@ def settings_that_are_read(
 
 def _is_read(name: str, catalogue: Catalogue) -> bool:
     """Return whether the catalogue or a check has this name, or the end of this dotted name."""
-    names, prefixes = catalogue.setting_names
+    catalogue_names, prefixes = catalogue.setting_names
     steps = re.split(r"[.\[\]]+", name.removeprefix("x-"))
+    # `a.b.c` also matches as `b.c` and as `c`.
     endings = (plain(".".join(steps[start:])) for start in range(len(steps)))
-    return any(form in names or form in _read_by_name() for form in (*spellings(name, prefixes), *endings))
+    candidates = (*spellings(name, prefixes), *endings)
+    return any(candidate in catalogue_names or candidate in _names_read_by_checks() for candidate in candidates)
 
 
 def _is_read_by_its_words(name: str, value: Value) -> bool:
@@ -54,7 +56,8 @@ def _is_read_by_its_words(name: str, value: Value) -> bool:
 
 
 @cache
-def _read_by_name() -> frozenset[str]:
+def _names_read_by_checks() -> frozenset[str]:
+    """Return the normalised names of the settings that checks read directly, without the catalogue."""
     names = (*(row[0] for row in rows_of("settings_read_by_name.txt")), *MACHINE_KEYS, *READ_BY_NAME)
     return frozenset(map(plain, names))
 

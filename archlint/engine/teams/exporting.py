@@ -58,20 +58,30 @@ def export_text(
     `site` says which production these describe. `accepted` are the risks that it accepts, also in other systems.
     `of_plugins` are the keys of the settings that plugins read.
     """
-    data = _public(_with_settings_that_are_read(_with_origins(document), catalogue, of_plugins), ())
+    data = _with_origins(document)
+    data = _with_settings_that_are_read(data, catalogue, of_plugins)
+    data = _public(data, path=())
     data.pop(FROM, None)  # `from: none` only concerns the team's own gate
-    data["system"] = {"name": data["system"]["name"], **data["system"]}  # readers find it without parsing
+    data["system"] = {"name": data["system"]["name"], **data["system"]}  # name first, for a quick text search
+
     data["waivers"] = list(_waivers_for(data.get("waivers", ()), site))
     data[ACCEPTED] = [
         _public(as_export_entry(risk), (ACCEPTED, 0)) for risk in sorted(accepted, key=attrgetter("identity"))
     ]
+
+    # Omitted settings are listed by digest. If the source is itself an export, keep its list too.
     left_out = map(digest_of_key, settings_left_out(document, catalogue, of_plugins))
-    data[LEFT_OUT] = sorted({*left_out, *digests_left_out(document)})  # the source may be an export
-    head = {"archlint": data["archlint"], EXPORTED: today.isoformat(), "as_of": data.get("as_of", today.isoformat())}
-    if document.layers is not None:
-        head[DRAFTED] = sorted(document.layers.configured)
-    sections = head | {section: content for section, content in data.items() if content not in ({}, [])}
-    return "".join(f"{line}\n" for key, value in sections.items() for line in _lines(key, value, 0))
+    data[LEFT_OUT] = sorted({*left_out, *digests_left_out(document)})
+    return _export_as_yaml(data, document, today)
+
+
+def _export_as_yaml(data: dict[str, Any], document: Document, today: datetime.date) -> str:
+    """Return the YAML of an export: a header with its version and dates, then each section that isn't empty."""
+    header = {"archlint": data["archlint"], EXPORTED: today.isoformat(), "as_of": data.get("as_of", today.isoformat())}
+    if document.layers is not None:  # the manifest was joined with deployment files
+        header[DRAFTED] = sorted(document.layers.configured)
+    sections = header | {section: content for section, content in data.items() if content not in ({}, [])}
+    return "".join(f"{line}\n" for key, value in sections.items() for line in _lines(key, value, depth=0))
 
 
 def settings_left_out(document: Document, catalogue: Catalogue, of_plugins: Container[str]) -> list[str]:
@@ -97,6 +107,7 @@ def settings_in(value: object, path: Path) -> Iterator[tuple[Path, dict[str, Any
     if not isinstance(value, dict):
         return
     for key, inner in value.items():
+        # Directly under a section, or under a field such as `topics`, keys are the team's own names and not fields.
         is_field = len(path) > 1 and path[-1] not in _NAMED_ENTRIES
         if key == "settings" and is_field and isinstance(inner, dict):
             yield path, inner
@@ -115,7 +126,7 @@ def _is_secret_setting(key: str, value: str) -> bool:
 
 
 def _waivers_for(waivers: Iterable[dict[str, Any]], site: Site | None) -> Iterator[dict[str, Any]]:
-    """Yield the waivers that apply to the exported production. A plain manifest has no others to name."""
+    """Yield the waivers that apply to the exported production, without `productions`, as an export has only one."""
     for waiver in waivers:
         productions = tuple(waiver.get("productions", ()))
         if not productions or (site is not None and SuppressionScope(productions=productions).covers(site)):
@@ -125,25 +136,31 @@ def _waivers_for(waivers: Iterable[dict[str, Any]], site: Site | None) -> Iterat
 def _with_origins(document: Document) -> dict[str, Any]:
     """Return the data with explicit `origins`, so that other teams don't take guesses and defaults for facts."""
     data = document.data or {}
-    by_holder: dict[Path, dict[str, str]] = {holder: {} for holder, _ in elements_with_origins(data)}
-    if document.layers is None:
-        for holder, fields in elements_with_origins(data):
-            by_holder[holder] = {route: _kind_of_origin(text) for route, text in fields[ORIGINS].items()}
+    origins_by_element: dict[Path, dict[str, str]] = {
+        element_path: {} for element_path, _ in elements_with_origins(data)
+    }
+    is_plain_manifest = document.layers is None  # otherwise its deployment files add origins
+    if is_plain_manifest:
+        for element_path, fields in elements_with_origins(data):
+            origins_by_element[element_path] = {route: _kind_of_origin(text) for route, text in fields[ORIGINS].items()}
     else:
         for path, origin in origins_of(document).items():
-            holder, route = place_of_origin(path, data)
-            by_holder.setdefault(holder, {})[route] = _kind_of_origin(origin.text)
+            element_path, route = place_of_origin(path, data)
+            origins_by_element.setdefault(element_path, {})[route] = _kind_of_origin(origin.text)
     tree = TreeCopy(data)
-    for holder, origins in by_holder.items():
+    for element_path, origins in origins_by_element.items():
         if origins:
-            tree.put((*holder, ORIGINS), origins)
+            tree.put((*element_path, ORIGINS), origins)
         else:
-            tree.remove((*holder, ORIGINS))
+            tree.remove((*element_path, ORIGINS))
     return tree.data
 
 
 def _kind_of_origin(text: str) -> str:
-    """Return the start of an origin, without the file, server or query that follows it."""
+    """Return the start of an origin, such as "read" or "default of HikariCP", without its file, server or query.
+
+    The `COMMON` marker, for a default that nearly every system keeps, stays at the end.
+    """
     kind = _KIND_OF_ORIGIN.match(text)
     start = kind[0].removesuffix(COMMON) if kind else text
     return start + COMMON if COMMON in text else start
@@ -158,12 +175,14 @@ def _public(value: Any, path: Path) -> Any:
         return {key: _public(value[key], (*path, key)) for key in public_keys}
     if isinstance(value, str) and not _is_name(value):
         text = without_credentials(value)
+        # A key such as `/tenant/id` only looks like a file path.
         return text if path[-1] in _KEY_FIELDS else _LOCAL_PATH.sub(HIDDEN, text)
     return value
 
 
 def _is_private(key: str, path: Path) -> bool:
     """Return whether the field of the mapping at `path` is left out whole."""
+    # Directly under a section, or under a field such as `topics`, keys are the team's own names and not fields.
     is_field = (len(path) > 1 and path[-1] not in _NAMED_ENTRIES) or path == ("system",)
     return is_field and key in _PRIVATE_FIELDS
 
@@ -175,10 +194,13 @@ def _is_name(text: str) -> bool:
 
 
 def _lines(key: str, value: object, depth: int) -> Iterator[str]:
-    """Yield the YAML lines of one field. Each field of a component, and each item of a list, has its own line."""
+    """Yield the YAML lines of one field.
+
+    Sections and components (depth 0 and 1) are blocks, as are long mappings and lists of mappings. The rest is inline.
+    """
     start = f"{'  ' * depth}{scalar(key)}:"
-    is_short = depth > 1 and len(start) + len(flow(value)) < _LINE_WIDTH
-    if isinstance(value, dict) and value and not is_short:
+    fits_inline = depth > 1 and len(start) + len(flow(value)) < _LINE_WIDTH
+    if isinstance(value, dict) and value and not fits_inline:
         yield start
         for inner, part in value.items():
             yield from _lines(inner, part, depth + 1)

@@ -16,7 +16,7 @@ from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import link
 
 _NAME = r"[A-Za-z0-9][A-Za-z0-9._-]*+"
-_USUAL_SYSTEM = re.compile(rf"\nsystem: *+(?:\{{ *+name: ++|\r?\n ++name: ++)?({_NAME})(?: *+[,}}\r\n]| ++#)")
+_SYSTEM_NAME_IN_TEXT = re.compile(rf"\nsystem: *+(?:\{{ *+name: ++|\r?\n ++name: ++)?({_NAME})(?: *+[,}}\r\n]| ++#)")
 _BEFORE_SLASH = re.compile(rf"[\s\[{{,\"']({_NAME})/[A-Za-z0-9]")
 _REFERENCE = re.compile(rf"({_NAME})(?:/{_NAME}){{1,2}}")
 _FREE_FIELDS = frozenset({"description", "tags", "settings", "origins", "reason"})
@@ -36,7 +36,9 @@ class DescribedSystem:
 
     @cached_property
     def text(self) -> str:
-        return f"\n{decode(self.source.content)[0]}\n"
+        """Return the decoded manifest between two line breaks, so that patterns can match its first and last line."""
+        text, _ = decode(self.source.content)
+        return f"\n{text}\n"
 
     @cached_property
     def loaded(self) -> Loaded:
@@ -45,8 +47,9 @@ class DescribedSystem:
     @cached_property
     def stated_name(self) -> str | None:
         """Return the name of the system, or None if it cannot be read."""
-        usual = _USUAL_SYSTEM.search(self.text)
-        return usual[1] if usual else system_name_in(self.loaded.document.data)
+        # A text search finds the name in a typical manifest without parsing it.
+        match = _SYSTEM_NAME_IN_TEXT.search(self.text)
+        return match[1] if match else system_name_in(self.loaded.document.data)
 
     @cached_property
     def name(self) -> str:
@@ -66,9 +69,11 @@ class DescribedSystem:
     @property
     def is_ambiguous(self) -> bool:
         """Return whether its folder has several files for its system, and the names do not say which one counts."""
-        if self.name_of_file != self.name:
-            return bool(self.twins)
-        return any(twin.name_of_file == self.name for twin in self.twins)
+        # Among the files for one system (`twins`), the one named after it wins, unless another is named so too.
+        is_named_after_system = self.name_of_file == self.name
+        if is_named_after_system:
+            return any(twin.name_of_file == self.name for twin in self.twins)
+        return bool(self.twins)
 
     @cached_property
     def mentioned(self) -> frozenset[str]:
@@ -77,6 +82,7 @@ class DescribedSystem:
 
     def may_refer_beyond(self, known: Iterable[str]) -> bool:
         """Return whether the text may refer to a system that is not among the known ones."""
+        # A word before a slash names a system, unless it is a quantity (`100/s`) or a broker (`events/orders`).
         words = (word for word in self.mentioned.difference(known) if not _QUANTITY.fullmatch(word))
         return any(not self._is_broker(word) for word in words)
 
@@ -98,8 +104,9 @@ class DescribedSystem:
     def referred(self) -> frozenset[str]:
         """Return the names of the systems that the manifest refers to. For an invalid one, those that it may mean."""
         if self.loaded.manifest is not None:
+            # When the manifest is linked alone, every other system that it refers to is absent.
             return frozenset(link([self.loaded]).absent)
-        if self.references is None:
+        if self.references is None:  # the YAML doesn't parse
             return self.mentioned - {self.name}
         return frozenset(reference.partition("/")[0] for reference in self.references)
 
@@ -109,8 +116,10 @@ class DescribedSystem:
         return frozenset(name for section in sections if isinstance(section, dict) for name in section)
 
     def refers_to(self, name: str) -> bool:
+        """Return whether the manifest refers to the named system. If several files describe its own, any counts."""
         if self.is_ambiguous and any(twin.refers_to(name) for twin in self.twins):
             return True
+        # The two text searches come first, because `referred` has to parse the manifest.
         return f"{name}/" in self.text and name in self.mentioned and name in self.referred
 
     def mentions(self, name: str) -> bool:
@@ -119,15 +128,20 @@ class DescribedSystem:
 
 
 def _references_in(value: object) -> Iterator[str]:
-    """Yield each value that has the form of a reference. The keys do not matter: a newer archlint may have more."""
+    """Yield each nested string of the form `system/component`, except in free-text fields.
+
+    All other keys are searched, because a newer archlint may have more fields with references.
+    """
     if isinstance(value, dict):
         for key in value.keys() - _FREE_FIELDS:
             yield from _references_in(value[key])
     elif isinstance(value, list):
         for item in value:
             yield from _references_in(item)
-    elif isinstance(value, str) and (match := _REFERENCE.fullmatch(value)) and not _QUANTITY.fullmatch(match[1]):
-        yield value
+    elif isinstance(value, str) and (match := _REFERENCE.fullmatch(value)):
+        before_slash = match[1]
+        if not _QUANTITY.fullmatch(before_slash):  # `100/s` has the same form
+            yield value
 
 
 def one_of_each_system(manifests: Iterable[DescribedSystem]) -> Iterator[DescribedSystem]:
@@ -147,8 +161,8 @@ def one_of_each_system(manifests: Iterable[DescribedSystem]) -> Iterator[Describ
 def all_stand_alone(sources: Sequence[Source]) -> bool:
     """Return whether the texts show that these manifests refer to no system but their own."""
     manifests = list(map(DescribedSystem, sources))
-    names = {usual[1] for manifest in manifests if (usual := _USUAL_SYSTEM.search(manifest.text))}
-    return not any(manifest.may_refer_beyond(names) for manifest in manifests)
+    own_names = {match[1] for manifest in manifests if (match := _SYSTEM_NAME_IN_TEXT.search(manifest.text))}
+    return not any(manifest.may_refer_beyond(own_names) for manifest in manifests)
 
 
 def joined_with(

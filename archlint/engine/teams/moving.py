@@ -29,10 +29,12 @@ def is_their_own_matter(finding: ReportedFinding) -> bool:
 
     That holds for remarks on its manifest, and for what it does to keep its data, such as a backup.
     """
-    if finding.unproven or not finding.harm:
+    is_remark_on_manifest = finding.unproven or not finding.harm
+    if is_remark_on_manifest:
         return True
-    is_load = finding.exposure is not None
-    return finding.loses_store and not is_load and not finding.lost
+    is_about_load = finding.exposure is not None
+    is_about_outage = bool(finding.lost)
+    return finding.loses_store and not is_about_load and not is_about_outage
 
 
 def moved(
@@ -73,7 +75,7 @@ def moved(
 def with_other_teams(finding: ReportedFinding, workspace: Workspace, own_files: Container[str]) -> ReportedFinding:
     """Return the team's finding with the other systems that it affects, and whom to ask for a fix in their files."""
     if any(value.file not in own_files for value in finding.advised):
-        finding = finding.with_alternatives(_alternatives(finding, workspace, own_files, "", is_own=True))
+        finding = finding.with_alternatives(_alternatives(finding, workspace, own_files, own_fix="", is_own=True))
     remark = remark_on_other_teams(finding, workspace)
     return replace(finding, remarks=(remark, *finding.remarks)) if remark else finding
 
@@ -98,10 +100,11 @@ def remark_on_other_teams(finding: ReportedFinding, workspace: Workspace) -> str
 def _users_by_system(subject: Component, flows: Sequence[Flow]) -> dict[System, list[Element]]:
     """Return for each other system its flows through the subject, or else its components that use the subject."""
     other_flows = [flow for flow in flows if flow.system is not subject.system]
-    with_flows = {flow.system for flow in other_flows}
+    systems_with_flows = {flow.system for flow in other_flows}
+    components = [user for user in users_of(subject) if user.system not in systems_with_flows]
     users: dict[System, list[Element]] = {}
-    for user in (*other_flows, *(user for user in users_of(subject) if user.system not in with_flows)):
-        users.setdefault(user.system, []).append(user)
+    for element in (*other_flows, *components):
+        users.setdefault(element.system, []).append(element)
     return users
 
 
@@ -123,38 +126,48 @@ def _users_text(elements: Sequence[Element]) -> str:
 def _alternatives(
     finding: ReportedFinding, workspace: Workspace, own_files: Container[str], own_fix: str, is_own: bool = False
 ) -> tuple[ReportedAlternative, ...]:
-    """Return the fixes that our team can apply, followed by one request to the other team for the rest."""
+    """Return the fixes that our team can apply, followed by one request to the other team for the rest.
+
+    `own_fix` goes first, if given. `is_own` means that the finding is in our system.
+    """
     alternatives = [ReportedAlternative(own_fix)] if own_fix else []
     for_other_team = []
     for alternative in finding.alternatives:
-        is_own_edit = all(value.file in own_files for value in alternative.values)
-        if is_own_edit and (is_own or alternative.values):
+        # Advice that edits no file is for the team that has the finding.
+        can_apply = all(value.file in own_files for value in alternative.values) if alternative.values else is_own
+        if can_apply:
             alternatives.append(replace(alternative, text=as_sentence(alternative.text), is_fragment=False))
         else:
             for_other_team.append(alternative)
     if for_other_team or not finding.alternatives:
-        request = _request(finding, for_other_team, workspace, own_files)
+        request = _request_to_owner(finding, for_other_team, workspace, own_files)
         alternatives.append(
             ReportedAlternative(request, precautions=for_other_team[0].precautions if for_other_team else ())
         )
+    # The later ones follow an "Or", so they start in lower case.
     first = replace(alternatives[0], text=as_sentence(alternatives[0].text))
     return first, *(replace(later, text=_lower_first(later.text)) for later in alternatives[1:])
 
 
-def _request(
-    finding: ReportedFinding, theirs: Sequence[ReportedAlternative], workspace: Workspace, own_files: Container[str]
+def _request_to_owner(
+    finding: ReportedFinding,
+    their_fixes: Sequence[ReportedAlternative],
+    workspace: Workspace,
+    own_files: Container[str],
 ) -> str:
     """Return the sentence that asks the team whose file must change, with its first alternative."""
-    files = [value.file for value in theirs[0].values if value.file not in own_files] if theirs else []
-    systems = (system for system in workspace.systems.values() if system.document.name in files)
-    system = next(systems, workspace.systems[finding.system])
+    # Ask the system whose file the fix edits, or else the one that has the finding.
+    edited_files = [value.file for value in their_fixes[0].values if value.file not in own_files] if their_fixes else []
+    edited_systems = (system for system in workspace.systems.values() if system.document.name in edited_files)
+    system = next(edited_systems, workspace.systems[finding.system])
     subject = subject_of(finding, workspace) if system.name == finding.system else None
     team = owner_of(system, subject)
     owner = f"the owner ({team})" if team else "the owner"
-    advice = as_sentence(theirs[0].text) if theirs else finding.hint
+    advice = as_sentence(their_fixes[0].text) if their_fixes else finding.hint
     start = f"Ask {owner} to change '{system.name}' first"
     return f"{start}: {_lower_first(advice)}" if advice else f"{start}."
 
 
 def _lower_first(text: str) -> str:
+    """Return the text with its first letter in lower case, unless it starts with an acronym such as "TLS"."""
     return text if text[1:2].isupper() else text[:1].lower() + text[1:]

@@ -29,16 +29,22 @@ def ways_between(system: System, subject: Component | Flow | None) -> list[Eleme
 
 
 def waivers_of(finding: ReportedFinding, ways: Sequence[Element], today: datetime.date) -> Iterator[Waiver]:
-    """Yield the valid waivers of the finding's check whose `path` is one of the ways, and whose `at` still holds."""
+    """Yield the waivers with which one system accepts a finding in another.
+
+    `ways` are its elements that connect it with the finding. A waiver must name the check and one of these, be in force
+    for all productions with a real reason, and accept the current exposure (`at`).
+    """
     if not ways:
         return
     system = ways[0].system
     routes = {route_steps(route_of(way)) for way in ways}
     for number, spec in enumerate(system.manifest.waivers):
         waiver = Waiver(system, ("waivers", number), spec, today)
-        is_named = spec.check in finding.names and spec.path is not None and route_steps(spec.path) in routes
-        is_filled_in = waiver.holds and spec.reason != PLACEHOLDER and not spec.productions
-        if is_named and is_filled_in and not has_worsened(finding.exposure, spec.at):
+        names_check_and_element = (
+            spec.check in finding.names and spec.path is not None and route_steps(spec.path) in routes
+        )
+        is_in_force = waiver.holds and spec.reason != PLACEHOLDER and not spec.productions
+        if names_check_and_element and is_in_force and not has_worsened(finding.exposure, spec.at):
             yield waiver
 
 
@@ -47,10 +53,11 @@ class OwnAcceptances:
 
     def __init__(self, linked: LinkedManifests, findings: Sequence[ReportedFinding]) -> None:
         self._linked = linked
-        accepted = (finding for finding in findings if finding.suppressed and finding.suppressed.by == "inline")
-        self._used = {
-            (ignored.system, ignored.code, ignored.suppressed.reason) for ignored in accepted if ignored.suppressed
-        }
+        self._used: set[tuple[str, str, str | None]] = set()
+        """The system, code and reason of each ignore comment that already suppresses a finding."""
+        for finding in findings:
+            if finding.suppressed and finding.suppressed.by == "inline":
+                self._used.add((finding.system, finding.code, finding.suppressed.reason))
 
     def of(self, finding: ReportedFinding, system: System) -> Suppressed | None:
         """Return how the system accepts a finding in another one, or None if it does not."""
@@ -58,12 +65,14 @@ class OwnAcceptances:
         if not ignores and not system.manifest.waivers:
             return None
         subject = subject_of(finding, self._linked.workspace)
-        ways = ways_between(system, subject)
-        for waiver in waivers_of(finding, ways, self._linked.analyses.today):
+        connections = ways_between(system, subject)
+        waiver = next(waivers_of(finding, connections, self._linked.analyses.today), None)
+        if waiver is not None:
             return waiver_as_suppression(waiver)
+        # An ignore on any line counts if its reason names the subject, as in "billing/ledger: agreed".
         name = full_name(subject) if subject else finding.system
         for ignore in ignores:
-            if ignore.reason.startswith(f"{name}:") or self._is_on_the_way(ignore, ways, finding, system):
+            if ignore.reason.startswith(f"{name}:") or self._is_at_connection(ignore, connections, finding, system):
                 return Suppressed("inline", ignore.reason or None)
         return None
 
@@ -72,15 +81,27 @@ class OwnAcceptances:
             assert isinstance(ignore, Ignore)
             yield ignore
 
-    def _is_on_the_way(self, ignore: Ignore, ways: Sequence[Element], finding: ReportedFinding, system: System) -> bool:
-        """Return whether the ignore is on one of `ways`, or on another line whose edit could cause the finding."""
-        links = [way for way in ways if not isinstance(way, Component)]
-        if any(ignore.path[: len(link.path)] == link.path for link in links):
+    def _is_at_connection(
+        self, ignore: Ignore, connections: Sequence[Element], finding: ReportedFinding, system: System
+    ) -> bool:
+        """Return whether an ignore in `system` is placed so that it accepts a finding in another system.
+
+        `connections` are the flows, calls and components that connect `system` with the finding's subject.
+        """
+        links = [element for element in connections if not isinstance(element, Component)]
+        is_on_connecting_link = any(ignore.path[: len(link.path)] == link.path for link in links)
+        if is_on_connecting_link:
             return True
+
         # On other lines, such as the replicas of a caller, it may be meant for a finding of its own system.
-        if not ways or (system.name, finding.code, ignore.reason or None) in self._used:
+        is_used_in_own_system = (system.name, finding.code, ignore.reason or None) in self._used
+        if not connections or is_used_in_own_system:
             return False
-        if len(ignore.path) < 2 or ignore.path[0] == "defaults":
+
+        # A path is (section, component, field, ...).
+        is_system_wide = len(ignore.path) < 2 or ignore.path[0] == "defaults"
+        if is_system_wide:
             return True
-        is_of_other_link = len(ignore.path) > 2 and ignore.path[2] in _LINKS
-        return not is_of_other_link and any(way.path[:2] == ignore.path[:2] for way in ways)
+        is_on_unrelated_link = len(ignore.path) > 2 and ignore.path[2] in _LINKS
+        component_path = ignore.path[:2]
+        return not is_on_unrelated_link and any(element.path[:2] == component_path for element in connections)

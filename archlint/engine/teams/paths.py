@@ -46,6 +46,7 @@ def other_paths(request: Request, manifests: Sequence[str]) -> list[OtherPath]:
 
 
 def _configured(configurations: Configurations, manifests: Sequence[str]) -> Iterator[OtherPath]:
+    """Yield each path that `others` lists in the configuration of the run, or in that of one of the manifests."""
     for configuration in (configurations.of_run(), *map(configurations.of_manifest, manifests)):
         for setting in configuration.lists(_KEY):
             for text in setting.texts:
@@ -58,10 +59,14 @@ def exclusions(paths: Iterable[OtherPath], request: Request) -> Iterator[Rules]:
     if request.force_exclude:  # pre-commit has named the files, and not the user
         places = [os.getcwd()]
     for other in paths:
-        if contains(other.named_in, other.path) and not any(contains(other.path, place) for place in places):
+        is_below_configuration = other.path != other.named_in and contains(other.named_in, other.path)
+        if not is_below_configuration:
+            continue
+        is_searched_on_purpose = any(contains(other.path, place) for place in places)
+        if not is_searched_on_purpose:
             folder, name = os.path.split(other.path)
-            if other.path != other.named_in:
-                yield Rules(folder, parse(["/" + re.sub(r"([\\*?\[ ])", r"\\\1", name)]))
+            escaped_name = re.sub(r"([\\*?\[ ])", r"\\\1", name)
+            yield Rules(folder, parse([f"/{escaped_name}"]))
 
 
 def manifests_in(other: OtherPath) -> list[Source] | UnreadSystem:

@@ -43,6 +43,7 @@ def read_with_others(
     request, sources = _own_or_deleted_manifests(request, note)
     if request.stand_in is not None:
         return request, sources
+
     # Find the manifests, in this repository or in `others`, that references link with the team's own.
     own = list(map(DescribedSystem, sources))
     repository = RepositoryManifests(request, own)
@@ -50,23 +51,28 @@ def read_with_others(
     own_systems = [*own, *repository.own_in_base]
     candidates = list(first_of_each_name((*repository.siblings, *copies), (manifest.name for manifest in own_systems)))
     linked = joined_with(own_systems, candidates, DescribedSystem.refers_to)
+
     changed = [manifest for manifest in linked if repository.is_touched(manifest)]
     if changed:
         request = replace(request, paths=(*(request.paths or (os.curdir,)), *(manifest.file for manifest in changed)))
         own += changed
+
     # Read the unchanged ones as plain copies, and record the systems that are missing or broken.
     unchanged = [manifest for manifest in linked if manifest not in changed]
     others = _read_linked(unchanged, own, repository, request, registry)
     removed = tuple(repository.removed_systems([*own, *linked]))
-    known = {manifest.name for manifest in (*own, *linked, *repository.own_in_base)}
-    unlinked = (manifest for manifest in candidates if manifest not in linked and manifest in copies)
-    unread = (*unread_paths, *others.unread, *_absent_systems(own, linked, known, request), *_broken_copies(unlinked))
+    known_names = {manifest.name for manifest in (*own, *linked, *repository.own_in_base)}
+    absent = _absent_systems(own, linked, known_names, request)
+    unlinked_copies = (manifest for manifest in candidates if manifest not in linked and manifest in copies)
+    unread = (*unread_paths, *others.unread, *absent, *_broken_copies(unlinked_copies))
+
+    # Record how the team's own manifests relate to the others.
     used = _references_of([*own, *repository.own_in_base] if linked else [])
     renamed = tuple(renamed_systems(repository.own_in_base, own, linked)) if linked else ()
     shares_repository = request.revision is not None and len(own) + len(repository.siblings) > 1
     has_teams = bool(copies or unread_paths) or shares_repository
     others = replace(others, unread=unread, removed=removed, used=used, has_teams=has_teams, renamed=renamed)
-    others = _with_authors(others, [*own, *linked], repository)
+    others = _with_touched_files(others, [*own, *linked], repository)
     sources = [*(manifest.source for manifest in own), *others.copies, *(system.stub for system in removed)]
     return replace(request, others=others), sources
 
@@ -85,6 +91,7 @@ def own_manifests(request: Request, note: NoteCallback = ignore_note) -> tuple[R
     """Return the request with the paths of `others` excluded, and the manifests that it then finds."""
     request = _excluding_others(request, ())
     sources = read_sources(request, note)
+    # The configurations of these manifests may list more paths in `others`. If so, search again without them.
     narrower = _excluding_others(request, [source.name for source in sources])
     if narrower.exclude == request.exclude:
         return request, sources
@@ -96,6 +103,7 @@ def _references_of(manifests: Iterable[DescribedSystem]) -> frozenset[str]:
 
 
 def _excluding_others(request: Request, manifests: Sequence[str]) -> Request:
+    """Return the request with the paths of other teams' systems excluded from its search for manifests."""
     rules = exclusions(other_paths(request, manifests), request)
     return replace(request, exclude=tuple(dict.fromkeys((*rules, *request.exclude))))
 
@@ -125,73 +133,86 @@ def _read_linked(
     if not linked:
         return NO_OTHERS
     # No configuration applies to another team's checkout: not theirs, and not ours.
-    for_checkouts = Request(request.today, cache=request.cache)
-    for_siblings = replace(
-        for_checkouts, configurations=request.configurations, exclude=request.exclude, environment=request.environment
+    checkout_request = Request(request.today, cache=request.cache)
+    sibling_request = replace(
+        checkout_request,
+        configurations=request.configurations,
+        exclude=request.exclude,
+        environment=request.environment,
     )
     catalogue = load_catalogue(request)
-    of_plugins: dict[str, str] = {}
-    if registry is not None and registry.distributions:
-        from archlint.engine.registry.read_settings import settings_of_plugins
+    plugin_settings = _settings_read_by_plugins(registry)
 
-        of_plugins = settings_of_plugins(registry)
     copies = []
-    read = []
+    descriptions = []
     unread = []
     for manifest in linked:
         is_sibling = manifest in repository.siblings
-        reader = replace(for_siblings, tree=request.tree) if is_sibling else for_checkouts
-        copy = plain_copy(manifest, reader, of_plugins)
-        gap = copy if isinstance(copy, UnreadSystem) else missing_settings(manifest, of_plugins)
-        if gap:
-            unread.append(_with_links(gap, manifest, [*own, *repository.own_in_base], linked))
+        read_request = replace(sibling_request, tree=request.tree) if is_sibling else checkout_request
+        copy = plain_copy(manifest, read_request, plugin_settings)
+        # A copy that lacks settings for a plugin is still used, but is also reported as not fully read.
+        problem = copy if isinstance(copy, UnreadSystem) else missing_settings(manifest, plugin_settings)
+        if problem:
+            unread.append(_with_links(problem, manifest, [*own, *repository.own_in_base], linked))
         if isinstance(copy, UnreadSystem):
             continue
         copies.append(copy)
-        read.append(OtherSystem(manifest.name) if is_sibling else describe_copy(manifest, request.today, catalogue))
-    return OtherSystems(tuple(copies), tuple(read), tuple(unread), replaced=repository.base_files_of(linked))
+        descriptions.append(
+            OtherSystem(manifest.name) if is_sibling else describe_copy(manifest, request.today, catalogue)
+        )
+    return OtherSystems(tuple(copies), tuple(descriptions), tuple(unread), replaced=repository.base_files_of(linked))
+
+
+def _settings_read_by_plugins(registry: Registry | None) -> dict[str, str]:
+    """Map each `settings` key that a plugin or custom rule may read to a description of that reader."""
+    if registry is None or not registry.distributions:
+        return {}
+    from archlint.engine.registry.read_settings import settings_of_plugins
+
+    return settings_of_plugins(registry)
 
 
 def _with_links(
     unread: UnreadSystem, manifest: DescribedSystem, own: Sequence[DescribedSystem], linked: Sequence[DescribedSystem]
 ) -> UnreadSystem:
     """Return `unread` with the references that connect its manifest to the team's own."""
-    joined = [manifest, *joined_with([manifest], [*own, *linked], DescribedSystem.mentions)]
-    files = [manifest, *manifest.twins] if manifest.is_ambiguous else [manifest]
-    return replace(
-        unread,
-        linked_to=frozenset(other.file for other in joined if other in own),
-        reached_through=frozenset(user.name for user in _with_users([manifest], linked)),
-        uses=None if any(file.references is None for file in files) else _references_of(files),
-    )
+    connected = [manifest, *joined_with([manifest], [*own, *linked], DescribedSystem.mentions)]
+    # If it's unclear which of several files describes the system, the references of all of them count.
+    candidates = [manifest, *manifest.twins] if manifest.is_ambiguous else [manifest]
+    own_files = frozenset(other.file for other in connected if other in own)
+    calling_systems = frozenset(user.name for user in _with_users([manifest], linked))
+    is_unparsable = any(candidate.references is None for candidate in candidates)
+    references = None if is_unparsable else _references_of(candidates)
+    return replace(unread, linked_to=own_files, reached_through=calling_systems, uses=references)
 
 
 def _absent_systems(
     own: Sequence[DescribedSystem], linked: Sequence[DescribedSystem], known: set[str], request: Request
 ) -> Iterator[UnreadSystem]:
     """Yield the systems that a manifest of the run refers to, and that no manifest describes."""
-    users: dict[str, list[DescribedSystem]] = {}
+    users_by_absent_system: dict[str, list[DescribedSystem]] = {}
     for manifest in (*own, *linked):
         if manifest.may_refer_beyond(known) and manifest.loaded.manifest is not None:
             for name in sorted(manifest.referred - known):
                 if manifest not in own or not _is_drafted_broker(name, manifest, request):
-                    users.setdefault(name, []).append(manifest)
-    for name, manifests in users.items():
-        behind = _with_users(manifests, [*own, *linked])
-        files = frozenset(manifest.file for manifest in behind if manifest in own)
-        through = frozenset(manifest.name for manifest in behind if manifest not in own)
-        reason = f"'{manifests[0].name}' uses this system, but its manifest wasn't read"
+                    users_by_absent_system.setdefault(name, []).append(manifest)
+    for name, direct_users in users_by_absent_system.items():
+        all_users = _with_users(direct_users, [*own, *linked])
+        own_files = frozenset(manifest.file for manifest in all_users if manifest in own)
+        other_systems = frozenset(manifest.name for manifest in all_users if manifest not in own)
+        reason = f"'{direct_users[0].name}' uses this system, but its manifest wasn't read"
         yield UnreadSystem(
-            name, reason, "add its export or folder to `others`, or pass it with `--others`", files, through
+            name, reason, "add its export or folder to `others`, or pass it with `--others`", own_files, other_systems
         )
 
 
 def _with_users(start: Sequence[DescribedSystem], manifests: Sequence[DescribedSystem]) -> list[DescribedSystem]:
     """Return `start`, and all manifests whose requests may reach one of these."""
-    behind = list(start)
-    for known in behind:
-        behind += [other for other in manifests if other not in behind and other.mentions(known.name)]
-    return behind
+    users = list(start)
+    # The list grows during the loop, so indirect users are found too.
+    for used in users:
+        users += [other for other in manifests if other not in users and other.mentions(used.name)]
+    return users
 
 
 def _is_drafted_broker(name: str, manifest: DescribedSystem, request: Request) -> bool:
@@ -207,40 +228,51 @@ def _is_drafted_broker(name: str, manifest: DescribedSystem, request: Request) -
 def _broken_copies(unlinked: Iterable[DescribedSystem]) -> Iterator[UnreadSystem]:
     """Yield the invalid unlinked copies. Past `_VALIDATED_BYTES`, only those that seem broken are validated."""
     copies = list(unlinked)
-    sizes = accumulate(len(copy.source.content) for copy in copies)
-    for copy, size in zip(copies, sizes, strict=True):
-        is_suspect = copy.stated_name is None or "\narchlint: 1" not in copy.text
-        if (is_suspect or size <= _VALIDATED_BYTES) and (unread := why_invalid(copy)):
+    running_totals = accumulate(len(copy.source.content) for copy in copies)
+    for copy, bytes_so_far in zip(copies, running_totals, strict=True):
+        seems_broken = copy.stated_name is None or "\narchlint: 1" not in copy.text
+        if (seems_broken or bytes_so_far <= _VALIDATED_BYTES) and (unread := why_invalid(copy)):
             yield unread
 
 
-def _with_authors(
+def _with_touched_files(
     others: OtherSystems, manifests: Sequence[DescribedSystem], repository: RepositoryManifests
 ) -> OtherSystems:
     """Return `others` with the files that the change touches, and the manifest whose settings each other file gets."""
     touched = [manifest for manifest in manifests if repository.is_touched(manifest)]
     deleted = [old for old in repository.own_in_base if all(old.file != manifest.file for manifest in manifests)]
-    copies = {copy.name for copy in others.copies} | {system.stub.name for system in others.removed}
-    settings_from: dict[str, str] = {}
-    joined: set[str] = set()
-    for author in touched:
-        if author.file not in joined:
-            files = [
-                other.file for other in joined_with(repository.versions(author), manifests, DescribedSystem.mentions)
-            ]
-            settings_from |= dict.fromkeys(files, author.file)
-            if files:
-                joined.update(files)
-                joined.add(author.file)
+    settings_from, joined = _files_linked_to_touched(touched, manifests, repository)
     for old in (*deleted, *(DescribedSystem(system.old) for system in others.removed)):
         joined.update(other.file for other in joined_with([old], manifests, DescribedSystem.mentions))
-    for manifest in touched:
-        settings_from.pop(manifest.file, None)
-    # Without an author, the first own manifest decides. A copy never has its own configuration.
-    settings_from = dict.fromkeys(sorted(copies), manifests[0].file if manifests else "archlint.yaml") | settings_from
+
+    # A copy never has its own configuration. If no touched manifest is linked to it, it uses the first manifest's.
+    copies = {copy.name for copy in others.copies} | {system.stub.name for system in others.removed}
+    default_manifest = manifests[0].file if manifests else "archlint.yaml"
+    settings_from = dict.fromkeys(sorted(copies), default_manifest) | settings_from
     return replace(
         others,
         touched=frozenset(manifest.file for manifest in (*touched, *deleted)),
         joined=frozenset(joined),
         settings_from=tuple(settings_from.items()),
     )
+
+
+def _files_linked_to_touched(
+    touched: Sequence[DescribedSystem], manifests: Sequence[DescribedSystem], repository: RepositoryManifests
+) -> tuple[dict[str, str], set[str]]:
+    """Find the files that references connect with the manifests that a change touches.
+
+    Return the touched manifest whose settings each untouched file gets, and the set of all connected files.
+    """
+    settings_from: dict[str, str] = {}
+    connected: set[str] = set()
+    for manifest in touched:
+        if manifest.file in connected:
+            continue
+        linked = joined_with(repository.versions(manifest), manifests, DescribedSystem.mentions)
+        for other in linked:
+            settings_from[other.file] = manifest.file
+            connected.update((other.file, manifest.file))
+    for manifest in touched:
+        settings_from.pop(manifest.file, None)
+    return settings_from, connected

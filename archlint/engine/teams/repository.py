@@ -31,12 +31,13 @@ class RepositoryManifests:
         return list(map(DescribedSystem, self._old_manifests(below_places=False)))
 
     def _old_manifests(self, *, below_places: bool) -> Sequence[Source]:
+        """Return the base revision's manifests: all, or with `below_places` only those in the run's paths."""
         if self._revision is None or not self._revision.commit:
             return ()
         from archlint.files.old_manifests import old_manifests
 
         places = self._request.places
-        return old_manifests(self._revision, places, self._request.exclude, (), below_places)
+        return old_manifests(self._revision, places, self._request.exclude, files=(), below_places=below_places)
 
     @cached_property
     def own_in_base(self) -> list[DescribedSystem]:
@@ -53,11 +54,13 @@ class RepositoryManifests:
             return []
         from archlint.files.gitignore import TrackedExclusion
 
+        # Unchanged manifests are taken from the base revision.
         siblings = [
             DescribedSystem(Source(relative_path(old.file), old.source.content))
             for old in self._base_manifests
             if os.path.realpath(old.file) not in self._own_paths and os.path.realpath(old.file) not in self._changed
         ]
+        # Added and edited ones are read from the head.
         tree = self._request.tree
         exclusion = TrackedExclusion(self._request.exclude)
         for path in sorted(self._changed - self._own_paths):
@@ -73,21 +76,24 @@ class RepositoryManifests:
         if self._revision is None or manifest.source.is_other:
             return False
         path = os.path.realpath(manifest.file)
-        if path in self._changed or self._request.stdin is not None:
+        is_from_stdin = self._request.stdin is not None  # git can't tell whether that text is edited
+        if path in self._changed or is_from_stdin:
             return True
         return os.path.dirname(path) in self._touched_folders and is_live(manifest.source)
 
     @cached_property
     def _touched_folders(self) -> set[str]:
         """Return for each changed file the nearest folder above it that has a manifest."""
-        folders = {os.path.dirname(os.path.realpath(manifest.file)) for manifest in (*self._own, *self.siblings)}
-        nearest = (
-            next((str(parent) for parent in Path(path).parents if str(parent) in folders), "") for path in self._changed
-        )
-        return set(nearest)
+        manifests = (*self._own, *self.siblings)
+        manifest_folders = {os.path.dirname(os.path.realpath(manifest.file)) for manifest in manifests}
+        touched = set()
+        for path in self._changed:
+            parents = map(str, Path(path).parents)
+            touched.add(next((parent for parent in parents if parent in manifest_folders), ""))
+        return touched
 
     def versions(self, manifest: DescribedSystem) -> list[DescribedSystem]:
-        """Return the manifest, and its older version if that differs."""
+        """Return the manifest, and each edited or deleted base manifest that has the same system name or file."""
         return [manifest, *(old for old in self.own_in_base if manifest.name == old.name or manifest.file == old.file)]
 
     def base_files_of(self, manifests: Sequence[DescribedSystem]) -> frozenset[str]:
@@ -97,11 +103,14 @@ class RepositoryManifests:
 
     def removed_systems(self, manifests: Sequence[DescribedSystem]) -> Iterator[RemovedSystem]:
         """Yield the team's systems that the change removes or renames, if a manifest still refers to them."""
+        # A manifest whose name can't be read may still describe the system.
         if not self.own_in_base or any(manifest.stated_name is None for manifest in self._own):
             return
         names = {manifest.name for manifest in (*self._own, *self.siblings)}
         for old in self.own_in_base:
             if old.name not in names and any(manifest.refers_to(old.name) for manifest in manifests):
                 names.add(old.name)
-                text = f'archlint: 1\nsystem: {{name: "{old.name}"}}\n'
-                yield RemovedSystem(old.name, Source(f"{old.file} (removed)", text.encode(), is_other=True), old.source)
+                empty_manifest = f'archlint: 1\nsystem: {{name: "{old.name}"}}\n'
+                yield RemovedSystem(
+                    old.name, Source(f"{old.file} (removed)", empty_manifest.encode(), is_other=True), old.source
+                )

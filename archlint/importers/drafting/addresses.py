@@ -206,7 +206,8 @@ def configured_addresses(name: str, value: str) -> Iterator[Address]:
     words = words_of_name(name)
     if is_about_callers(name) or is_secret(name) or (words and words[-1] in _NO_HOST):
         return iter(())
-    expects_hosts = not _HOST_WORDS.isdisjoint(words) and (
-        words[-1] not in _NO_BARE_HOST or words[-2:] == ["host", "name"]
-    )
+    if _HOST_WORDS.isdisjoint(words):
+        return addresses(value)
+    # `DB_HOST_NAME` holds a host, but `DB_SERVER_USER` only looks as if it did.
+    expects_hosts = words[-1] not in _NO_BARE_HOST or words[-2:] == ["host", "name"]
     return named_hosts(value) if expects_hosts else addresses(value)

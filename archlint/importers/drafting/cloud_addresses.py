@@ -48,6 +48,7 @@ class AddressForm:
 
     def comparable(self, name: str) -> str:
         """Normalise a resource name to the case and length that it has in addresses of this form."""
+        # MSK hosts have a shortened cluster name without hyphens. A name within any host is case-insensitive.
         if "{short}" in self.text:
             return name.lower().replace("-", "")[:_SHORT_NAME_LENGTH]
         return name.lower() if "{host}" in self.text else name
@@ -100,6 +101,7 @@ def _spellings_of_region(region: str) -> tuple[str, ...]:
 
 @cache
 def address_forms() -> tuple[AddressForm, ...]:
+    """Load the table of address templates. A form's `marker` is its longest literal part, for a quick search."""
     forms = []
     for text, types, attributes, access in rows_of("cloud_addresses.tsv"):
         marker = max(_NOT_LITERAL.split(text), key=len)

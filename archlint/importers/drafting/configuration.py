@@ -129,26 +129,30 @@ def settings_in_variable(slug: str, image: str, key: str, value: str) -> list[tu
 def settings_in_arguments(slug: str, words: Sequence[str]) -> Iterator[tuple[int, str, str | int]]:
     """Yield the word index, key and value of each known setting: `--key=value`, `--key value`, `-c key=value`."""
     keys = known_keys(slug)
-    for index, word in enumerate(words):
-        is_joined = slug == "postgresql" and word.startswith("-c") and "=" in word  # as in `-ckey=value`
-        argument = word[2:] if is_joined else _SHORT_FLAGS.get((slug, word), word)
-        name, equals, value = argument.partition("=")
+    for index, name, value, next_index in _options_in(slug, words):
         option_name = name if name in keys else name.lstrip("-")
-        if not equals:
-            if not word.startswith("-"):
-                continue
-            value = words[index + 1] if index + 1 < len(words) else ""
-        # Without a dash, `key=value` is only a setting after a flag such as `-c`.
-        elif not word.startswith("-") and (index == 0 or words[index - 1] not in ("-c", "--set", "-O", "-E")):
-            continue
         key = keys.get(option_name if option_name in keys else _normalise_key(option_name))
         if key == "save" and value.isdigit():  # Redis takes pairs of seconds and changes
-            following = words[index + 1 :] if equals else words[index + 2 :]
-            yield index, key, " ".join([value, *takewhile(str.isdigit, following)])
+            yield index, key, " ".join([value, *takewhile(str.isdigit, words[next_index:])])
         elif key == "save" and not value:
             yield index, key, "none"
         elif key is not None and (setting := _setting_value(key, value)) is not None:
             yield index, key, setting
+
+
+def _options_in(slug: str, words: Sequence[str]) -> Iterator[tuple[int, str, str, int]]:
+    """Yield each option of a server's command line: its index, name and value, and the index after the value."""
+    for index, word in enumerate(words):
+        is_joined = slug == "postgresql" and word.startswith("-c") and "=" in word  # as in `-ckey=value`
+        argument = word[2:] if is_joined else _SHORT_FLAGS.get((slug, word), word)
+        name, equals, value = argument.partition("=")
+        is_flag = word.startswith("-")
+        follows_setting_flag = index > 0 and words[index - 1] in ("-c", "--set", "-O", "-E")
+        if equals and (is_flag or follows_setting_flag):
+            yield index, name, value, index + 1
+        elif is_flag:
+            next_word = words[index + 1] if index + 1 < len(words) else ""
+            yield index, name, next_word, index + 2
 
 
 def settings_in_file(slug: str, text: str) -> Iterator[tuple[int, str, str | int]]:

@@ -139,14 +139,14 @@ def _turn_invalid_calls_into_dependencies(draft: Draft, component: Component, va
         del component._branch.fields["calls"]
 
 
-def _drop_dangling(draft: Draft, component: Component, name: str, name_field: str) -> None:
-    """Remove the items of the list `name` that refer to no component or topic, each with a note."""
-    listing = component._branch.fields.get(name)
+def _drop_dangling(draft: Draft, component: Component, list_name: str, target_field: str) -> None:
+    """Remove the items of the list `list_name` that refer to no component or topic, each with a note."""
+    listing = component._branch.fields.get(list_name)
     if not isinstance(listing, Listing):
         return
     kept = []
     for item in listing.items:
-        leaf = item.fields[name_field]
+        leaf = item.fields[target_field]
         assert isinstance(leaf, Leaf)
         if _reference_exists(draft, str(leaf.value)):
             kept.append(item)
@@ -155,7 +155,7 @@ def _drop_dangling(draft: Draft, component: Component, name: str, name_field: st
             draft.note(message, item.origin, kind="undescribed-target", subjects=[component.name, leaf.value])
     listing.items[:] = kept
     if not kept:
-        del component._branch.fields[name]
+        del component._branch.fields[list_name]
 
 
 def _reference_exists(draft: Draft, reference: str) -> bool:

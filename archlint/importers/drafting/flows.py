@@ -27,21 +27,23 @@ def state_flows(draft: Draft, objective: str | None, is_live: bool = False, give
     If no source says what is public and an objective is given, each uncalled service is an entry. With `is_live`, a
     manifest may declare the calls that no source shows. `given` are the entries that were guessed for another revision.
     """
-    public = _choose_entries(draft, may_guess=objective is not None)
+    entries = _choose_entries(draft, may_guess=objective is not None)
     if given is not None:
         components = (draft.find(name) for name in given)
-        public = {part.name: public.get(part.name) or _Entry(part.name, part.origin) for part in components if part}
-    if objective not in (None, SYSTEM_OBJECTIVE) and not public and (first := next(iter(draft), None)) is not None:
+        entries = {part.name: entries.get(part.name) or _Entry(part.name, part.origin) for part in components if part}
+    # `SYSTEM_OBJECTIVE` is a placeholder for an SLO that the manifest already sets.
+    sets_objective = objective not in (None, SYSTEM_OBJECTIVE)
+    if sets_objective and not entries and (first := next(iter(draft), None)) is not None:
         draft.top.state("system.slo.availability", objective, first.origin.noted("set by --objective"))
         draft.note(
             "no user-facing entry point was found, so `--objective` applies to the whole system. "
             "To narrow it, declare `flows` in a manifest"
         )
-    for name, entry in public.items():
+    for name, entry in entries.items():
         flow = draft.top.mapping("flows", drafted_flow(name), entry.origin)
         flow.state("entry", name, entry.origin)
         flow.state("through", list(entry.through) or None, entry.origin)
-        if objective not in (None, SYSTEM_OBJECTIVE):
+        if sets_objective:
             flow.state("slo.availability", objective, entry.origin.noted("set by --objective"))
         if not is_live and not any(_runtime_targets(draft.find(name))):
             message = (
@@ -61,23 +63,32 @@ def _choose_entries(draft: Draft, *, may_guess: bool) -> dict[str, _Entry]:
         if candidate.name not in draft.controllers:
             public.setdefault(candidate.name, candidate)
     tools = draft.tools | set(filter(is_for_operators, public))
+    # "Side doors" are consoles and host-only ports, which may be only for operators.
     draft.guesses_entries = may_guess and public.keys() <= tools | draft.side_doors
     public = {name: candidate for name, candidate in public.items() if name not in tools} or public
     if not public and may_guess:
         uncalled = {candidate.name: candidate for candidate in _uncalled_entries(draft)}
         for_operators = draft.side_doors | tools
         public = {name: candidate for name, candidate in uncalled.items() if name not in for_operators} or uncalled
-    open_to_all = public.keys() - draft.side_doors
-    for name in public.keys() & draft.side_doors:
-        if not open_to_all.isdisjoint(_reachable_from(draft, name)):  # it is only a console for a public entry
-            del public[name]
-    # A proxy's flow already covers the requests to its backends.
-    behind_proxies = {
-        name for entry in public if _is_proxy(draft.find(entry)) for name in _runtime_targets(draft.find(entry))
-    }
-    return {
-        name: candidate for name, candidate in public.items() if candidate.through or name not in behind_proxies
-    } or public
+    return _without_proxy_backends(_without_consoles(public, draft), draft)
+
+
+def _without_consoles(entries: dict[str, _Entry], draft: Draft) -> dict[str, _Entry]:
+    """Drop each entry that may be only for operators (a side door), if it leads to one that is open to all."""
+    open_to_all = entries.keys() - draft.side_doors
+    side_doors = entries.keys() & draft.side_doors
+    consoles = {name for name in side_doors if not open_to_all.isdisjoint(_reachable_from(draft, name))}
+    return {name: entry for name, entry in entries.items() if name not in consoles}
+
+
+def _without_proxy_backends(entries: dict[str, _Entry], draft: Draft) -> dict[str, _Entry]:
+    """Drop the entries that a proxy's flow already covers, unless they have their own gateway or none would remain."""
+    backends: set[str] = set()
+    for component in map(draft.find, entries):
+        if _is_proxy(component):
+            backends |= _runtime_targets(component)
+    remaining = {name: entry for name, entry in entries.items() if entry.through or name not in backends}
+    return remaining or entries
 
 
 @dataclass(frozen=True, slots=True)

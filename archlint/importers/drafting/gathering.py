@@ -124,15 +124,19 @@ class Search:
             self._draft.note(
                 f"the `roles` pattern `{pattern}` in the configuration matches no files", kind="unmatched-role"
             )
+        self._note_skipped_files()
+        return outside_link_notes
+
+    def _note_skipped_files(self) -> None:
+        """Add one note for the unrendered templates, and one for the other skipped files that don't parse."""
         skipped = [error for error, is_error in self._read_errors.items() if not is_error]
         self._note_templates([error.file for error in skipped if isinstance(error, TemplateError)])
         if broken := [error for error in skipped if not isinstance(error, TemplateError)]:
             more = f" and {len(broken) - 1} more" if len(broken) > 1 else ""
             first = broken[0]
             message = f"{first}. Skipped this file{more}"
-            subjects = first_subjects([error.file for error in broken], 1)
+            subjects = first_subjects([error.file for error in broken], most=1)
             self._draft.note(message, file=first.file, place=first.place, kind="broken-files", subjects=subjects)
-        return outside_link_notes
 
     def contents(self, has_deployment: bool) -> Contents:
         """Return the inventory of the searched files. Call this after the draft is made."""
@@ -148,12 +152,16 @@ class Search:
     def _open_repository(self, folder: str, importer: Importer, is_auto: bool) -> Repository:
         """Return the repository for a folder. It is created once, and chooses an environment only if needed."""
         choice = self.inventory.choice
-        chooses = is_auto or importer.expand is not None or choice.environment is not None or bool(choice.production)
-        chooses = chooses or self._has_declared_file(folder, importer)
-        key = self.tree.real(folder), chooses
+        chooses_environment = (
+            is_auto or importer.expand is not None or choice.environment is not None or bool(choice.production)
+        )
+        chooses_environment = chooses_environment or self._has_declared_file(folder, importer)
+        key = self.tree.real(folder), chooses_environment
         if key not in self._repositories:
             reject_link_out(folder, self.tree)
-            self._repositories[key] = Repository(folder, self.opened, self.inventory, self._exclude, chooses=chooses)
+            self._repositories[key] = Repository(
+                folder, self.opened, self.inventory, self._exclude, chooses=chooses_environment
+            )
         if is_auto:
             self._searched_for_all[self._repositories[key]] = None
         return self._repositories[key]
@@ -215,6 +223,7 @@ class Search:
             return
         if text is not None and not _looks_like_deployment(text, path):
             return
+        # Report a gap only if the selection rules (`keeps`, `select`) count the file as part of production.
         if is_template:
             if _is_compose(text or "") and not repository.keeps(ComposeTemplate(path, "template")):
                 return
@@ -254,6 +263,7 @@ class Search:
             if _export_advice(file.name, importer):
                 self._draft.error(_unrecognised_message(file, importer), file=file.name)
             elif is_auto:
+                # Report it later, because another importer may still read the file.
                 self._named_file_errors.setdefault(file, error)
             else:
                 self._record_error(error, is_error=True)
@@ -271,7 +281,7 @@ class Search:
         if not importer.exported_by:
             return
         for folder in filter(self.tree.is_folder, paths):
-            repository = self._open_repository(folder, importer, False)
+            repository = self._open_repository(folder, importer, is_auto=False)
             for path in repository.files:
                 if advice := _export_advice(path, importer):
                     self._draft.note(f"{repository.shown(path)} is not {importer.title}; {advice}")

@@ -22,15 +22,18 @@ _ONLY_PREPARES = word_set("command that only prepares")
 
 
 def state_lone_copies(store: Component, program: Program, helpers: Sequence[Program] = ()) -> None:
-    """Record that a datastore doesn't replicate, if its whole configuration is known. `helpers` share its pod."""
-    count = store.leaf(INSTANCES) or store.leaf(f"{INSTANCES}.max")
-    if count is None or not isinstance(count.value, int) or count.value < 2 or store.stated("replication"):
+    """Record that a datastore's instances are independent, if it has several and nothing sets up replication.
+
+    This only applies to a stock image that doesn't replicate by default. `helpers` are the other containers in its pod.
+    """
+    instances = store.leaf(INSTANCES) or store.leaf(f"{INSTANCES}.max")
+    if instances is None or not isinstance(instances.value, int) or instances.value < 2 or store.stated("replication"):
         return
-    image = program.image.partition("@")[0].rpartition("/")[2].partition(":")[0]
-    if image not in word_set("image that runs alone") or program.build is not None:
+    image_name = program.image.partition("@")[0].rpartition("/")[2].partition(":")[0]
+    if image_name not in word_set("image that runs alone") or program.build is not None:
         return
     if not any(map(_may_replicate, (program, *helpers))):
-        origin = count.origin.noted("nothing configures replication")
+        origin = instances.origin.noted("nothing configures replication")
         # A container service of a cloud is drafted as a service, whatever its image.
         field = None if store.section == "services" else "replication.mode"
         if field:

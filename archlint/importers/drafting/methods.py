@@ -14,6 +14,7 @@ _GROUP = re.compile(r"([A-Z]{1,5})\((?:\?:)?([A-Z|]{1,40})\)")
 def names_a_write(method: Part) -> bool:
     """Return whether a route's method, or a matcher such as `{regex: GET|POST}`, accepts POST or PATCH."""
     writes = _writes_named(method)
+    # An inverted matcher accepts every method that it doesn't name.
     if method.first("invert_match", "invertMatch").flag():
         return "POST" not in writes
     return bool(writes)

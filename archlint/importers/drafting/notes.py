@@ -32,7 +32,10 @@ def fold_notes(remarks: Iterable[Remark], components: Collection[str]) -> list[R
 
 
 def _fold_key(remark: Remark, components: Collection[str]) -> object:
-    """Return the key by which similar notes are grouped. Each error is a group of its own."""
+    """Return the key by which similar notes are grouped: their kind, or else their message. Errors aren't grouped.
+
+    A label that is a plain word, such as `Certificate`, gets its own group. A name such as `orders-db` doesn't.
+    """
     if remark.level == "error":
         return remark
     is_plain_word = remark.label not in components and not _IDENTIFIER.search(remark.label)

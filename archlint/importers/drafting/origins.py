@@ -37,13 +37,18 @@ def _derived_fields(origins: Mapping[Path, Origin], data: dict[str, Any]) -> Ite
     The owner is the system, or an entry of a section such as `services.api`.
     """
     for path, origin in origins.items():
-        value = value_at(data, path) if origin.basis else ABSENT
+        if not origin.basis:  # the value was read directly from a file
+            continue
+        value = value_at(data, path)
         owner_depth = 1 if path[0] == "system" else 2
+        if value is ABSENT or len(path) <= owner_depth:
+            continue
+        # The lists `on` and `zones` count as single values.
+        if isinstance(value, dict) or (isinstance(value, list) and path[-1] not in ("on", "zones")):
+            continue
         # A link's target is only listed if the link itself is a guess.
-        is_known_target = path[-1] in ("to", "from", "on") and isinstance(value, str)
-        is_known_target = is_known_target and not ValueOrigin(path, origin.basis).is_guess
-        is_container = isinstance(value, dict) or (isinstance(value, list) and path[-1] not in ("on", "zones"))
-        if value is ABSENT or is_container or len(path) <= owner_depth or is_known_target:
+        is_link_target = path[-1] in ("to", "from", "on") and isinstance(value, str)
+        if is_link_target and not ValueOrigin(path, origin.basis).is_guess:
             continue
         if ORIGINS in fields_of(str(path[0])):
             yield path[:owner_depth], path[owner_depth:], origin

@@ -243,8 +243,7 @@ def arn_names(arn: str) -> tuple[str, str] | None:
     matched = _ARN.fullmatch(arn)
     if not matched or matched[1] not in _TYPE_BY_ARN_SERVICE:
         return None
-    service = matched[1]
-    rest = matched[4]
+    service, _region, _account, rest = matched.groups()
     if service == "rds" and rest.startswith("cluster:"):
         return "aws_rds_cluster", rest.removeprefix("cluster:")
     if service == "dynamodb":

@@ -84,8 +84,10 @@ def commands_of(texts: Iterable[Text]) -> list[Command]:
     """Split a container's arguments into commands, without `echo`. Return none if the script has conditions."""
     scripts = ((without_comments(text[:_MAX_LENGTH]), origin) for text, origin in texts)
     tokens = [(token, origin) for text, origin in scripts for token in _TOKEN.findall(text)]
-    if len(tokens) > 1 and tokens[0][0].rpartition("/")[2] in _SHELLS and tokens[1][0].startswith("-"):
-        del tokens[:2]  # a wrapper such as `sh -c`
+    if len(tokens) > 1:
+        (program, _), (first_argument, _) = tokens[:2]
+        if program.rpartition("/")[2] in _SHELLS and first_argument.startswith("-"):
+            del tokens[:2]  # a wrapper such as `sh -c`
     groups: list[list[Text]] = [[]]
     for token, origin in tokens:
         if token in ";&|\n":
@@ -151,41 +153,63 @@ def state_memory(component: Component, commands: Sequence[Command], variables: M
     The command wins. Among variables the smallest counts, because a script decides which of them applies.
     """
     options = _commands_in_option_variables(variables)
-    heap_variables = [variables[name] for name in _HEAP_VARIABLES if name in variables]
-    heap_in_command = list(_heap_sizes(_with_jvm_options(command, variables) for command in commands))[-1:]
-    heaps = heap_in_command or [
-        *_heap_sizes(options),
-        *(text for text in heap_variables if (size(text[0]) or 0) > 2**20),
-    ]
-    for key in MEMORY_KEYS:  # a deployment's variables are drafted before the image's command is known
-        existing = component.leaf(f"settings.{key}")
-        if not existing:
+    heaps_in_commands = list(_heap_sizes(_with_jvm_options(command, variables) for command in commands))
+    heap = heaps_in_commands[-1] if heaps_in_commands else _smallest_heap_in_variables(options, variables)
+
+    _retract_overridden_memory(component, commands, sets_heap=bool(heaps_in_commands))
+    if heap:
+        component.entry("settings", "-Xmx", *heap)
+    else:
+        _state_lowest_heap_percentage(component, [*commands, *options])
+    if "GOMEMLIMIT" in variables:
+        limit, origin = variables["GOMEMLIMIT"]
+        if size(limit):
+            component.entry("settings", "GOMEMLIMIT", limit, origin)
+    _state_memory_options(component, [*reversed(commands), *options])
+
+
+def _smallest_heap_in_variables(options: Sequence[Command], variables: Mapping[str, Text]) -> Text | None:
+    """Return the smallest heap size among `-Xmx` options and heap variables of over 1 MiB, or None."""
+    heaps = list(_heap_sizes(options))
+    for name in _HEAP_VARIABLES:
+        if name in variables:
+            text, origin = variables[name]
+            if (size(text) or 0) > 2**20:
+                heaps.append((text, origin))
+    return min(heaps, key=lambda heap: size(heap[0]) or 0) if heaps else None
+
+
+def _retract_overridden_memory(component: Component, commands: Sequence[Command], *, sets_heap: bool) -> None:
+    """Remove the memory settings that the commands override. They were drafted before the commands were known."""
+    for key in MEMORY_KEYS:
+        if not component.leaf(f"settings.{key}"):
             continue
-        is_overridden = (
-            any(command.option(key) for command in commands) if key in _MEMORY_OPTIONS else bool(heap_in_command)
-        )
+        is_heap_setting = key not in _MEMORY_OPTIONS
+        is_overridden = sets_heap if is_heap_setting else any(command.option(key) for command in commands)
         if is_overridden:
             component.retract(f"settings.{key}")
-    if heaps:
-        component.entry("settings", "-Xmx", *min(heaps, key=lambda heap: size(heap[0]) or 0))
-    # Without a fixed heap size, use the lowest `-XX:MaxRAMPercentage`.
-    shares = (
-        (int(match[1]), command.origin)
-        for command in (*commands, *options)
-        for match in map(_HEAP_SHARE.fullmatch, command.words)
-        if match
-    )
-    if not heaps and (share := min(shares, key=lambda pair: pair[0], default=None)):
-        component.entry("settings", "MaxRAMPercentage", *share)
-    if "GOMEMLIMIT" in variables and size(variables["GOMEMLIMIT"][0]):
-        component.entry("settings", "GOMEMLIMIT", *variables["GOMEMLIMIT"])
+
+
+def _state_lowest_heap_percentage(component: Component, commands: Sequence[Command]) -> None:
+    """Set the lowest `-XX:MaxRAMPercentage` that the commands have, if any."""
+    origin_by_percentage: dict[int, Origin] = {}
+    for command in commands:
+        for word in command.words:
+            if match := _HEAP_SHARE.fullmatch(word):
+                origin_by_percentage.setdefault(int(match[1]), command.origin)
+    if origin_by_percentage:
+        lowest = min(origin_by_percentage)
+        component.entry("settings", "MaxRAMPercentage", lowest, origin_by_percentage[lowest])
+
+
+def _state_memory_options(component: Component, commands: Sequence[Command]) -> None:
+    """Set each memory option from the first command that has it, if its value is a number of under 15 digits."""
     for key in _MEMORY_OPTIONS:
-        values = (
-            (value, command.origin) for command in (*reversed(commands), *options) if (value := command.option(key))
-        )
-        value, origin = next(values, ("", component.origin))
-        if value.isdecimal() and len(value) < 15:
-            component.entry("settings", key, int(value), origin)
+        for command in commands:
+            if value := command.option(key):
+                if value.isdecimal() and len(value) < 15:
+                    component.entry("settings", key, int(value), command.origin)
+                break
 
 
 def is_jvm_options(path: str) -> bool:
@@ -321,7 +345,7 @@ def state_withdrawn_image(component: Component, image: str | None, origin: Origi
 def state_runtime(component: Component, text: str | None, origin: Origin) -> None:
     """Set the runtime that an image, a platform or a buildpack line shows, unless it is already set.
 
-    No check asks for a runtime whose support has no end.
+    Only runtimes with a known end of support are recognised, because no check needs the others.
     """
     if text and (runtime := runtime_in(text)) and not component.stated("settings.Runtime"):
         component.entry("settings", "Runtime", runtime, origin)
@@ -349,7 +373,8 @@ def state_moving_tag(component: Component, image: str | None, origin: Origin, *,
         moves = tag == "latest" or (tag in _MOVING_TAGS and pulls)
     else:
         has_major = any(word.isdigit() for word in name.split("-"))  # as `postgresql-15`: only its patches move
-        moves = (set(tag.split("-")) <= _MOVING_TAGS | _VARIANTS or not colon) and not has_major
+        is_unversioned = not colon or set(tag.split("-")) <= _MOVING_TAGS | _VARIANTS
+        moves = is_unversioned and not has_major
         tag = tag or "latest"
     if moves:
         component.state("deploy.moving_tag", tag, origin)
